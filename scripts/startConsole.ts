@@ -153,7 +153,7 @@ async function runWorkbench(): Promise<void> {
     port: Number(options.port ?? (await freePort(lastPort()))),
     tokenFile,
     // If the browser is killed, its extension host keeps polling and running the demo until this timeout.
-    reconnectWithinS: 10 * 60,
+    reconnectWithinSeconds: 10 * 60,
     env: startPageEnv,
   });
   writeFileSync(portFile, String(server.port));

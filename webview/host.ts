@@ -6,6 +6,7 @@ import { webviewMessages } from './webviewMessages.ts';
 
 /** The state that survives a reload: the page key and the table layouts, but never data. */
 interface PersistedState {
+  /** The page key, under the name that released versions stored. */
   readonly about: string;
   readonly layout: Readonly<Record<string, unknown>>;
 }

@@ -15,11 +15,11 @@ const heightPx = 116;
 const halfLabelPx = 22;
 
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
-function formatAxisTime(timeS: number): string {
-  const date = new Date(timeS * 1000);
+function formatAxisTime(timeSeconds: number): string {
+  const date = new Date(timeSeconds * 1000);
   return date.getHours() === 0 && date.getMinutes() === 0
-    ? formatDay(timeS * 1000)
-    : formatTime(timeS * 1000);
+    ? formatDay(timeSeconds * 1000)
+    : formatTime(timeSeconds * 1000);
 }
 
 /** Colors of the two series. Only the first is filled, so that they can be distinguished without color. */
@@ -81,16 +81,17 @@ export class LineChart extends HTMLElement {
 
   /** Shows the time and the values under the pointer. */
   #showValues({ cursor: { idx }, data, series }: uPlot, format: (value: number) => string): void {
-    const timeS = idx == null ? undefined : data[0][idx];
-    this.#tooltip.hidden = timeS === undefined;
-    if (idx == null || timeS === undefined) return;
+    const timeSeconds = idx == null ? undefined : data[0][idx];
+    this.#tooltip.hidden = timeSeconds === undefined;
+    if (idx == null || timeSeconds === undefined) return;
     const values = series.slice(1).map(({ label }, index) => {
       const value = data[index + 1]?.[idx];
       return `${label}: ${value == null ? webviewMessages.noData() : format(value)}`;
     });
-    this.#tooltip.textContent = [`${formatDay(timeS * 1000)} ${formatTime(timeS * 1000)}`, ...values].join(
-      '\n',
-    );
+    this.#tooltip.textContent = [
+      `${formatDay(timeSeconds * 1000)} ${formatTime(timeSeconds * 1000)}`,
+      ...values,
+    ].join('\n');
     this.#tooltip.classList.toggle('at-start', idx > data[0].length / 2);
   }
 

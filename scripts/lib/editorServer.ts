@@ -68,7 +68,7 @@ export interface EditorServerOptions {
   /** A file with the connection token, readable only by its owner. Without it, the server requires no token. */
   readonly tokenFile?: string;
   /** How many seconds a window is kept after its browser disconnects unexpectedly. Defaults to three hours. */
-  readonly reconnectWithinS?: number;
+  readonly reconnectWithinSeconds?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -109,7 +109,9 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
       ...(options.tokenFile
         ? ['--connection-token-file', options.tokenFile]
         : ['--without-connection-token']),
-      ...(options.reconnectWithinS ? ['--reconnection-grace-time', String(options.reconnectWithinS)] : []),
+      ...(options.reconnectWithinSeconds
+        ? ['--reconnection-grace-time', String(options.reconnectWithinSeconds)]
+        : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
     { env: { ...neutralEditorEnv(), ...options.env } },

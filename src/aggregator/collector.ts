@@ -20,13 +20,13 @@ export type ClusterList = Extract<
 >;
 
 /**
- * The result of reading one list of one cluster. `notOffered` means that this Proxmox version lacks the list (501 for
+ * The result of reading one list of one cluster. `unsupported` means that this Proxmox version lacks the list (501 for
  * rules on PVE 8). `movedToRules` means that HA groups were migrated (500 on PVE 9). Neither is a failure, and both
  * differ from an empty list.
  */
 export type ListResult<List extends PveListName = PveListName> =
   | PveList<List>
-  | { readonly state: 'notOffered' | 'movedToRules' }
+  | { readonly state: 'unsupported' | 'movedToRules' }
   | FailedListResult;
 
 export interface FailedListResult {

@@ -4,7 +4,7 @@ import { HttpFailure } from '../http/httpFailure.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpReply } from './httpClient.ts';
-import { retryAfterS } from './retryAfter.ts';
+import { retryAfterSeconds } from './retryAfter.ts';
 
 /** Converts failed requests to the aggregator into `FleetError` values. */
 
@@ -28,7 +28,7 @@ export function toFleetError(error: unknown): FleetError {
     return fleetError(error.code, error.message, {
       httpStatus: error.httpStatus,
       endpoint: error.endpoint,
-      retryAfterS: error.retryAfterS,
+      retryAfterSeconds: error.retryAfterSeconds,
       certificate: error.certificate,
       expectedFingerprint: error.expectedFingerprint,
     });
@@ -37,7 +37,7 @@ export function toFleetError(error: unknown): FleetError {
 }
 
 /** The longest Retry-After of a rate limit. A lockout uses five minutes. */
-const maxRateLimitS = 60;
+const maxRateLimitSeconds = 60;
 
 /** Returns the error for an HTTP response, or `null` if its status is 200. */
 export function errorFromResponse(
@@ -48,7 +48,7 @@ export function errorFromResponse(
   if (status === 200) return null;
   const body = parseBody(reply.body ?? '');
   const text = errorBodyText(body) ?? `HTTP ${status}`;
-  const details = { httpStatus: status, endpoint, retryAfterS: retryAfterS(reply.headers) };
+  const details = { httpStatus: status, endpoint, retryAfterSeconds: retryAfterSeconds(reply.headers) };
   if (status >= 300 && status < 400)
     return fleetError('redirected', httpMessages.redirected({ status }), details);
   if (status === 400 && isPlainHttpOnTlsPort(reply.body ?? ''))
@@ -56,20 +56,20 @@ export function errorFromResponse(
   return fleetError(
     isForwardedError(body) || isMissingObject(status, body)
       ? 'httpError'
-      : errorCodeFor(status, text, details.retryAfterS),
+      : errorCodeFor(status, text, details.retryAfterSeconds),
     text,
     details,
   );
 }
 
-function errorCodeFor(status: number, text: string, waitS: number | null): FleetErrorCode {
+function errorCodeFor(status: number, text: string, waitSeconds: number | null): FleetErrorCode {
   if (status === 401) return 'unauthorized';
   if (status === 403) return 'forbidden';
-  if (status === 404) return 'notOffered';
+  if (status === 404) return 'unsupported';
   if (status !== 429) return 'httpError';
   // Our aggregator checks the key before it applies the lockout, so this response means that the key is wrong.
   if (aggregatorLockoutPattern.test(text)) return 'unauthorized';
-  return /failed/i.test(text) || (waitS ?? 0) > maxRateLimitS ? 'lockedOut' : 'rateLimited';
+  return /failed/i.test(text) || (waitSeconds ?? 0) > maxRateLimitSeconds ? 'lockedOut' : 'rateLimited';
 }
 
 /** The message that every release of our aggregator sends after too many wrong keys. */

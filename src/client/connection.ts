@@ -21,19 +21,19 @@ export interface FleetConnection extends FleetSource, Disposable {
   reconnect(): void;
   /** Rejects with a `FleetError` carried by `ClientError`. */
   guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail>;
-  /** Calls a read-only route. Rejects with `ClientError`, with the code `notOffered` if the server lacks the route. */
+  /** Calls a read-only route. Rejects with `ClientError`, with the code `unsupported` if the server lacks the route. */
   read<Reply extends z.ZodType>(
     route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     params?: Readonly<Record<string, string | number>>,
     query?: Readonly<Record<string, string>>,
   ): Promise<z.output<Reply>>;
   /**
-   * Returns the addresses and certificates of a cluster's nodes. Rejects with `ClientError` (`notOffered` on
+   * Returns the addresses and certificates of a cluster's nodes. Rejects with `ClientError` (`unsupported` on
    * proxbox-api).
    */
   addresses(cluster: string): Promise<ClusterAddresses>;
   /**
-   * Returns one page of the timeline, newest first. Rejects with `ClientError` (`notOffered` if there is no
+   * Returns one page of the timeline, newest first. Rejects with `ClientError` (`unsupported` if there is no
    * timeline).
    */
   events(query: EventsQuery): Promise<FleetEvents>;

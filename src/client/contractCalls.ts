@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
 import { type Route, routePath } from '../contract/routes.ts';
+import { parseWire } from '../contract/wireNames.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
@@ -40,7 +41,7 @@ interface CallOptions {
 /** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
 export function isUnsupportedRoute(error: unknown): boolean {
   if (error instanceof ServerRejectionError) return error.status === 404;
-  return toFleetError(error).code === 'notOffered';
+  return toFleetError(error).code === 'unsupported';
 }
 
 /** Calls the routes of the HTTP contract. See {@link contractCalls}. */
@@ -96,7 +97,7 @@ export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z
   } catch {
     throw new ClientError(fleetError('unexpectedShape', httpMessages.invalidJson()));
   }
-  const parsed = schema.safeParse(value);
+  const parsed = parseWire(schema, value);
   if (parsed.success) return parsed.data;
   throw new ClientError(fleetError('unexpectedShape', clientMessages.unexpectedFormat()));
 }

@@ -24,6 +24,7 @@ import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { type Route, routes } from '../contract/routes.ts';
 import { formatEventId, snapshotHeader, snapshotInParts } from '../contract/stream.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
+import { parseWire } from '../contract/wireNames.ts';
 import type { ConnectionState, ServerCapabilities } from '../domain/store/fleetSource.ts';
 import { FleetStore } from '../domain/store/fleetStore.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
@@ -34,7 +35,7 @@ import type { HttpClient } from './httpClient.ts';
 import { ProxboxApiEndpoints } from './proxboxApiEndpoints.ts';
 import { pollProxboxApi, proxboxApiGuestDetail } from './proxboxApiPolling.ts';
 import { readRoute } from './readRoute.ts';
-import { maxRetryAfterS } from './retryAfter.ts';
+import { maxRetryAfterSeconds } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
 /** Keeps a `FleetStore` in sync with an aggregator by streaming or polling, and reconnects after failures. */
@@ -63,7 +64,7 @@ const fatalErrorCodes: ReadonlySet<FleetErrorCode> = new Set([
   'tlsHandshake',
   'redirected',
   'htmlInsteadOfJson',
-  'notOffered',
+  'unsupported',
   'secretUnavailable',
 ]);
 
@@ -81,7 +82,7 @@ const slowBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
 /** Failures that halt a first attempt, but are treated as temporary if the server was live before. */
 const transientCodes: ReadonlySet<FleetErrorCode> = new Set([
-  'notOffered',
+  'unsupported',
   'redirected',
   'htmlInsteadOfJson',
 ]);
@@ -203,7 +204,7 @@ class StreamedConnection implements FleetConnection {
   /** Rejects for proxbox-api, which has no fleet routes and would count the requests against its rate limit. */
   async #fleetClient(): Promise<HttpClient> {
     if (this.#capabilities?.fleet === false)
-      throw new ClientError(fleetError('notOffered', clientMessages.notProvided()));
+      throw new ClientError(fleetError('unsupported', clientMessages.notProvided()));
     return this.#options.client();
   }
 
@@ -273,7 +274,7 @@ class StreamedConnection implements FleetConnection {
     if (generation !== this.#generation) return;
     const failure =
       error === null ? fleetError('connectionReset', clientMessages.streamClosed()) : toFleetError(error);
-    if (failure.code === 'notOffered' && this.#capabilities?.fleet !== true) {
+    if (failure.code === 'unsupported' && this.#capabilities?.fleet !== true) {
       this.#capabilities = { version: null, fleet: false, ha: true };
       this.#options.logger.info('the server has no fleet stream, so its proxbox-api routes will be polled');
       void this.#poll(generation);
@@ -290,7 +291,7 @@ class StreamedConnection implements FleetConnection {
     } else if (event.event === 'part') {
       this.#receivePart(data);
     } else if (event.event === 'delta') {
-      const parsed = fleetDeltaSchema.safeParse(data);
+      const parsed = parseWire(fleetDeltaSchema, data);
       const isInSequence =
         parsed.success &&
         this.store.applyDelta(
@@ -304,7 +305,7 @@ class StreamedConnection implements FleetConnection {
     } else if (event.event === 'alarms') {
       this.#receiveAlarms(data);
     } else if (event.event === 'heartbeat') {
-      const parsed = fleetHeartbeatSchema.safeParse(data);
+      const parsed = parseWire(fleetHeartbeatSchema, data);
       const { position } = this.store;
       if (!parsed.success || position === null) return;
       if (parsed.data.epoch !== position.epoch || parsed.data.seq !== position.seq) {
@@ -317,7 +318,7 @@ class StreamedConnection implements FleetConnection {
   }
 
   #receiveSnapshot(data: unknown, generation: number, nowMs: number): void {
-    const parsed = fleetSnapshotSchema.safeParse(data);
+    const parsed = parseWire(fleetSnapshotSchema, data);
     if (!this.#checkSnapshotVersion(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
     this.store.applySnapshot(parsed.data, nowMs, findUnparsableIds(data, null, parsed.data));
@@ -325,7 +326,7 @@ class StreamedConnection implements FleetConnection {
   }
 
   #receiveBegin(data: unknown, generation: number, nowMs: number): void {
-    const parsed = fleetBeginSchema.safeParse(data);
+    const parsed = parseWire(fleetBeginSchema, data);
     if (!this.#checkSnapshotVersion(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
     // The stream cannot be resumed from the middle of a snapshot.
@@ -336,7 +337,7 @@ class StreamedConnection implements FleetConnection {
   }
 
   #receivePart(data: unknown): void {
-    const parsed = fleetPartSchema.safeParse(data);
+    const parsed = parseWire(fleetPartSchema, data);
     const isInSequence = parsed.success && parsed.data.epoch === this.store.position?.epoch;
     if (!isInSequence || this.store.isComplete) {
       this.#resync();
@@ -349,7 +350,7 @@ class StreamedConnection implements FleetConnection {
   /** An invalid update discards the cluster's reported alarms, so that the rules are evaluated locally instead. */
   #receiveAlarms(data: unknown): void {
     const cluster = alarmUpdateSchema.shape.cluster.safeParse(fieldOf(data, 'cluster'));
-    if (cluster.success) this.store.setAlarms(cluster.data, alarmUpdateSchema.safeParse(data).data);
+    if (cluster.success) this.store.setAlarms(cluster.data, parseWire(alarmUpdateSchema, data).data);
   }
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */
@@ -431,7 +432,10 @@ class StreamedConnection implements FleetConnection {
       ...(isTransient ? slowBackoff : backoff),
       random: this.#options.random,
     });
-    const delayMs = Math.max(backoffMs, Math.min(failure.retryAfterS ?? 0, maxRetryAfterS) * 1000);
+    const delayMs = Math.max(
+      backoffMs,
+      Math.min(failure.retryAfterSeconds ?? 0, maxRetryAfterSeconds) * 1000,
+    );
     this.#setState({ kind: 'waiting', error: failure, retryAtMs: nowMs + delayMs });
     this.#timer = this.#options.clock.setTimeout(() => this.#connect(true), delayMs);
   }
@@ -444,7 +448,7 @@ class StreamedConnection implements FleetConnection {
 
 /** Converts "unsupported route" to an ordinary HTTP error, for a route that has worked before. */
 function asTransient(error: FleetError): FleetError {
-  return error.code === 'notOffered'
+  return error.code === 'unsupported'
     ? { ...error, code: 'httpError', httpStatus: error.httpStatus ?? 404 }
     : error;
 }

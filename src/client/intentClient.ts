@@ -49,7 +49,12 @@ import type {
 } from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
-import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
+import {
+  type OperateStep,
+  operateRoutes,
+  type StepCheck,
+  toWireStep,
+} from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import type {
   BackupList,
@@ -122,7 +127,7 @@ export interface IntentClient {
   /** Returns the possible values of an operation's option for a guest, given the options chosen so far. */
   optionChoices(
     guest: { readonly cluster: string; readonly vmid: number },
-    verb: GuestOperation,
+    operation: GuestOperation,
     option: string,
     chosen?: Readonly<Record<string, string>>,
   ): Promise<OptionChoices>;
@@ -211,7 +216,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: {
           cluster,
           run_uuid: runUuid,
-          steps: [...steps],
+          steps: steps.map(toWireStep),
           ...(maxConcurrent === undefined ? {} : { at_once: maxConcurrent }),
           ...(drainNode === undefined ? {} : { drain_node: drainNode }),
         },
@@ -232,9 +237,17 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     guestSettings: (cluster, vmid) =>
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     checkSteps: async (cluster, steps) =>
-      (await call(operateRoutes.check, { body: { cluster, steps }, timeoutMs: longTimeoutMs })).results,
-    optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>
-      call(operateRoutes.optionChoices, { params: { cluster, vmid, verb, option }, query: chosen }),
+      (
+        await call(operateRoutes.check, {
+          body: { cluster, steps: steps.map(toWireStep) },
+          timeoutMs: longTimeoutMs,
+        })
+      ).results,
+    optionChoices: ({ cluster, vmid }, operation, option, chosen = {}) =>
+      call(operateRoutes.optionChoices, {
+        params: { cluster, vmid, verb: operation, option },
+        query: chosen,
+      }),
     async run(runUuid) {
       try {
         return await call(intentRoutes.run, { params: { run_uuid: runUuid } });

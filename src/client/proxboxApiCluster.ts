@@ -29,7 +29,7 @@ export function toCluster(
   const { status, haStatus } = parts;
   const sectionOf = (section: SectionName): Section => {
     if (section === 'configNodes' || section === 'qdevice' || section === 'managerStatus')
-      return { state: 'notOffered', readAtMs: nowMs, error: null, droppedRows: 0 };
+      return { state: 'unsupported', readAtMs: nowMs, error: null, droppedRows: 0 };
     return toSection(parts[section], previous?.sections[section], nowMs);
   };
   const sections = Object.fromEntries(
@@ -53,7 +53,7 @@ export function toCluster(
     pveMajor: null,
     configVersion: status.state === 'read' ? status.value.version : (previous?.configVersion ?? null),
     freshness: computeFreshness(
-      haStatus.state === 'notOffered' ? sections.status : sections.haStatus,
+      haStatus.state === 'unsupported' ? sections.status : sections.haStatus,
       previous,
       nowMs,
     ),
@@ -71,18 +71,18 @@ export function toCluster(
         ),
     fencing: isHaFailed
       ? (previous?.fencing ?? { ...fencing, state: 'unknown' })
-      : haStatus.state === 'read' && !isHaComplete && fencing.state === 'notOffered'
+      : haStatus.state === 'read' && !isHaComplete && fencing.state === 'unsupported'
         ? { ...fencing, state: 'unknown' }
         : fencing,
     placementModel: 'unknown',
     endpoints: [],
     duplicateOf: null,
-    authority: null,
-    missingRights: null,
+    caFingerprint: null,
+    missingReadPrivileges: null,
     missingPrivileges: [],
     failedBackups: null,
     backups: null,
-    unaskedStops: [],
+    unexpectedStops: [],
     unexplainedStops: [],
     taskListError: null,
     missedStarts: [],
@@ -91,7 +91,7 @@ export function toCluster(
     delayedReplications: null,
     replicationTargets: [],
     replicationError: null,
-    certificateEndMs: null,
+    certificateExpiryMs: null,
     certificateNode: null,
     thresholds: defaultThresholds,
     acknowledgements: [],
@@ -138,7 +138,7 @@ const unreportedQuorum: Quorum = {
   margin: null,
   approximate: true,
   device: { state: 'unknown', votes: null, algorithm: null, host: null, rawState: null },
-  answeringNode: null,
+  respondingNode: null,
   provenance: { quorate: null, expectedVotes: null, votes: null, device: null },
   views: [],
 };
@@ -147,7 +147,7 @@ const unreportedMaster: HaMaster = {
   node: null,
   state: 'unknown',
   scheduler: 'unknown',
-  timestampS: null,
+  timestampSeconds: null,
   rawStatus: null,
 };
 
@@ -161,7 +161,7 @@ function toQuorum(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
     ...unreportedQuorum.provenance,
     quorate: row === undefined ? null : '/cluster/ha/status/current',
   };
-  const reported = { ...unreportedQuorum, answeringNode: row?.node ?? null, provenance };
+  const reported = { ...unreportedQuorum, respondingNode: row?.node ?? null, provenance };
   if (row?.quorate === false) return { ...reported, state: 'notQuorate' };
   if (mode === 'standalone')
     return { ...reported, state: 'standalone', provenance: { ...provenance, quorate: '/cluster/status' } };
@@ -179,7 +179,7 @@ function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster 
     state:
       keyword === 'active' || keyword === 'idle' ? keyword : (badTimestampStates.get(keyword) ?? 'unknown'),
     scheduler: method === 'static' || method === 'dynamic' ? method : text === null ? 'unknown' : 'basic',
-    timestampS: row.timestamp,
+    timestampSeconds: row.timestamp,
     rawStatus: row.status,
   };
 }
@@ -187,7 +187,7 @@ function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster 
 /** proxbox-api omits the armed state, but the row's status text starts with it. */
 function toFencing(row: HaStatusItem | undefined, previous: Cluster | undefined, nowMs: number): HaFencing {
   if (row === undefined)
-    return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
+    return { state: 'unsupported', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   const keyword = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
   const state =
     (['armed', 'standby', 'disarming', 'disarmed'] as const).find((candidate) => candidate === keyword) ??

@@ -106,7 +106,7 @@ export function toGuests(
         memoryBytes: row.mem,
         maxMemoryBytes: row.maxmem,
         maxDiskBytes: row.maxdisk,
-        ties: null,
+        localResources: null,
       },
     ];
   });

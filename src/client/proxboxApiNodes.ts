@@ -7,8 +7,8 @@ import { type ProxboxApiSections, rowsOrEmpty } from './proxboxApiSections.ts';
 /** Converts proxbox-api responses to node records. */
 
 /** The texts with which Proxmox marks a master or LRM status whose timestamp is too old or in the future. */
-export const badTimestampStates: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
-  ['old timestamp - dead?', 'silent'],
+export const badTimestampStates: ReadonlyMap<string, 'unresponsive' | 'clockDrift'> = new Map([
+  ['old timestamp - dead?', 'unresponsive'],
   ['detected time drift!', 'clockDrift'],
 ]);
 
@@ -36,7 +36,7 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
       watchdog === null || watchdog === 'active' || watchdog === 'standby' || watchdog === 'released'
         ? watchdog
         : 'unknown',
-    timestampS: row.timestamp,
+    timestampSeconds: row.timestamp,
     rawStatus: row.status,
   };
 }
@@ -84,13 +84,13 @@ export function toNodes(
         maxMemoryBytes: row?.maxmem ?? null,
         diskBytes: row?.disk ?? null,
         maxDiskBytes: row?.maxdisk ?? null,
-        uptimeS: row?.uptime ?? null,
+        uptimeSeconds: row?.uptime ?? null,
         votes: null,
         level: member.level,
         sslFingerprint: null,
         zfsCacheBytes: null,
         diskHealth: null,
-        lostSinceMs: member.online === false ? (previous?.lostSinceMs ?? nowMs) : null,
+        offlineSinceMs: member.online === false ? (previous?.offlineSinceMs ?? nowMs) : null,
         shutdownSinceMs: null,
         lastOnlineMs:
           member.online === false
@@ -124,7 +124,7 @@ export function lastKnownNodes(
       online: null,
       status: row.status,
       haState: row.hastate,
-      lostSinceMs: row.status === 'offline' ? (node.lostSinceMs ?? nowMs) : null,
+      offlineSinceMs: row.status === 'offline' ? (node.offlineSinceMs ?? nowMs) : null,
     };
   });
 }

@@ -52,7 +52,7 @@ export function toRules(name: string, rules: readonly HaWireRule[]): HaRule[] {
         comment: rule.comment,
         order: null,
         errors: {},
-        conflictsTold: false,
+        reportsConflicts: false,
         fromGroup: null,
         digest: null,
       },

@@ -55,7 +55,7 @@ export async function pollProxboxApi(
     capabilities: {
       version: parsedVersion.success ? parsedVersion.data.version : null,
       fleet: false,
-      ha: summary.state !== 'notOffered',
+      ha: summary.state !== 'unsupported',
     },
   };
 }
@@ -73,7 +73,7 @@ async function readAll(client: HttpClient, endpoints: ProxboxApiEndpoints): Prom
   const first = await readOnce(client, endpoints);
   const failure = failureOf(first.responses);
   if (failure === null) return first;
-  if (rejectionCodes.has(failure.code) || failure.code === 'notOffered') throw new ClientError(failure);
+  if (rejectionCodes.has(failure.code) || failure.code === 'unsupported') throw new ClientError(failure);
   try {
     await endpoints.probeAll(client);
   } catch (error) {
@@ -112,12 +112,12 @@ function failureOf({ summary, status, resources }: ProxboxApiResponses): FleetEr
   const rejection = errors.find(({ code }) => rejectionCodes.has(code));
   if (rejection !== undefined) return rejection;
   if (responses.some(({ state }) => state === 'read')) return null;
-  return errors[0] ?? fleetError('notOffered', clientMessages.noSupportedRoutes());
+  return errors[0] ?? fleetError('unsupported', clientMessages.noSupportedRoutes());
 }
 
 /**
  * Builds guest details from the stored records, for a server without guest routes. The other parts are marked as
- * `notOffered`.
+ * `unsupported`.
  */
 export function proxboxApiGuestDetail(
   store: FleetStore,
@@ -126,7 +126,7 @@ export function proxboxApiGuestDetail(
   timeframe: LoadTimeframe,
   clock: Clock,
 ): GuestDetail {
-  const notOffered = fleetError('notOffered', clientMessages.notProvided());
+  const unsupported = fleetError('unsupported', clientMessages.notProvided());
   const resources = [...store.idsOf(cluster, 'resources')].map((id) => store.list('resources').get(id));
   const resource = resources.find((candidate) => candidate?.vmid === vmid) ?? null;
   const rules = [...store.idsOf(cluster, 'rules')].flatMap((id) => store.list('rules').get(id) ?? []);
@@ -140,16 +140,16 @@ export function proxboxApiGuestDetail(
     rules: resource === null ? [] : rules.filter((rule) => rule.resources.includes(resource.sid)),
     config: null,
     pending: null,
-    configError: notOffered,
+    configError: unsupported,
     status: null,
-    statusError: notOffered,
+    statusError: unsupported,
     snapshots: null,
-    snapshotsError: notOffered,
+    snapshotsError: unsupported,
     tasks: [],
-    tasksError: notOffered,
+    tasksError: unsupported,
     load: [],
     loadTimeframe: timeframe,
-    loadError: notOffered,
+    loadError: unsupported,
   };
 }
 
@@ -167,7 +167,7 @@ async function fetchRoute<T>(
     return read(await get(client, request));
   } catch (error) {
     const failure = toFleetError(error);
-    return failure.code === 'notOffered' ? { state: 'notOffered' } : { state: 'failed', error: failure };
+    return failure.code === 'unsupported' ? { state: 'unsupported' } : { state: 'failed', error: failure };
   }
 }
 

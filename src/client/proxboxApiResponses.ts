@@ -17,7 +17,7 @@ import { clientMessages } from './clientMessages.ts';
 /** The result of a proxbox-api request: the value with its number of unparsable rows, or the reason why there is none. */
 export type RouteResult<T> =
   | { readonly state: 'read'; readonly value: T; readonly dropped: number }
-  | { readonly state: 'notOffered' }
+  | { readonly state: 'unsupported' }
   | { readonly state: 'failed'; readonly error: FleetError };
 
 /** The lists of the HA summary. A list is `null` if the server does not provide it. */

@@ -150,7 +150,7 @@ function extractHaList<List extends HaListName>(
   const problem = sectionError(list, name, summary.value);
   if (problem !== null) return failed('internal', problem);
   const reported = summary.value[list];
-  if (reported === null) return { state: 'notOffered' };
+  if (reported === null) return { state: 'unsupported' };
   const rows = rowsOf<HaRow<List>>(reported.rows, name);
   if (rows.length === 0 && haStatus.state === 'failed' && summary.value.errors === null) return haStatus;
   const unnamed = reported.rows.filter((row) => row.cluster_name === null).length;
@@ -188,8 +188,8 @@ function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: str
 export function toSection(part: RouteResult<unknown>, previous: Section | undefined, nowMs: number): Section {
   if (part.state === 'read')
     return { state: 'read', readAtMs: nowMs, error: null, droppedRows: part.dropped };
-  if (part.state === 'notOffered')
-    return { state: 'notOffered', readAtMs: nowMs, error: null, droppedRows: 0 };
+  if (part.state === 'unsupported')
+    return { state: 'unsupported', readAtMs: nowMs, error: null, droppedRows: 0 };
   const previousError = previous?.state === 'failed' ? previous.error : null;
   const sinceMs = previousError?.code === part.error.code ? (previousError.sinceMs ?? nowMs) : nowMs;
   return {

@@ -55,9 +55,9 @@ export function proxboxApiToFleet(
     const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
     records.clusters.push({
       ...toCluster(name, parts, previous, nowMs),
-      missingRights: isListComplete
+      missingReadPrivileges: isListComplete
         ? privilegesFromHiddenGuests(resources, guests)
-        : (previous?.missingRights ?? null),
+        : (previous?.missingReadPrivileges ?? null),
     });
     records.groups.push(
       ...(parts.haGroups.state === 'failed'

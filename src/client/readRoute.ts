@@ -9,7 +9,7 @@ import type { HttpClient } from './httpClient.ts';
 const readTimeoutMs = 15_000;
 
 /**
- * Returns the raw body of a GET route. Rejects with `ClientError`, with the code `notOffered` if the route does not
+ * Returns the raw body of a GET route. Rejects with `ClientError`, with the code `unsupported` if the route does not
  * exist.
  */
 export async function readText(

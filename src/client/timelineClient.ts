@@ -23,7 +23,7 @@ export interface EventsQuery extends EventsFilter {
 const exportTimeoutMs = 60_000;
 
 /**
- * Returns one page of a server's timeline, newest first. Rejects with `ClientError` (`notOffered` if there is no
+ * Returns one page of a server's timeline, newest first. Rejects with `ClientError` (`unsupported` if there is no
  * timeline).
  */
 export async function readEvents(client: HttpClient, query: EventsQuery): Promise<FleetEvents> {

@@ -46,7 +46,7 @@ export const alarmRoutes = {
     }),
     reply: z.object({
       /** `memory`: there is no store, so the history is lost on restart. */
-      kept: openEnum(['store', 'memory']),
+      persistence: openEnum(['store', 'memory']),
       retentionDays: lenientNumber,
       /** Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed. */
       alarms: lenientRows(

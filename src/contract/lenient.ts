@@ -1,13 +1,20 @@
 import * as z from 'zod';
+import { withOutputSchema } from './outputSchemas.ts';
+import { type WireValues, wireEnum } from './wireNames.ts';
 
 /** Schema helpers that tolerate missing, invalid and unrecognized values from other versions. */
 
 /**
  * An enum that tolerates other versions of the product. An unrecognized value becomes `unknown`, so that one new
  * value cannot invalidate a whole response.
+ *
+ * @param wireValues the values that have another name on the wire.
  */
-export function openEnum<const Values extends readonly string[]>(values: Values) {
-  return z.enum([...values, 'unknown'] as [...Values, 'unknown']).catch('unknown');
+export function openEnum<const Values extends readonly string[]>(
+  values: Values,
+  wireValues: WireValues<Values[number]> = {},
+) {
+  return wireEnum([...values, 'unknown'] as [...Values, 'unknown'], wireValues).catch('unknown');
 }
 
 /** Scalars that become `null` ("not reported") if they are missing or have the wrong type. */
@@ -32,22 +39,6 @@ export function parseRows<T>(schema: z.ZodType<T>, value: unknown): ParsedRows<T
     else dropped += 1;
   }
   return { rows, dropped };
-}
-
-const outputSchemas = new WeakMap<object, z.ZodType>();
-
-/** Declares what a transform returns, which a JSON Schema generator cannot derive. Parsing does not use `output`. */
-export function withOutputSchema<Schema extends z.ZodType>(
-  schema: Schema,
-  output: z.ZodType<z.output<Schema>>,
-): Schema {
-  outputSchemas.set(schema, output);
-  return schema;
-}
-
-/** Returns the schema that {@link withOutputSchema} declared for a transform, if any. */
-export function outputSchemaOf(schema: object): z.ZodType | undefined {
-  return outputSchemas.get(schema);
 }
 
 /** A list field that is parsed with {@link parseRows}. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { netboxContractMessages } from './netboxContractMessages.ts';
+import { wireName } from './wireNames.ts';
 
 /** Schemas of the report on a NetBox comparison or sync. */
 
@@ -18,7 +19,7 @@ export const netboxChangeSchema = z.object({
   netboxId: lenientNumber,
   /** Its page in NetBox. */
   url: lenientText,
-  reason: z.string(),
+  reason: wireName('why', z.string()),
   /** True if the change marks or deletes an orphaned VM. */
   isSweep: z.boolean().catch(false).optional(),
   /** Values as display text. `before` is `null` for a new object. */
@@ -38,7 +39,7 @@ export const netboxPossibleMatchSchema = z.object({
   /** Display text about the object's origin. */
   origin: z.string().catch(netboxContractMessages.defaultOrigin()),
   /** The number of objects that cannot be synced until the user accepts or rejects this match. */
-  waiting: z.number().catch(0),
+  blockedCount: wireName('waiting', z.number().catch(0)),
   /** `name` of a possible match that has to be adopted first, or together with this one. */
   after: lenientText.optional(),
   /** The changes that adopting would cause. */
@@ -60,7 +61,7 @@ export const netboxOrphanSchema = z.object({
   /** The objects that NetBox would delete along with the VM. Listed in dry runs and for marked VMs. */
   deletes: z.array(z.string()).catch([]).optional(),
   /** The VM's IP addresses that have user-entered data. Deleting the VM only unassigns them. */
-  keeps: z.array(z.string()).catch([]).optional(),
+  retainedAddresses: wireName('keeps', z.array(z.string()).catch([]).optional()),
 });
 
 export type NetBoxOrphan = z.infer<typeof netboxOrphanSchema>;
@@ -80,18 +81,23 @@ export const netboxReportSchema = z.object({
   changes: lenientRows(netboxChangeSchema),
   /** The number of objects that were up to date. */
   unchanged: z.number(),
-  /** Objects that could not be read or written, with the reason in `why`. `cluster` is `null` for shared objects. */
-  failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
+  /** Objects that could not be read or written, with the reason in `reason`. `cluster` is `null` for shared objects. */
+  failed: lenientRows(
+    z.object({ object: z.string(), cluster: lenientText, reason: wireName('why', z.string()) }),
+  ),
   /** Possible matches: existing NetBox objects that are not updated until a user adopts them. */
-  questions: lenientRows(netboxPossibleMatchSchema),
+  possibleMatches: wireName('questions', lenientRows(netboxPossibleMatchSchema)),
   /** Orphaned VMs: NetBox VMs whose guests no longer exist. */
-  gone: lenientRows(netboxOrphanSchema),
+  orphans: wireName('gone', lenientRows(netboxOrphanSchema)),
   /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
   sweepCode: lenientText,
-  /** Clusters that were skipped because their data was unavailable. `why` is the reason. */
-  unreadClusters: lenientRows(z.object({ cluster: z.string(), why: z.string() })),
+  /** Clusters that were skipped because their data was unavailable. `reason` is the reason. */
+  skippedClusters: wireName(
+    'unreadClusters',
+    lenientRows(z.object({ cluster: z.string(), reason: wireName('why', z.string()) })),
+  ),
   /** Informational notes about the run, as sentences. */
-  remarks: z.array(z.string()).catch([]),
+  notes: wireName('remarks', z.array(z.string()).catch([])),
   requests: z.object({ reads: z.number(), writes: z.number() }),
   durationMs: z.number(),
 });

@@ -3,6 +3,7 @@ import { lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { netboxObjectsSchema } from './netboxObjects.ts';
 import { netboxReportSchema } from './netboxReport.ts';
 import { noParams, noQuery, route } from './routes.ts';
+import { wireName } from './wireNames.ts';
 
 /** Route definitions for the NetBox sync. */
 
@@ -16,7 +17,7 @@ export const netboxStateSchema = z.object({
       step: openEnum(['waiting', 'clusters', 'guests', 'netbox', 'writing']),
       done: z.number(),
       /** The total, or `null` while it is unknown. */
-      of: lenientNumber,
+      total: wireName('of', lenientNumber),
     })
     .nullable()
     .catch(null),
@@ -27,7 +28,7 @@ export const netboxStateSchema = z.object({
   /** Epoch milliseconds; `null` without a schedule. */
   nextUpdateAtMs: lenientNumber,
   /** When the last finished plugin job wrote to NetBox, in epoch milliseconds. */
-  pluginWroteAtMs: lenientNumber.optional(),
+  lastPluginWriteMs: wireName('pluginWroteAtMs', lenientNumber.optional()),
 });
 export type NetBoxState = z.infer<typeof netboxStateSchema>;
 

@@ -29,7 +29,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Runs an operation on guests or nodes, after confirmation. */
   z.strictObject({
     kind: z.literal('operate'),
-    verb: z.enum(operationNames),
+    operation: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
   }),
   /** Edits a setting of a guest, or the tags of several, through a plan. `disk` names the disk to resize. */
@@ -56,7 +56,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('connection'),
     connectionId: z.string().max(100),
-    verb: z.enum([
+    command: z.enum([
       'test',
       'edit',
       'updateKey',

@@ -1,5 +1,16 @@
-import type { AlarmUpdate } from './model/alarmUpdate.ts';
-import type { FleetBegin, FleetDelta, FleetHeartbeat, FleetPart, FleetSnapshot } from './model/fleet.ts';
+import { type AlarmUpdate, alarmUpdateSchema } from './model/alarmUpdate.ts';
+import {
+  type FleetBegin,
+  type FleetDelta,
+  type FleetHeartbeat,
+  type FleetPart,
+  type FleetSnapshot,
+  fleetBeginSchema,
+  fleetDeltaSchema,
+  fleetHeartbeatSchema,
+  fleetPartSchema,
+  fleetSnapshotSchema,
+} from './model/fleet.ts';
 
 /**
  * The events of `GET /fleet/stream`. Each has `id: <epoch>.<seq>`. A client that reconnects with `Last-Event-ID`
@@ -23,6 +34,16 @@ export const snapshotHeader = 'x-proxbox-snapshot';
 export const snapshotInParts = 'parts';
 
 export type FleetStreamEventName = keyof FleetStreamEvents;
+
+/** The schema of each event's data. */
+export const fleetStreamSchemas = {
+  snapshot: fleetSnapshotSchema,
+  begin: fleetBeginSchema,
+  part: fleetPartSchema,
+  delta: fleetDeltaSchema,
+  heartbeat: fleetHeartbeatSchema,
+  alarms: alarmUpdateSchema,
+} as const satisfies Record<FleetStreamEventName, unknown>;
 
 /** Formats a stream position for the `id:` field. */
 export function formatEventId(epoch: string, seq: number): string {

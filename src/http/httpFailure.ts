@@ -18,7 +18,7 @@ export type HttpFailureCode =
   | 'secretUnavailable'
   | 'rateLimited'
   | 'lockedOut'
-  | 'notOffered'
+  | 'unsupported'
   | 'nodeUnreachable'
   | 'httpError'
   | 'redirected'
@@ -41,7 +41,7 @@ export interface PresentedCertificate {
 
 export interface HttpFailureDetails {
   readonly httpStatus?: number;
-  readonly retryAfterS?: number;
+  readonly retryAfterSeconds?: number;
   readonly certificate?: PresentedCertificate | null;
   readonly expectedFingerprint?: string;
   readonly cause?: unknown;
@@ -54,7 +54,7 @@ export class HttpFailure extends Error {
   readonly endpoint: string;
   readonly httpStatus: number | null;
   /** Seconds to wait before retrying, as requested by the server. */
-  readonly retryAfterS: number | null;
+  readonly retryAfterSeconds: number | null;
   readonly certificate: PresentedCertificate | null;
   readonly expectedFingerprint: string | null;
 
@@ -64,7 +64,7 @@ export class HttpFailure extends Error {
     this.code = code;
     this.endpoint = endpoint;
     this.httpStatus = details.httpStatus ?? null;
-    this.retryAfterS = details.retryAfterS ?? null;
+    this.retryAfterSeconds = details.retryAfterSeconds ?? null;
     this.certificate = details.certificate ?? null;
     this.expectedFingerprint = details.expectedFingerprint ?? null;
   }

@@ -133,14 +133,14 @@ export function parseHaStatusText(text: string): HaStatusText | null {
   };
 }
 
-export type MasterState = 'active' | 'idle' | 'silent' | 'clockDrift' | 'unknown';
+export type MasterState = 'active' | 'idle' | 'unresponsive' | 'clockDrift' | 'unknown';
 
 /** A Map, because a key such as `constructor` would match an object's prototype. */
 const masterStates: ReadonlyMap<string, MasterState> = new Map(
   Object.entries({
     active: 'active',
     idle: 'idle',
-    'old timestamp - dead?': 'silent',
+    'old timestamp - dead?': 'unresponsive',
     'detected time drift!': 'clockDrift',
   } satisfies Record<string, MasterState>),
 );
@@ -167,7 +167,7 @@ export type LrmState =
   | 'restarting'
   | 'shuttingDown'
   | 'disarmed'
-  | 'silent'
+  | 'unresponsive'
   | 'clockDrift'
   | 'unreadable'
   | 'unknown';
@@ -185,7 +185,7 @@ const lrmStates: ReadonlyMap<string, LrmState> = new Map(
     'reboot mode': 'restarting',
     'shutdown mode': 'shuttingDown',
     'disarm mode': 'disarmed',
-    'old timestamp - dead?': 'silent',
+    'old timestamp - dead?': 'unresponsive',
     'detected time drift!': 'clockDrift',
     'unable to read lrm status': 'unreadable',
   } satisfies Record<string, LrmState>),

@@ -257,7 +257,7 @@ export class PveClient implements PveEndpoint {
     const { failure } = this.#loginFailure;
     return new HttpFailure('unauthorized', this.endpoint, failure.message, {
       ...(failure.httpStatus === null ? {} : { httpStatus: failure.httpStatus }),
-      retryAfterS: Math.ceil(remainingMs / 1000),
+      retryAfterSeconds: Math.ceil(remainingMs / 1000),
     });
   }
 

@@ -18,7 +18,7 @@ const notExecutedCodes: ReadonlySet<HttpFailureCode> = new Set([
   'rateLimited',
   'lockedOut',
   'secretUnavailable',
-  'notOffered',
+  'unsupported',
   'redirected',
 ]);
 

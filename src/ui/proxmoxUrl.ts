@@ -4,7 +4,7 @@ import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 export function proxmoxUrl(model: FleetModel, id: string): string | null {
   const clusterId = model.clusterIdOf(id);
   const endpoints = clusterId === undefined ? [] : (model.cluster(clusterId)?.endpoints ?? []);
-  const endpoint = endpoints.find((candidate) => candidate.state === 'answering') ?? endpoints[0];
+  const endpoint = endpoints.find((candidate) => candidate.state === 'responding') ?? endpoints[0];
   return endpoint === undefined ? null : `${endpoint.url}/${urlFragment(model, id)}`;
 }
 

@@ -9,7 +9,7 @@ import type { Figure } from './figure.ts';
 import { waitForFreshData } from './waitForFreshData.ts';
 
 /** How long healthy clusters are monitored for failures, in seconds. The documented figure uses 600. */
-const watchedS = Number(process.env.BENCH_WATCH_S ?? 30);
+const watchedSeconds = Number(process.env.BENCH_WATCH_S ?? 30);
 
 /** Starts an aggregator with default settings that polls continuously. */
 async function read(simulator: Simulator) {
@@ -80,11 +80,11 @@ async function measureHealthy(): Promise<Figure> {
       ])
         if (error !== null) failures.add(`${key} ${error.code} ${error.sinceMs}`);
   });
-  await pause(watchedS * 1000);
+  await pause(watchedSeconds * 1000);
   watching.dispose();
   await stop();
   return {
-    name: `failures reported of 10 healthy clusters × 100 guests in ${watchedS} s`,
+    name: `failures reported of 10 healthy clusters × 100 guests in ${watchedSeconds} s`,
     value: failures.size,
     unit: '',
     goal: 0,

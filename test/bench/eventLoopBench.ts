@@ -10,6 +10,7 @@ import type { OpenPage } from '../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
 import { watchPage } from '../../src/ui/pages/pageUpdates.ts';
 import { buildError, buildOfflineNode } from '../support/fleetBuilders.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { watchEventLoop } from './eventLoopWatch.ts';
 import type { Figure } from './figure.ts';
 import { createLargeFleet } from './largeFleet.ts';
@@ -44,7 +45,7 @@ export async function measureEventLoop(): Promise<Figure[]> {
     'opening Guests': () => showPage(openGuestsPage, '{"preset":"topCpu"}', model, disposables),
     'a change of permissions': () =>
       model.setPermissions('bench', {
-        me: meSchema.parse({ permissions: ['operate_guests'], writable_clusters: keys }),
+        me: parseResponse(meSchema, { permissions: ['operate_guests'], writable_clusters: keys }),
         supportsChanges: true,
         connectionName: 'bench',
         clusterNameOf: (key) => key,

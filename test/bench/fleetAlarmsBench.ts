@@ -6,6 +6,7 @@ import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
 import { apiKeyHeader } from '../../src/contract/routes.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { startWebhookReceiver } from '../support/notifications/webhookReceiver.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import type { Figure } from './figure.ts';
 import { timeNodeSwitch } from './nodeSwitch.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
@@ -17,7 +18,7 @@ const size = { clusters, nodes: 5, guests: 1_000, ha: 500, latencyMs: 20 };
 /** Long enough for the first timeline to be stored, and for delayed alarms to be raised. */
 const warmUpMs = 150_000;
 const windowMs = 60_000;
-const roundS = 5;
+const roundSeconds = 5;
 const outageCount = 3;
 
 /** Measures an aggregator that monitors a large fleet on its own, with a store and a webhook channel. */
@@ -45,7 +46,7 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
     });
     const text = await reply.text();
     const replyMs = performance.now() - startedMs;
-    const { alarms } = alarmRoutes.alarms.reply.parse(JSON.parse(text));
+    const { alarms } = parseResponse(alarmRoutes.alarms.reply, JSON.parse(text));
     const metrics = await fetch(`${server.url}/metrics`, { headers: { [apiKeyHeader]: benchKey } });
     const ages = [...(await metrics.text()).matchAll(/^proxbox_cluster_data_age_seconds\{.*\} (.+)$/gm)];
     const { admin } = fleet.ready as Pick<Simulator, 'admin'>;
@@ -63,8 +64,8 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
     }
     return [
       {
-        name: `${clusters} clusters × 1,000 guests with alarms and a channel: CPU per ${roundS}s`,
-        value: ((after.cpuMs - before.cpuMs) / (after.atMs - before.atMs)) * roundS,
+        name: `${clusters} clusters × 1,000 guests with alarms and a channel: CPU per ${roundSeconds}s`,
+        value: ((after.cpuMs - before.cpuMs) / (after.atMs - before.atMs)) * roundSeconds,
         unit: 's',
         goal: 1.5,
       },

@@ -2,6 +2,7 @@ import http from 'node:http';
 import { loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startMeasured, startServer } from './size/fleet.ts';
 
@@ -69,7 +70,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
     // Usage is reported once per second, so the interval between two reports is used instead of this loop's duration.
     const after = server.usage();
     const reply = await timeRequest(`${server.url}/fleet`);
-    const { clusters, guests: known } = fleetSnapshotSchema.parse(JSON.parse(reply.text));
+    const { clusters, guests: known } = parseResponse(fleetSnapshotSchema, JSON.parse(reply.text));
     // The median is used, because a poll that coincided with this large response reports an extra second.
     const intervals = clusters.map(({ freshness }) => freshness.intervalMs ?? 0).sort((a, b) => a - b);
     const intervalMs = intervals[Math.floor(intervals.length / 2)] ?? Number.NaN;
@@ -98,7 +99,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
       },
       {
         name: '  configurations of HA guests that were read by then',
-        value: known.filter(({ ties: loadedConfigs }) => loadedConfigs !== null).length,
+        value: known.filter(({ localResources: loadedConfigs }) => loadedConfigs !== null).length,
         unit: '',
       },
       {

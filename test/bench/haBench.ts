@@ -5,8 +5,8 @@ import type { Figure } from './figure.ts';
 const nodes = 5;
 const services = 50;
 /** The length of one simulation run in virtual seconds. A day takes several runs. */
-const runS = 10_000;
-const dayS = 24 * 3600;
+const runSeconds = 10_000;
+const daySeconds = 24 * 3600;
 
 /** Measures the simulation of one day of a five-node cluster with occasional node failures. */
 export async function measureHaEngine(): Promise<Figure[]> {
@@ -31,11 +31,11 @@ export async function measureHaEngine(): Promise<Figure[]> {
   });
   const start = performance.now();
   let seconds = 0;
-  while (seconds < dayS) {
+  while (seconds < daySeconds) {
     const sim = new ClusterSim(scenario);
     sim.run();
-    if (sim.nowS < runS / 2) throw new Error(`the run ended after ${sim.nowS} s`);
-    seconds += sim.nowS;
+    if (sim.nowSeconds < runSeconds / 2) throw new Error(`the run ended after ${sim.nowSeconds} s`);
+    seconds += sim.nowSeconds;
   }
   return [
     {

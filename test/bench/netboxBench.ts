@@ -66,7 +66,7 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
     const first = await update(simulator, netbox);
     const writingMs = writing.stop();
     const [rejected] = first.failed;
-    if (rejected !== undefined) throw new Error(`NetBox refused ${rejected.object}: ${rejected.why}`);
+    if (rejected !== undefined) throw new Error(`NetBox refused ${rejected.object}: ${rejected.reason}`);
     const again = await update(simulator, netbox);
     const guest = [...(simulator.world.clusters.get('lab')?.world.guests.values() ?? [])][0];
     if (guest === undefined) throw new Error('the demo has guests');

@@ -60,7 +60,7 @@ async function updateWithSync(clusters: readonly SimulatedCluster[]): Promise<Me
         token,
         callDeadlineMs: 600_000,
       });
-      if (failed.length > 0) throw new Error(`NetBox refused ${failed[0]?.object}: ${failed[0]?.why}`);
+      if (failed.length > 0) throw new Error(`NetBox refused ${failed[0]?.object}: ${failed[0]?.reason}`);
       updates.push({
         seconds: durationMs / 1_000,
         requests: requests.reads + requests.writes,

@@ -13,7 +13,7 @@ export async function waitForFreshData(
 ): Promise<string> {
   for (;;) {
     const { quorum, freshness } = collector.snapshot().clusters[cluster] ?? {};
-    const node = quorum?.answeringNode ?? null;
+    const node = quorum?.respondingNode ?? null;
     if (node !== null && node !== exceptNode && (freshness?.lastSuccessMs ?? 0) > sinceMs) return node;
     await pause(10);
   }

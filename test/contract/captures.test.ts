@@ -8,6 +8,7 @@ import { emptyMetadata } from '../../src/aggregator/model/recordInputs.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
 import { toPartResult } from '../support/readings.ts';
 
@@ -26,7 +27,7 @@ function toReading(list: PveListName, response: unknown): ListResult {
   const text =
     typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
-  if (/not implemented|no such|501/i.test(text)) return { state: 'notOffered' };
+  if (/not implemented|no such|501/i.test(text)) return { state: 'unsupported' };
   if (typeof response === 'object' && response !== null && text === '') return toPartResult(list, response);
   return {
     state: 'failed',
@@ -36,7 +37,7 @@ function toReading(list: PveListName, response: unknown): ListResult {
       httpStatus: 500,
       endpoint: null,
       sinceMs: 0,
-      retryAfterS: null,
+      retryAfterSeconds: null,
       certificate: null,
       expectedFingerprint: null,
     },
@@ -88,7 +89,11 @@ function replay(file: URL): void {
 }
 
 function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: string): void {
-  assert.deepEqual(fleetRecordsSchema.parse(records), records, `${where}: the records match the contract`);
+  assert.deepEqual(
+    parseResponse(fleetRecordsSchema, records),
+    records,
+    `${where}: the records match the contract`,
+  );
   if (!Array.isArray(frame.rows)) return;
   const quorum = frame.rows.find((row) => row.type === 'quorum');
   const [cluster] = records.clusters;
@@ -116,7 +121,7 @@ function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: st
       assert.notEqual(cluster?.fencing.state, 'unknown', `${where}: ${String(row.status)}`);
   }
   if (!frame.rows.some((row) => row.type === 'fencing'))
-    assert.equal(cluster?.fencing.state, 'notOffered', where);
+    assert.equal(cluster?.fencing.state, 'unsupported', where);
 }
 
 describe('recorded Proxmox responses', () => {

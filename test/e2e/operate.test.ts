@@ -158,7 +158,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.quickInput().getByLabel(guestOperationMessages.snapshotWithRam()).click();
     await waitUntil(
       'the snapshot with RAM',
-      () => [...guest(103).snapshots.values()].some(({ withMemory }) => withMemory),
+      () => [...guest(103).snapshots.values()].some(({ includesMemory }) => includesMemory),
       waitMs,
     );
   });

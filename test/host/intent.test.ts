@@ -307,7 +307,7 @@ describe('intent documents in a real extension host', () => {
     await views.poller.refresh();
     const [request] = views.poller.snapshot('intent')?.requests ?? [];
     assert.ok(request, JSON.stringify(views.poller.snapshots));
-    assert.equal(request.may?.approve.allowed, false);
+    assert.equal(request.allowedActions?.approve.allowed, false);
     await withStubbedPrompt(
       'showErrorMessage',
       (message) => assert.match(String(message), messagePattern(approvalRequestMessages.ownRequest)),

@@ -1,6 +1,7 @@
 // Runs the host suite in a real extension host: starts the editor server on loopback with its test driver, and opens the
 // workbench in a browser, which loads this extension and the bundled tests from their folders.
 // Usage: node test/host/run.ts [--oldest] [--grep TEXT]
+import { notificationSettingOf } from '../../src/extension/notifications/notificationSettingOf.ts';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,7 +18,7 @@ import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
 
 /** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
 const notificationsOff = Object.fromEntries(
-  notificationKinds.map((kind) => [`proxbox.notifications.${kind}`, false]),
+  notificationKinds.map((kind) => [`proxbox.${notificationSettingOf(kind)}`, false]),
 );
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;

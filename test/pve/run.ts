@@ -102,10 +102,10 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
 async function checkCoverage(labs: readonly Lab[]): Promise<void> {
   if (selected.length > 0 || flags.grep !== undefined || interruption.signal.aborted) return;
   await check('every operation has succeeded in a test, or its test was skipped', () => {
-    const isCovered = (verb: string): boolean =>
-      labs.some((lab) => lab.aggregator.succeeded.has(verb) || lab.skippedOperations.has(verb));
+    const isCovered = (operation: string): boolean =>
+      labs.some((lab) => lab.aggregator.succeeded.has(operation) || lab.skippedOperations.has(operation));
     assert.deepEqual(
-      operationNames.filter((verb) => !isCovered(verb)),
+      operationNames.filter((operation) => !isCovered(operation)),
       [],
     );
   });

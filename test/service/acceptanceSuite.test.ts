@@ -71,7 +71,7 @@ describe('safeguards of the acceptance suite', () => {
   });
 
   it('sends no operation for a guest that it did not create', async () => {
-    await assert.rejects(lab.aggregator.run([{ verb: 'stop', vmid: 100 }]), assert.AssertionError);
+    await assert.rejects(lab.aggregator.run([{ operation: 'stop', vmid: 100 }]), assert.AssertionError);
   });
 
   it('removes the guests, clones and backups of a run, and nothing else', async () => {

@@ -9,12 +9,13 @@ import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/flee
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { staticHeadline } from '../../src/domain/alarms/alarmText.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, serviceKey, startService, until } from './harness.ts';
 
 async function readAlarms(service: Service, query = ''): Promise<FleetAlarm[]> {
   const { status, body } = await service.ask(`/fleet/alarms${query}`);
   assert.equal(status, 200);
-  return alarmRoutes.alarms.reply.parse(body).alarms;
+  return parseResponse(alarmRoutes.alarms.reply, body).alarms;
 }
 
 /** Connects the extension's model to the stream. It runs no predictions, so some alarms can come only from the server. */
@@ -69,11 +70,12 @@ describe('the alarms of an aggregator', () => {
       alarms: [{ id: 'nodeLost node:lab/pve3', endedMs: null }],
       next: null,
     });
-    const first = alarmRoutes.alarmHistory.reply.parse(
+    const first = parseResponse(
+      alarmRoutes.alarmHistory.reply,
       (await service.ask('/fleet/alarms/history?limit=1')).body,
     );
     const older = await service.ask(`/fleet/alarms/history?limit=1&before=${first.next}`);
-    assert.notDeepEqual(alarmRoutes.alarmHistory.reply.parse(older.body).alarms, first.alarms);
+    assert.notDeepEqual(parseResponse(alarmRoutes.alarmHistory.reply, older.body).alarms, first.alarms);
     assert.equal((await service.ask('/fleet/alarms/history?before=x')).status, 422);
   });
 
@@ -93,9 +95,9 @@ describe('the alarms of an aggregator', () => {
         summary: 'Disk full',
       };
       service.alarms.setOwnAlarms('test', [
-        fleetAlarmSchema.parse({ ...own, severity: 'warning', sinceMs: 1 }),
+        parseResponse(fleetAlarmSchema, { ...own, severity: 'warning', sinceMs: 1 }),
       ]);
-      await until(() => all.model.alarms.all().some(({ kind }) => kind === 'noSpare'));
+      await until(() => all.model.alarms.all().some(({ kind }) => kind === 'noFailureTolerance'));
       await eventually(
         () => readAlarms(service),
         (served) =>

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type FleetBackups, fleetBackupsSchema } from '../../src/contract/model/backupCoverage.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { type Service, startService } from './harness.ts';
 
 describe('GET /fleet/backups', () => {
@@ -12,7 +13,7 @@ describe('GET /fleet/backups', () => {
   /** Repeats the request until nothing is still being read. */
   async function read(query = ''): Promise<FleetBackups> {
     for (;;) {
-      const reply = fleetBackupsSchema.parse((await service.ask(`/fleet/backups${query}`)).body);
+      const reply = parseResponse(fleetBackupsSchema, (await service.ask(`/fleet/backups${query}`)).body);
       const isRead = reply.guests.every(
         ({ state, snapshots, storages }) =>
           state !== 'unknown' && snapshots !== null && storages.every(({ content }) => content !== 'unknown'),
@@ -32,7 +33,7 @@ describe('GET /fleet/backups', () => {
     );
     const database = guests.find(({ cluster, vmid }) => cluster === 'lab' && vmid === 103);
     assert.deepEqual(
-      database?.snapshots?.map(({ name, ageS }) => [name, Math.floor((ageS ?? 0) / 3_600 + 0.1)]),
+      database?.snapshots?.map(({ name, ageSeconds }) => [name, Math.floor((ageSeconds ?? 0) / 3_600 + 0.1)]),
       [
         ['before-upgrade', 50],
         ['nightly', 9],

@@ -5,6 +5,7 @@ import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { cephMessages } from '../../src/ha/ceph/cephMessages.ts';
 import type { SimCeph } from '../../src/simulator/world/cephModel.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { eventually, type Service, serviceKey, startService } from './harness.ts';
 import { startIntentService } from './intentHarness.ts';
 
@@ -56,7 +57,7 @@ describe('the drain plan on Ceph', () => {
       const warning = messagePattern(cephMessages.monitorsLoseQuorum, { left: 2, total: 5, needed: 3 });
       await eventually(
         () => service.request('mira', 'GET', '/operate/clusters/prod/nodes/px-01/drain'),
-        ({ body }) => drainPlanSchema.parse(body).warnings.some((text) => warning.test(text)),
+        ({ body }) => parseResponse(drainPlanSchema, body).warnings.some((text) => warning.test(text)),
       );
     } finally {
       await service.stop();

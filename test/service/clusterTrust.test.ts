@@ -100,7 +100,7 @@ describe('nodes with individual certificates', () => {
       };
     });
     service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', false, nowMs));
-    const { nodes, authority, error } = await addresses();
+    const { nodes, ca: authority, error } = await addresses();
     const simulated = service.simulator.clusters[0];
     assert.equal(error, null);
     assert.deepEqual(

@@ -43,10 +43,10 @@ describe('guest, storage and task details', () => {
     const { storages } = await ask('/fleet', fleetSnapshotSchema);
     const shared = storages.filter(({ node }) => node === null);
     assert.ok(shared.length > 0 && storages.length > shared.length);
-    for (const { usedRatio, maxBytes, type, silentNodes } of storages) {
+    for (const { usedRatio, maxBytes, type, unresponsiveNodes } of storages) {
       assert.ok(usedRatio !== null && usedRatio > 0 && usedRatio < 1);
       assert.ok(maxBytes !== null && maxBytes > 2 ** 30 && type !== null);
-      assert.deepEqual(silentNodes, []);
+      assert.deepEqual(unresponsiveNodes, []);
     }
   });
 
@@ -61,7 +61,7 @@ describe('guest, storage and task details', () => {
     });
     const facts = await ask('/fleet/clusters/lab/guests/101/facts', guestFactsSchema);
     assert.match(facts.nics[0]?.addresses?.[0] ?? '', /^10\.\d+\.\d+\.\d+\/24$/);
-    assert.deepEqual([facts.agent, facts.insideError], ['answering', null]);
+    assert.deepEqual([facts.agent, facts.guestInfoError], ['responding', null]);
     assert.match(facts.osName ?? '', /Debian/);
     const before = await ask('/fleet/clusters/lab/guests/101/backups', guestBackupsSchema);
     assert.deepEqual([before.backups, before.hasAllBackups], [[], true]);
@@ -83,7 +83,7 @@ describe('guest, storage and task details', () => {
     const unlisted = await ask('/fleet/clusters/lab/guests/9999/snapshots/first', guestSnapshotSchema);
     assert.deepEqual([unlisted.config, unlisted.error?.httpStatus], [null, 404]);
     guest.config.set('cipassword', 'hunter2');
-    createSnapshot(guest, 'first', { takenAtSeconds: 1_700_000_000, description: '', withMemory: false });
+    createSnapshot(guest, 'first', { takenAtSeconds: 1_700_000_000, description: '', includesMemory: false });
     const { config, error } = await ask(`${path}/first`, guestSnapshotSchema);
     assert.equal(error, null);
     assert.equal(config?.memory, guest.config.get('memory'));
@@ -96,7 +96,7 @@ describe('guest, storage and task details', () => {
     const detail = await ask(`/fleet/clusters/lab/storages/${shared?.name}`, storageDetailSchema);
     assert.deepEqual([detail.statusError, detail.growthError, detail.thinPool], [null, null, null]);
     assert.ok((detail.usedBytes ?? 0) > 0 && detail.growth.length > 50);
-    assert.deepEqual([detail.guestsRead, detail.guestsAsked > 5], [detail.guestsAsked, true]);
+    assert.deepEqual([detail.loadedGuests, detail.totalGuests > 5], [detail.totalGuests, true]);
     const expected = [...world().guests.values()].filter((guest) =>
       [...guest.config].some(
         ([key, value]) =>
@@ -122,7 +122,7 @@ describe('guest, storage and task details', () => {
     const address = nics[0]?.addresses?.[0]?.replace(/\/\d+$/, '') ?? '';
     for (;;) {
       const found = await ask(`/fleet/guests?address=${address}`, guestSearchSchema);
-      if (found.guestsRead < found.guestsAsked) {
+      if (found.loadedGuests < found.totalGuests) {
         await sleep(50);
         continue;
       }
@@ -150,9 +150,12 @@ describe('guest, storage and task details', () => {
     const old = tasks.start('pve2', 'qmstart', '103', nowMs - 3 * 86_400_000);
     tasks.finish(old, nowMs - 3 * 86_400_000, 'start failed');
     const since = Math.floor(nowMs / 1000) - 86_400;
-    const { tasks: rows, unread } = await ask(`/fleet/failed-tasks?since=${since}`, failedTasksSchema);
+    const { tasks: rows, unreadableNodes: unread } = await ask(
+      `/fleet/failed-tasks?since=${since}`,
+      failedTasksSchema,
+    );
     assert.deepEqual(unread, []);
-    assert.ok(rows.every(({ status, startS }) => status !== 'OK' && (startS ?? 0) >= since));
+    assert.ok(rows.every(({ status, startSeconds }) => status !== 'OK' && (startSeconds ?? 0) >= since));
     const found = rows.find(({ upid }) => upid === failed.upid);
     assert.deepEqual(
       [found?.cluster, found?.node, found?.vmid, found?.status],
@@ -166,7 +169,7 @@ describe('guest, storage and task details', () => {
       assert.equal((await service.ask(`/fleet/failed-tasks${bad}`)).status, 422, bad);
     await service.fault('lab', { kind: 'down' });
     const unreachable = await ask('/fleet/failed-tasks?since=0', failedTasksSchema);
-    assert.equal(unreachable.unread.length, 3);
+    assert.equal(unreachable.unreadableNodes.length, 3);
     await service.fault('lab', { kind: 'none' });
   });
 

@@ -39,13 +39,13 @@ describe('draining a node with 40 guests', () => {
     const { steps } = requested.body as unknown as DrainPlan;
     assert.equal(steps.length, guestsOnNode);
     assert.deepEqual(
-      new Set(steps.filter(({ verb: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)),
+      new Set(steps.filter(({ action: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)),
       bound,
     );
 
-    const pendingSteps = steps.flatMap(({ verb: operation, vmid, target }): OperateStep[] => {
-      if (operation === 'migrate') return [{ verb: operation, vmid, options: { target } }];
-      return operation === 'shutdown' ? [{ verb: operation, vmid }] : [];
+    const pendingSteps = steps.flatMap(({ action: operation, vmid, target }): OperateStep[] => {
+      if (operation === 'migrate') return [{ operation, vmid, options: { target } }];
+      return operation === 'shutdown' ? [{ operation, vmid }] : [];
     });
     const changeRequest = runOf(service, pendingSteps, { concurrency: 2 });
     let maxConcurrent = 0;
@@ -72,7 +72,7 @@ describe('draining a node with 40 guests', () => {
     // HA moves the remaining guests once the node is in maintenance.
     await service.admin(`/nodes/${node}/maintenance`, { enabled: true });
     await until(() => runningHere().length === 0);
-    const different = steps.filter(({ verb: operation, vmid, target }) => {
+    const different = steps.filter(({ action: operation, vmid, target }) => {
       const now = cluster.store.guestNodes.get(vmid);
       const { status } = cluster.guests.get(vmid) ?? {};
       if (operation === 'shutdown') return status !== 'stopped';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { haSummarySchema } from '../../src/contract/wire/ha.ts';
 import type { Fault, FaultKind } from '../../src/simulator/faults/fault.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, startService } from './harness.ts';
 
 type Row = Record<string, unknown>;
@@ -140,7 +141,7 @@ describe('a failing cluster', () => {
     const vmid = String(managed?.sid).split(':')[1];
     await service.fault('prod', { kind: 'wrongTypes' });
     const { body } = await summary();
-    assert.deepEqual(haSummarySchema.parse(body), body);
+    assert.deepEqual(parseResponse(haSummarySchema, body), body);
     for (const healthy of ['lab', 'edge-01']) {
       assert.deepEqual(shapeOf(body, healthy), shapeOf(baseline, healthy));
     }

@@ -7,6 +7,7 @@ import {
 } from '../../src/contract/intent/guidedChanges.ts';
 import { planReplySchema } from '../../src/contract/intent/plan.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 describe('the routes behind the guided flows', () => {
@@ -20,17 +21,18 @@ describe('the routes behind the guided flows', () => {
   const ask = (method: string, route: string, body?: object) =>
     service.request('mira', method, `/intent/clusters/lab${route}`, body);
   const suggest = async (request: object) =>
-    placementSuggestionSchema.parse((await ask('POST', '/placement', request)).body);
+    parseResponse(placementSuggestionSchema, (await ask('POST', '/placement', request)).body);
   const plan = async (op: string, payload: object) => {
     const { body } = await service.request('mira', 'POST', '/intent/plan', {
       cluster: 'lab',
       diffs: [{ op, kind: 'qemu', payload }],
     });
-    return planReplySchema.parse(body).verdicts[0] ?? assert.fail();
+    return parseResponse(planReplySchema, body).verdicts[0] ?? assert.fail();
   };
 
   it('list templates first, and each image once with the nodes that have it', async () => {
-    const { sources, problems } = creationSourcesSchema.parse(
+    const { sources, problems } = parseResponse(
+      creationSourcesSchema,
       (await ask('GET', '/creation-sources?kind=qemu')).body,
     );
     assert.deepEqual(problems, []);
@@ -52,7 +54,7 @@ describe('the routes behind the guided flows', () => {
   });
 
   it('return settings, and a 404 for a guest that does not exist', async () => {
-    const settings = guestSettingsSchema.parse((await ask('GET', '/guests/103/settings')).body);
+    const settings = parseResponse(guestSettingsSchema, (await ask('GET', '/guests/103/settings')).body);
     assert.deepEqual(settings, {
       ...settings,
       name: 'db-01',

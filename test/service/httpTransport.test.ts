@@ -98,7 +98,7 @@ describe('requests to an aggregator', () => {
       const streamEnd = await new Promise((onEnd) =>
         client.stream('/fleet/stream', {}, { onOpen: () => undefined, onText: () => undefined, onEnd }),
       );
-      return [errorFromResponse(reply, '')?.retryAfterS, toFleetError(streamEnd).retryAfterS];
+      return [errorFromResponse(reply, '')?.retryAfterSeconds, toFleetError(streamEnd).retryAfterSeconds];
     };
     try {
       assert.deepEqual(await waits(), [90, 90]);

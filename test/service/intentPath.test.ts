@@ -357,7 +357,7 @@ describe('plans, applies and approvals over real sockets', () => {
     });
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
     const compared = await service.request('tom', 'GET', `${route}/comparison`);
-    assert.deepEqual([compared.body.live, compared.body.material], ['changed', true], compared.text);
+    assert.deepEqual([compared.body.live, compared.body.isSignificant], ['changed', true], compared.text);
     const approved = await service.request('tom', 'POST', `${route}/approve`, target);
     assert.deepEqual([approved.status, approved.body.reason], [409, 'guest_changed']);
     assert.equal((await service.request('tom', 'POST', `${route}/execute`, target)).status, 409);

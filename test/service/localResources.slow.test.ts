@@ -15,7 +15,11 @@ async function openStream(service: Service): Promise<() => void> {
 
 function localResourcesOf(service: Service): Map<number, GuestLocalResources> {
   return new Map(
-    service.collector.snapshot().guests.flatMap(({ vmid, ties }) => (ties === null ? [] : [[vmid, ties]])),
+    service.collector
+      .snapshot()
+      .guests.flatMap(({ vmid, localResources }) =>
+        localResources === null ? [] : [[vmid, localResources]],
+      ),
   );
 }
 
@@ -61,9 +65,9 @@ describe('the local resources of guests', () => {
     const before = rounds();
     await until(() => rounds() > before + 2);
     assert.equal(configCalls(service), read);
-    const ties = localResourcesOf(service);
-    assert.deepEqual(ties.get(101)?.storages, [{ name: 'nas', shared: true, use: 'disk' }]);
-    assert.deepEqual(ties.get(104)?.storages[0], {
+    const localResources = localResourcesOf(service);
+    assert.deepEqual(localResources.get(101)?.storages, [{ name: 'nas', shared: true, use: 'disk' }]);
+    assert.deepEqual(localResources.get(104)?.storages[0], {
       name: 'local-zfs',
       shared: false,
       use: 'disk',
@@ -126,6 +130,6 @@ describe('the local resources of guests', () => {
       const cluster = service.collector.snapshot().clusters.find(({ key }) => key === 'lab');
       assert.deepEqual([cluster?.freshness.error, cluster?.quorum.state], [null, 'quorate']);
       assert.ok(Date.now() - (cluster?.freshness.lastSuccessMs ?? 0) < 2 * callDeadlineMs + 1_000);
-      assert.equal(cluster?.endpoints[0]?.state, 'answering');
+      assert.equal(cluster?.endpoints[0]?.state, 'responding');
     });
 });

@@ -7,6 +7,7 @@ import { clusterMetrics } from '../../src/aggregator/metrics/clusterMetrics.ts';
 import { serverMetrics } from '../../src/aggregator/metrics/serverMetrics.ts';
 import { storageMetrics } from '../../src/aggregator/metrics/storageMetrics.ts';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 
 const labKey = 'a-key-that-is-limited-to-the-lab-cluster';
@@ -101,7 +102,7 @@ describe('GET /metrics', () => {
     await eventually(
       async () => {
         const { body } = await service.ask('/fleet/alarms?cluster=lab&severity=critical');
-        const listed = alarmRoutes.alarms.reply.parse(body).alarms.length;
+        const listed = parseResponse(alarmRoutes.alarms.reply, body).alarms.length;
         return { listed, counted: (await readSeries())[lab('alarms', ',severity="critical"')] };
       },
       ({ listed, counted }) => listed > 0 && listed === counted,

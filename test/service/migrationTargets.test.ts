@@ -3,6 +3,7 @@ import { type DrainStep, drainPlanSchema } from '../../src/contract/operate/drai
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -31,7 +32,7 @@ describe('migration targets', () => {
   const planned = async (vmid: number): Promise<DrainStep | undefined> => {
     const find = async () => {
       const { body } = await service.request('mira', 'GET', '/operate/clusters/lab/nodes/pve1/drain');
-      return drainPlanSchema.parse(body).steps.find((step) => step.vmid === vmid);
+      return parseResponse(drainPlanSchema, body).steps.find((step) => step.vmid === vmid);
     };
     return eventually(find, (step) => step !== undefined);
   };
@@ -41,16 +42,16 @@ describe('migration targets', () => {
       () => service.request('mira', 'GET', route),
       ({ status }) => status === 200,
     );
-    const { obstacle, choices } = optionChoicesSchema.parse(body);
-    return obstacle === null
+    const { unavailableReason, choices } = parseResponse(optionChoicesSchema, body);
+    return unavailableReason === null
       ? choices
-          .filter((item) => item.obstacle === null)
+          .filter((item) => item.unavailableReason === null)
           .map(({ value }) => value)
           .sort()
       : [];
   };
   const migrate = async (vmid: number, target: string) => {
-    const changeRequest = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
+    const changeRequest = runOf(service, [{ operation: 'migrate', vmid, options: { target } }]);
     await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
     const results = await eventually(changeRequest.results, (found) => found !== null);
     return [results?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
@@ -58,7 +59,7 @@ describe('migration targets', () => {
 
   it('a cloud-init drive on local storage migrates with its VM', async () => {
     const vmid = guestWith({ ide2: `local-zfs:vm-${nextVmid + 1}-cloudinit,media=cdrom` });
-    assert.equal((await planned(vmid))?.verb, 'migrate');
+    assert.equal((await planned(vmid))?.action, 'migrate');
     assert.deepEqual(await migrate(vmid, 'pve2'), ['succeeded', 'pve2', 'running']);
   });
 
@@ -76,13 +77,13 @@ describe('migration targets', () => {
   it('an HA guest that no other node can run is not left to HA maintenance', async () => {
     cluster.bridgeNodes.set('vmbr2', ['pve1']);
     const vmid = guestWith({ net1: 'name=eth1,bridge=vmbr2' }, { type: 'lxc', ha: {} });
-    assert.equal((await planned(vmid))?.verb, 'shutdown');
+    assert.equal((await planned(vmid))?.action, 'shutdown');
   });
 
   it('a bridge that no node lists is reported as unchecked and blocks nothing', async () => {
     cluster.bridgeNodes.set('hidden', []);
     const step = await planned(guestWith({ net1: 'virtio,bridge=hidden' }));
-    assert.equal(step?.verb, 'migrate');
+    assert.equal(step?.action, 'migrate');
     assert.match(step.reason ?? '', /hidden/);
   });
 
@@ -111,8 +112,8 @@ describe('migration targets', () => {
       const guest = cluster.guests.get(vmid);
       assert.ok(guest);
       guest.lock = 'migrate';
-      assert.equal((await planned(vmid))?.verb, 'migrating');
+      assert.equal((await planned(vmid))?.action, 'migrating');
       guest.lock = 'backup';
-      assert.equal((await planned(vmid))?.verb, 'undecided');
+      assert.equal((await planned(vmid))?.action, 'undecided');
     });
 });

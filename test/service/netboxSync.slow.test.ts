@@ -111,7 +111,7 @@ describe('the sync command', () => {
 
     const update = await inProcess();
     assert.deepEqual(
-      update.gone.map(({ object, cluster, vmid }) => [object, cluster, vmid]),
+      update.orphans.map(({ object, cluster, vmid }) => [object, cluster, vmid]),
       [['scratch', 'lab', 150]],
     );
     const status = async (): Promise<unknown> => (await netbox.named(vms, 'scratch')).status;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { failedTasksSchema } from '../../src/contract/model/failedTasks.ts';
 import { guestDetailSchema } from '../../src/contract/model/guestDetail.ts';
 import { nodeDetailSchema, nodePartNames } from '../../src/contract/model/nodeDetail.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
@@ -16,7 +17,7 @@ describe('node details and tasks', () => {
   const nodePath = (cluster: string): string =>
     `/fleet/clusters/${cluster}/nodes/${service.opened.collector.records(cluster)?.nodes[1]?.name}`;
   const readAll = async (cluster: string) =>
-    nodeDetailSchema.parse((await get(`${nodePath(cluster)}?parts=${nodePartNames.join()}`)).json());
+    parseResponse(nodeDetailSchema, (await get(`${nodePath(cluster)}?parts=${nodePartNames.join()}`)).json());
 
   it('has every part, including the journal that Proxmox always compresses', async () => {
     const detail = await readAll('ours');
@@ -61,7 +62,7 @@ describe('node details and tasks', () => {
 
   it('has the load history of an offline node, because every node keeps a copy', async () => {
     const path = `/fleet/clusters/zebra/nodes/${service.powerOffNode('zebra')}?parts=load`;
-    const { load } = nodeDetailSchema.parse((await get(path)).json());
+    const { load } = parseResponse(nodeDetailSchema, (await get(path)).json());
     assert.equal(load?.error, null);
     assert.ok(load.data?.some(({ cpuRatio }) => cpuRatio !== null));
   });
@@ -74,8 +75,14 @@ describe('node details and tasks', () => {
     const steps = [{ verb: 'snapshot', vmid, options: { name: 'before' } }];
     await service.ask(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'run-1', steps });
     await service.opened.waitForRuns();
-    const ofNode = failedTasksSchema.parse((await get(`/fleet/tasks?cluster=ours&node=${node}`)).json());
-    const ofGuest = guestDetailSchema.parse((await get(`/fleet/clusters/ours/guests/${vmid}`)).json());
+    const ofNode = parseResponse(
+      failedTasksSchema,
+      (await get(`/fleet/tasks?cluster=ours&node=${node}`)).json(),
+    );
+    const ofGuest = parseResponse(
+      guestDetailSchema,
+      (await get(`/fleet/clusters/ours/guests/${vmid}`)).json(),
+    );
     for (const { tasks } of [ofNode, ofGuest])
       assert.deepEqual(
         tasks.flatMap(({ type, actor }) => (actor === undefined ? [] : [`${type} ${actor}`])),

@@ -122,7 +122,7 @@ describe('guest and node operations on a simulated cluster', () => {
       targets.some(({ value }) => value === from),
       false,
     );
-    const [to] = targets.filter(({ obstacle }) => obstacle === null);
+    const [to] = targets.filter(({ unavailableReason }) => unavailableReason === null);
     assert.ok(to);
     assert.match(to.detail ?? '', messagePattern(migrationCheckMessages.memoryFree));
     const sameNodeResult = await operate('migrate', guest.vmid, { options: { target: from } });
@@ -176,7 +176,7 @@ describe('guest and node operations on a simulated cluster', () => {
     const path = `/fleet/clusters/lab/guests/${vmid}?timeframe=hour`;
     const reported = (await service.request('mira', 'GET', path)).body as unknown as GuestDetail;
     assert.equal(reported.config?.memory, memory);
-    assert.deepEqual(reported.pending?.map(({ key, now, next }) => [key, now, next]).sort(), [
+    assert.deepEqual(reported.pending?.map(({ key, currentValue: now, next }) => [key, now, next]).sort(), [
       ['cores', cores ?? null, '7'],
       ['memory', memory ?? null, '9999'],
     ]);
@@ -221,7 +221,7 @@ describe('guest and node operations on a simulated cluster', () => {
     const disk = { disk: 'scsi0' };
     const blocked = await choicesFor(vmid, 'move_disk/disk');
     assert.deepEqual(
-      blocked.map(({ value, detail, obstacle }) => [value, detail, obstacle]),
+      blocked.map(({ value, detail, unavailableReason }) => [value, detail, unavailableReason]),
       [
         [
           'scsi0',
@@ -235,8 +235,8 @@ describe('guest and node operations on a simulated cluster', () => {
     assert.deepEqual([refused.status, refused.reason], ['failed', 'disk_in_snapshot']);
     await operate('delete_snapshot', vmid, { options: { name: 'then' } });
     const targets = await choicesFor(vmid, 'move_disk/storage?disk=scsi0');
-    assert.equal(targets.at(-1)?.obstacle, guestStepMessages.storageAlreadyHasDisk());
-    assert.equal(targets.find(({ value }) => value === 'nas')?.obstacle, null);
+    assert.equal(targets.at(-1)?.unavailableReason, guestStepMessages.storageAlreadyHasDisk());
+    assert.equal(targets.find(({ value }) => value === 'nas')?.unavailableReason, null);
     const moved = await operate('move_disk', vmid, { options });
     assert.deepEqual(
       [moved.status, moved.message],
@@ -282,8 +282,8 @@ describe('guest and node operations on a simulated cluster', () => {
     assert.ok(steps.length > 2);
     const run = await runOf(
       steps
-        .filter(({ verb: operation }) => operation !== 'maintenance')
-        .map(({ verb: operation, vmid, target }) => ({
+        .filter(({ action: operation }) => operation !== 'maintenance')
+        .map(({ action: operation, vmid, target }) => ({
           verb: operation,
           vmid,
           ...(target === null ? {} : { options: { target } }),
@@ -294,7 +294,7 @@ describe('guest and node operations on a simulated cluster', () => {
       run.results.filter(({ status }) => status !== 'succeeded').map(({ vmid, message }) => [vmid, message]),
       [],
     );
-    for (const { vmid, verb: operation, target } of steps) {
+    for (const { vmid, action: operation, target } of steps) {
       assert.equal(world(vmid).status, operation === 'shutdown' ? 'stopped' : 'running', String(vmid));
       if (operation === 'migrate') assert.equal(cluster().store.guestNodes.get(vmid), target);
     }
@@ -371,7 +371,7 @@ describe('guest and node operations on a simulated cluster', () => {
     });
     assert.match(await stream.text(), /^event: migrate_dispatched\n[\s\S]*event: migrate_succeeded\n/);
     const taken: unknown[] = [];
-    const begunS = Math.floor(Date.now() / 1_000);
+    const begunSeconds = Math.floor(Date.now() / 1_000);
     for (const _click of [1, 2]) {
       const response = await send('snapshot', {}, 'second click');
       assert.equal(response.status, 200);
@@ -382,7 +382,7 @@ describe('guest and node operations on a simulated cluster', () => {
           await service.request('mira', 'GET', '/health');
           return Math.floor(Date.now() / 1_000);
         },
-        (second) => second > begunS,
+        (second) => second > begunSeconds,
       );
     }
     assert.equal(taken[0], taken[1]);

@@ -12,6 +12,7 @@ import { explanationMessages } from '../../src/ha/prediction/explanationMessages
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { type Service, serviceKey, startService } from './harness.ts';
 
 /** Posts to a prediction route. */
@@ -43,7 +44,7 @@ async function startLab(speed: number): Promise<Service> {
   const service = await startService({ simulator: { clusters: ['lab'], speed } });
   await eventually(
     () => predict<WhatIf>(service, '/fleet/what-if', { cluster: 'lab', nodes: ['pve1'] }),
-    ({ status, body }) => status === 200 && body.unknowns.length === 0,
+    ({ status, body }) => status === 200 && body.missingInputs.length === 0,
   );
   return service;
 }
@@ -62,9 +63,9 @@ describe('predictions over HTTP', () => {
     for (const node of ['pve1', 'pve2', 'pve3']) {
       const { status, body, text } = await ask({ cluster: 'lab', nodes: [node] });
       assert.equal(status, 200, text);
-      assert.equal(body.quorum.holds, true, text);
+      assert.equal(body.quorum.remainsQuorate, true, text);
       assert.ok(
-        body.resources.every(({ fate }) => fate !== 'unknown'),
+        body.resources.every(({ outcome }) => outcome !== 'unknown'),
         text,
       );
       assert.ok(body.timeline.length > 1);
@@ -73,10 +74,10 @@ describe('predictions over HTTP', () => {
       ({ sid }) => sid === 'vm:104',
     );
     assert.deepEqual(
-      [dongle?.fate, dongle?.why],
+      [dongle?.outcome, dongle?.reason],
       ['stuck', predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' })],
     );
-    assert.equal((await ask({ cluster: 'lab', nodes: ['pve1', 'pve2'] })).body.quorum.holds, false);
+    assert.equal((await ask({ cluster: 'lab', nodes: ['pve1', 'pve2'] })).body.quorum.remainsQuorate, false);
   });
 
   it('reject unknown clusters and invalid requests', async () => {
@@ -84,7 +85,10 @@ describe('predictions over HTTP', () => {
     assert.equal((await ask({ cluster: 'lab', nodes: [] })).status, 422);
     assert.equal((await ask({ cluster: 'lab', nodes: ['pve1'], apply: true })).status, 422);
     const { body } = await ask({ cluster: 'lab', nodes: ['pve9'] });
-    assert.match(body.unknowns.join(), messagePattern(missingDataMessages.nodeNotFound, { node: 'pve9' }));
+    assert.match(
+      body.missingInputs.join(),
+      messagePattern(missingDataMessages.nodeNotFound, { node: 'pve9' }),
+    );
     assert.equal(body.isExact, false);
   });
 
@@ -92,7 +96,7 @@ describe('predictions over HTTP', () => {
     const check = (body: unknown) => post<MaintenanceReadiness>('/fleet/maintenance-readiness', body);
     const { status, body, text } = await check({ cluster: 'lab', node: 'pve3' });
     assert.equal(status, 200, text);
-    assert.deepEqual([body.answer, body.drain.state], ['blocked', 'inUse'], text);
+    assert.deepEqual([body.verdict, body.drain.state], ['blocked', 'inUse'], text);
     assert.match(
       body.reasons.join(' '),
       messagePattern(readinessMessages.resourceCannotMove, {
@@ -102,7 +106,7 @@ describe('predictions over HTTP', () => {
     );
     assert.equal((await check({ cluster: 'nowhere', node: 'pve1' })).status, 404);
     assert.equal((await check({ cluster: 'lab', node: '' })).status, 422);
-    assert.equal((await check({ cluster: 'lab', node: 'pve9' })).body.answer, 'unknown');
+    assert.equal((await check({ cluster: 'lab', node: 'pve9' })).body.verdict, 'unknown');
   });
 
   it('explain the placement of a resource', async () => {
@@ -110,14 +114,14 @@ describe('predictions over HTTP', () => {
     const { status, body, text } = await explain({ cluster: 'lab', sid: 'vm:104' });
     assert.equal(status, 200, text);
     assert.match(
-      body.answer,
+      body.summary,
       messagePattern(explanationMessages.onlyAllowedNode, {
         sid: 'vm:104',
         node: 'pve3',
         rule: /.*dongle.*/,
       }),
     );
-    assert.deepEqual([body.movement, body.best], ['stays', 'pve3'], text);
+    assert.deepEqual([body.movement, body.bestNode], ['stays', 'pve3'], text);
     assert.deepEqual(
       body.nodes.map(({ node, verdict }) => [node, verdict]),
       [
@@ -147,7 +151,7 @@ describe('a predicted node failure', () => {
       try {
         const { body: reported } = await eventually(
           () => predict<WhatIf>(service, '/fleet/what-if', { cluster, nodes }),
-          ({ status, body }) => status === 200 && body.unknowns.length === 0,
+          ({ status, body }) => status === 200 && body.missingInputs.length === 0,
         );
         const { url, token } = service.simulator.admin;
         for (const node of nodes)
@@ -159,7 +163,7 @@ describe('a predicted node failure', () => {
         const predicted = reported.resources.map(({ sid, to }) => `${sid} ${to}`).sort();
         assert.ok(predicted.length > 2);
         const placed = async (): Promise<string[]> => {
-          const fleet = fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
+          const fleet = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
           const moved = new Set(reported.resources.map(({ sid }) => sid));
           const isAtRest = fleet.resources.every(({ crmState }) =>
             ['started', 'stopped', null].includes(crmState),
@@ -199,7 +203,7 @@ describe('a prediction while a node is offline', () => {
       await eventually(
         async () => {
           await service.ask('/fleet/refresh', { method: 'POST' });
-          return fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
+          return parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
         },
         ({ nodes, guests }) =>
           nodes.some(({ online }) => online === false) &&
@@ -207,7 +211,7 @@ describe('a prediction while a node is offline', () => {
       );
       for (const node of ['px-04', 'px-03']) {
         const after = await ask(node);
-        assert.deepEqual([after.lost, after.alreadyOffline], [[node], ['px-04']]);
+        assert.deepEqual([after.failedNodes, after.alreadyOffline], [[node], ['px-04']]);
         assert.deepEqual(vmidsOn(after, 'px-04'), vmidsOn(before, 'px-04'));
       }
     } finally {
@@ -224,7 +228,8 @@ describe('a predicted drain', () => {
   afterEach(() => service.stop());
 
   const ready = async (node: string): Promise<MaintenanceReadiness> =>
-    maintenanceReadinessSchema.parse(
+    parseResponse(
+      maintenanceReadinessSchema,
       (await predict(service, '/fleet/maintenance-readiness', { cluster: 'lab', node })).body,
     );
   const sendCommand = async (path: string, body: object): Promise<void> => {
@@ -239,16 +244,16 @@ describe('a predicted drain', () => {
 
   it('moves resources as predicted, counts them, and detects the power-off', async () => {
     const predicted = await ready('pve2');
-    assert.equal(predicted.isExact, true, predicted.unknowns.join());
-    const moves = predicted.resources.filter(({ fate }) => fate === 'moves');
+    assert.equal(predicted.isExact, true, predicted.missingInputs.join());
+    const moves = predicted.resources.filter(({ outcome }) => outcome === 'moves');
     assert.ok(moves.length > 0);
     await sendCommand('pve2/maintenance', { enabled: true });
     const { drain } = await eventually(
       () => ready('pve2'),
-      (reported) => reported.drain.state === 'drained' && reported.drain.moved !== null,
+      (reported) => reported.drain.state === 'drained' && reported.drain.movedCount !== null,
     );
-    assert.deepEqual([drain.left, drain.moved, drain.stuck], [0, moves.length, 0]);
-    const fleet = fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
+    assert.deepEqual([drain.remainingCount, drain.movedCount, drain.stuckCount], [0, moves.length, 0]);
+    const fleet = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
     assert.deepEqual(
       fleet.resources
         .filter(({ maintenanceNode }) => maintenanceNode === 'pve2')
@@ -261,6 +266,6 @@ describe('a predicted drain', () => {
       () => ready('pve2'),
       (reported) => reported.drain.state !== 'drained',
     );
-    assert.deepEqual([off.drain.state, off.staying], ['poweredOff', []]);
+    assert.deepEqual([off.drain.state, off.remainingGuests], ['poweredOff', []]);
   });
 });

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import { toWireStep } from '../../src/contract/operate/operateRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
@@ -73,12 +74,12 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     const started = new Map<number, number | null>();
     const operation = (
-      name: OperateStep['verb'],
+      name: OperateStep['operation'],
       spec: Partial<GuestSpec>,
       options: (vmid: number) => Record<string, unknown>,
       matches: (guest: SimGuest, vmid: number) => boolean,
     ): CallCase => {
-      const step = (vmid: number): OperateStep => ({ verb: name, vmid, options: options(vmid) });
+      const step = (vmid: number): OperateStep => ({ operation: name, vmid, options: options(vmid) });
       return {
         by: 'task',
         prepare(vmid) {
@@ -269,7 +270,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
         backups.set(vmid, putBackup(cluster, vmid + 10_000));
       },
       changeRequest: (vmid) =>
-        runOf(service, [{ verb: 'restore', vmid, node: from, options: { backup: backups.get(vmid) } }]),
+        runOf(service, [{ operation: 'restore', vmid, node: from, options: { backup: backups.get(vmid) } }]),
       actualState: (vmid) => (lacksDisks(vmid) ? 'between' : creationState(vmid)),
     };
   };
@@ -279,13 +280,13 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   };
   const machine = operations('qemu');
   const plain = (
-    name: OperateStep['verb'],
+    name: OperateStep['operation'],
     status: string,
     matches: (guest: SimGuest) => boolean,
   ): CallCase => ({
     by: 'task',
     prepare: (vmid) => put({ vmid, status }),
-    changeRequest: (vmid) => runOf(service, [{ verb: name, vmid }]),
+    changeRequest: (vmid) => runOf(service, [{ operation: name, vmid }]),
     actualState: (vmid) => (matches(knownState(vmid)) ? 'wanted' : 'before'),
   });
   return {
@@ -382,7 +383,8 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
         put({ vmid });
         knownState(vmid).pending.set('cores', '7');
       },
-      changeRequest: (vmid) => runOf(service, [{ verb: 'revert', vmid, options: { settings: ['cores'] } }]),
+      changeRequest: (vmid) =>
+        runOf(service, [{ operation: 'revert', vmid, options: { settings: ['cores'] } }]),
       actualState: (vmid) => (knownState(vmid).pending.has('cores') ? 'before' : 'wanted'),
     },
     'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
@@ -397,7 +399,7 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
   const sent = (
     by: CallCase['by'],
     spec: Partial<GuestSpec>,
-    step: Pick<OperateStep, 'verb' | 'options'>,
+    step: Pick<OperateStep, 'operation' | 'options'>,
     matches: (vmid: number) => boolean,
   ): CallCase => ({
     by,
@@ -420,35 +422,40 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
   const isOnTarget = (vmid: number): boolean => store.guestNodes.get(vmid) === to;
   const targetOptions = { target: to };
   return {
-    'adding a guest to HA': sent('note', {}, { verb: 'add_to_ha' }, (vmid) => entry(vmid) !== undefined),
-    'removing a guest from HA': sent('note', started, { verb: 'remove_from_ha' }, (vmid) => !entry(vmid)),
+    'adding a guest to HA': sent('note', {}, { operation: 'add_to_ha' }, (vmid) => entry(vmid) !== undefined),
+    'removing a guest from HA': sent(
+      'note',
+      started,
+      { operation: 'remove_from_ha' },
+      (vmid) => !entry(vmid),
+    ),
     'changing the settings of an HA resource': sent(
       'note',
       started,
-      { verb: 'change_ha_resource', options: { max_restart: 3 } },
+      { operation: 'change_ha_resource', options: { max_restart: 3 } },
       (vmid) => entry(vmid)?.max_restart === 3,
     ),
     'having HA start a guest': sent(
       'ha',
       stopped,
-      { verb: 'set_ha_state', options: { state: 'started' } },
+      { operation: 'set_ha_state', options: { state: 'started' } },
       hasStatus('running'),
     ),
     'having HA move a guest': sent(
       'ha',
       started,
-      { verb: 'migrate_with_ha', options: targetOptions },
+      { operation: 'migrate_with_ha', options: targetOptions },
       isOnTarget,
     ),
     'having HA relocate a guest': sent(
       'ha',
       started,
-      { verb: 'relocate_with_ha', options: targetOptions },
+      { operation: 'relocate_with_ha', options: targetOptions },
       isOnTarget,
     ),
-    'starting an HA guest': sent('task', stopped, { verb: 'start' }, hasStatus('running')),
-    'shutting an HA guest down': sent('task', started, { verb: 'shutdown' }, hasStatus('stopped')),
-    'moving an HA guest': sent('task', started, { verb: 'migrate', options: targetOptions }, isOnTarget),
+    'starting an HA guest': sent('task', stopped, { operation: 'start' }, hasStatus('running')),
+    'shutting an HA guest down': sent('task', started, { operation: 'shutdown' }, hasStatus('stopped')),
+    'moving an HA guest': sent('task', started, { operation: 'migrate', options: targetOptions }, isOnTarget),
   };
 }
 
@@ -466,7 +473,7 @@ export function runOf(
   return {
     person: 'mira',
     route: '/operate',
-    body: { run_uuid: uuid, cluster, steps, at_once: concurrency },
+    body: { run_uuid: uuid, cluster, steps: steps.map(toWireStep), at_once: concurrency },
     results: () => runResults(service, uuid),
   };
 }

@@ -234,7 +234,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       };
       const steps = names.map(
         (name): OperateStep => ({
-          verb: operation,
+          operation,
           vmid,
           options: operation === 'backup' ? { storage: name } : { name },
         }),

@@ -127,10 +127,10 @@ describe('a NetBox that only its plugin has registered', () => {
     await register();
     await backend.plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
     for (const path of Object.values(stagePaths)) {
-      assert.equal((await state()).pluginWroteAtMs, null);
+      assert.equal((await state()).lastPluginWriteMs, null);
       await backend.plugin.stage(path, { proxmox_endpoint_ids: '1' });
     }
-    assert.equal(typeof (await state()).pluginWroteAtMs, 'number');
+    assert.equal(typeof (await state()).lastPluginWriteMs, 'number');
   });
 
   it("is checked for the plugin's repair page", async () => {

@@ -10,6 +10,7 @@ import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -47,13 +48,14 @@ describe('restoring backups', () => {
     return (await eventually(results, (found) => found !== null))?.[0] as RunItem;
   };
   const restore = (vmid: number, options: Record<string, unknown>) =>
-    complete(runOf(service, [{ verb: 'restore', vmid, node, options }]));
+    complete(runOf(service, [{ operation: 'restore', vmid, node, options }]));
   const sendPreview = (body: object) =>
     service.request('mira', 'POST', '/operate/restore-preview', { cluster: 'lab', ...body });
-  const preview = async (body: object) => restorePreviewSchema.parse((await sendPreview(body)).body);
+  const preview = async (body: object) => parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
   const codesOf = async (body: object) => (await preview(body)).findings.map(({ code }) => code);
   const list = async (query: string) =>
-    backupListSchema.parse(
+    parseResponse(
+      backupListSchema,
       (await service.request('mira', 'GET', `/operate/clusters/lab/backups?${query}`)).body,
     );
   /** Runs `body` while `local-zfs` on the node has this much free space. */
@@ -139,7 +141,7 @@ describe('restoring backups', () => {
         { type: 'lxc' },
         { net0, unprivileged: '0', mp0: 'nas:1/vm-1-disk-1.raw,mp=/srv,size=1G' },
       );
-      const always = ['disks_not_saved', 'privileged_container'];
+      const always = ['disks_not_in_backup', 'privileged_container'];
       assert.deepEqual(await codesOf({ backup, keep_mac_addresses: true }), [
         ...always,
         'duplicate_address',
@@ -191,7 +193,7 @@ describe('restoring backups', () => {
     it('rejects options that could overwrite a guest or read a file of the node', async () => {
       const { vmid, backup } = backedUp();
       for (const options of [{ backup, force: 1 }, { backup: '/etc/shadow' }, { backup: '-' }, {}]) {
-        const { route, body } = runOf(service, [{ verb: 'restore', vmid, node, options }]);
+        const { route, body } = runOf(service, [{ operation: 'restore', vmid, node, options }]);
         assert.equal((await service.request('mira', 'POST', route, body)).status, 422);
       }
     });
@@ -207,7 +209,7 @@ describe('restoring backups', () => {
     const lossesOf = async (id: number) =>
       requestComparisonSchema
         .parse((await service.request('tom', 'GET', `/intent/deletion-requests/${id}/comparison`)).body)
-        .along?.map(({ id: subject, message }) => [subject, message] as const) ?? [];
+        .sideEffects?.map(({ id: subject, message }) => [subject, message] as const) ?? [];
     const addDisk = ({ vmid, type, config }: SimGuest, key: string): string => {
       const { volid } = world.volumes.allocate(node, 'nas', { vmid, type, sizeBytes: gib, nowMs: 0 });
       config.set(key, `${volid},size=1G`);
@@ -226,7 +228,7 @@ describe('restoring backups', () => {
         guest.config.set('cores', '7');
         const volume = addDisk(guest, key);
         const target = targetOf(saved);
-        const { id, backup, snapshot } = approvalRequestSchema.parse((await request(target)).body);
+        const { id, backup, snapshot } = parseResponse(approvalRequestSchema, (await request(target)).body);
         assert.deepEqual(
           [backup?.volume, backup?.is_from_different_guest, snapshot],
           [saved.backup, false, null],
@@ -261,7 +263,8 @@ describe('restoring backups', () => {
         assert.equal((await send('mira', `/${id}/execute`, target)).status, 200);
         const ended = await eventually(
           async () =>
-            approvalRequestSchema.parse(
+            parseResponse(
+              approvalRequestSchema,
               (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body,
             ),
           ({ state }) => state !== 'executing',
@@ -293,7 +296,8 @@ describe('restoring backups', () => {
             : ['net0', 'name=eth0,hwaddr=BC:24:11:FF:FF:FF'];
         saved.guest.config.set(key, value);
         assert.equal(
-          approvalRequestSchema.parse((await request(targetOf(saved))).body).backup?.is_from_different_guest,
+          parseResponse(approvalRequestSchema, (await request(targetOf(saved))).body).backup
+            ?.is_from_different_guest,
           true,
         );
       });
@@ -303,7 +307,7 @@ describe('restoring backups', () => {
       const saved = backedUp({ type: 'lxc' });
       await damage(saved.backup, 'data');
       await restore(nextVmid++, { backup: saved.backup });
-      const { id } = approvalRequestSchema.parse((await request(targetOf(saved))).body);
+      const { id } = parseResponse(approvalRequestSchema, (await request(targetOf(saved))).body);
       assert.deepEqual((await lossesOf(id))[0], [
         'restore_failed_before',
         restoreMessages.previousRestoreFailed({ node }),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { type IntentRun, runSchema } from '../../src/contract/intent/run.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
@@ -43,7 +44,10 @@ describe('drains on two aggregators that share a store', () => {
   const once = (uuid: string, matches: (run: IntentRun) => boolean): Promise<IntentRun> =>
     eventually(
       async () =>
-        runSchema.parse((await service.request('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body),
+        parseResponse(
+          runSchema,
+          (await service.request('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body,
+        ),
       matches,
     );
   const finished = (uuid: string) => once(uuid, ({ state }) => state === 'done');

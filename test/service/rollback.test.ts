@@ -57,7 +57,7 @@ describe('rolling back a snapshot with two people', () => {
     const compared = (await send('tom', 'GET', `/${filed.id}/comparison`))
       .body as unknown as RequestComparison;
     assert.deepEqual(
-      compared.along?.map(({ subject, message }) => [subject, message]),
+      compared.sideEffects?.map(({ subject, message }) => [subject, message]),
       [
         ['data', approvedActionMessages.dataLost()],
         ['state', approvedActionMessages.runningWillRestart()],
@@ -127,7 +127,7 @@ describe('rolling back a snapshot with two people', () => {
       createSnapshot(found, name, {
         takenAtSeconds: 1_700_000_000 + index,
         description: '',
-        withMemory: false,
+        includesMemory: false,
       });
     const target = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
     const refused = await send('mira', 'POST', '', { ...target, snapshot: 'older' });
@@ -169,11 +169,11 @@ describe('rolling back a snapshot with two people', () => {
   /** Takes a snapshot of a guest and rolls back to it. Returns the result and whether the guest is running. */
   const rolledBack = async (
     { vmid, node, kind }: (typeof unmanaged)[number],
-    { withMemory = false, isOff = false } = {},
+    { includesMemory = false, isOff = false } = {},
   ) => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(vmid);
     assert.ok(found);
-    createSnapshot(found, 'good', { takenAtSeconds: 1_700_000_000, description: '', withMemory });
+    createSnapshot(found, 'good', { takenAtSeconds: 1_700_000_000, description: '', includesMemory });
     if (isOff) stopGuest(found);
     const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
     const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });
@@ -217,7 +217,7 @@ describe('rolling back a snapshot with two people', () => {
   it('resumes from the RAM of a snapshot in the same task', async () => {
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmstart' });
     for (const isOff of [false, true])
-      assert.deepEqual(await rolledBack(unmanaged[0], { withMemory: true, isOff }), {
+      assert.deepEqual(await rolledBack(unmanaged[0], { includesMemory: true, isOff }), {
         ...success,
         status: 'running',
       });

@@ -3,6 +3,7 @@ import { stepCheckSchema } from '../../src/contract/operate/operateRoutes.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../src/simulator/world/packages.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -25,7 +26,8 @@ describe('a rolling update on two aggregators that share a store', () => {
   const untilState = (state: RollingUpdate['state']): Promise<RollingUpdate> =>
     eventually(
       async () =>
-        rollingUpdateSchema.parse(
+        parseResponse(
+          rollingUpdateSchema,
           (await service.request('tom', 'GET', '/rolling-updates/one', undefined, 1)).body,
         ),
       (run) => run.state === state,
@@ -67,7 +69,8 @@ describe('a rolling update on two aggregators that share a store', () => {
 
   it('is started on one, and followed and controlled on the other', async () => {
     const { world } = service.simulator.world.cluster('rack');
-    const preview = rollingPreviewSchema.parse(
+    const preview = parseResponse(
+      rollingPreviewSchema,
       (await post('/preview', { cluster: 'rack', mode: 'update', nodes: [node] })).body,
     );
     const request = { run_uuid: 'one', cluster: 'rack', preview_id: preview.preview_id };

@@ -5,6 +5,7 @@ import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.
 import { rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { rollingLabelMessages } from '../../src/domain/text/rollingLabelMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
@@ -19,7 +20,7 @@ describe('proxbox-aggregator rolling-update', () => {
   const cli = (line: string) =>
     runCommand(['rolling-update', ...line.split(' '), '--url', service.url], { PROXBOX_API_KEY: serviceKey });
   const show = async () =>
-    rollingUpdateSchema.parse(JSON.parse((await cli('show --cluster ours --json')).stdout));
+    parseResponse(rollingUpdateSchema, JSON.parse((await cli('show --cluster ours --json')).stdout));
 
   it('rejects invalid arguments and unknown objects with exit code 2', async () => {
     for (const line of [
@@ -42,7 +43,10 @@ describe('proxbox-aggregator rolling-update', () => {
 
   it('starts, pauses, resumes and cancels a run, and then names what is left', async () => {
     const selection = '--cluster ours --node ours-n02';
-    const preview = rollingPreviewSchema.parse(JSON.parse((await cli(`preview ${selection} --json`)).stdout));
+    const preview = parseResponse(
+      rollingPreviewSchema,
+      JSON.parse((await cli(`preview ${selection} --json`)).stdout),
+    );
     const consent = `--allow-shutdown ${[...preview.shutdown_vmids, 999].join()}`;
     const started = await cli(`start ${selection} ${consent} --yes --detach`);
     assert.match(started.stdout, messagePattern(messages.started), started.stdout + started.stderr);

@@ -87,55 +87,59 @@ function tasklessCases(service: IntentService): Readonly<Record<string, Taskless
   return {
     'creating a group': {
       cluster: 'lab',
-      step: { verb: 'create_ha_group', name: 'fast', options: { nodes: [{ name: 'pve1' }] } },
+      step: { operation: 'create_ha_group', name: 'fast', options: { nodes: [{ name: 'pve1' }] } },
       prepare: () => void groups.delete('fast'),
       isDone: () => groups.has('fast'),
     },
     'changing a group': {
       cluster: 'lab',
-      step: { verb: 'change_ha_group', name: 'fast', options: { nodes: [{ name: 'pve1' }], comment: 'SSD' } },
+      step: {
+        operation: 'change_ha_group',
+        name: 'fast',
+        options: { nodes: [{ name: 'pve1' }], comment: 'SSD' },
+      },
       prepare: () => void groups.set('fast', group),
       isDone: () => groups.get('fast')?.comment === 'SSD',
     },
     'deleting a group': {
       cluster: 'lab',
-      step: { verb: 'delete_ha_group', name: 'fast' },
+      step: { operation: 'delete_ha_group', name: 'fast' },
       prepare: () => void groups.set('fast', group),
       isDone: () => !groups.has('fast'),
     },
     'creating a rule': {
       cluster: 'prod',
-      step: { verb: 'create_ha_rule', name: 'fast', options: ruleOptions },
+      step: { operation: 'create_ha_rule', name: 'fast', options: ruleOptions },
       prepare: () => void rules.delete('fast'),
       isDone: () => rules.has('fast'),
     },
     'changing a rule': {
       cluster: 'prod',
-      step: { verb: 'change_ha_rule', name: 'fast', options: { ...ruleOptions, comment: 'SSD' } },
+      step: { operation: 'change_ha_rule', name: 'fast', options: { ...ruleOptions, comment: 'SSD' } },
       prepare: () => void rules.set('fast', rule),
       isDone: () => rules.get('fast')?.comment === 'SSD',
     },
     'deleting a rule': {
       cluster: 'prod',
-      step: { verb: 'delete_ha_rule', name: 'fast' },
+      step: { operation: 'delete_ha_rule', name: 'fast' },
       prepare: () => void rules.set('fast', rule),
       isDone: () => !rules.has('fast'),
     },
     'disarming HA': {
       cluster: 'prod',
-      step: { verb: 'disarm_ha', options: { mode: 'freeze' } },
+      step: { operation: 'disarm_ha', options: { mode: 'freeze' } },
       prepare: () => disarm(false),
       isDone: disarmed,
     },
     'arming HA': {
       cluster: 'prod',
-      step: { verb: 'arm_ha' },
+      step: { operation: 'arm_ha' },
       prepare: () => disarm(true),
       isDone: () => !disarmed(),
     },
     'rebooting a node': {
       cluster: 'lab',
-      step: { verb: 'reboot_node', node: 'pve3' },
+      step: { operation: 'reboot_node', node: 'pve3' },
       async prepare() {
         await power(true);
         bootedMs = Date.now() - 3_600_000;
@@ -145,13 +149,13 @@ function tasklessCases(service: IntentService): Readonly<Record<string, Taskless
     },
     'shutting a node down': {
       cluster: 'lab',
-      step: { verb: 'shut_down_node', node: 'pve3' },
+      step: { operation: 'shut_down_node', node: 'pve3' },
       prepare: () => power(true),
       isDone: () => node.power === 'off',
     },
     'waking a node': {
       cluster: 'lab',
-      step: { verb: 'wake_node', node: 'pve3' },
+      step: { operation: 'wake_node', node: 'pve3' },
       prepare: () => power(false),
       isDone: () => node.power === 'on',
     },

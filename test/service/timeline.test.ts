@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type FleetEvent, type FleetEvents, fleetEventsSchema } from '../../src/contract/model/fleetEvent.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { brief } from '../unit/aggregator/history/harness.ts';
 import { configFor, request, type Service, startService } from './harness.ts';
 
@@ -41,13 +42,13 @@ describe('GET /fleet/events', () => {
     });
     await eventually(
       () => ask(''),
-      ({ recorded }) => recorded.length === 1,
+      ({ recordingStarts: recorded }) => recorded.length === 1,
     );
   };
   const ask = async (query: string): Promise<FleetEvents> => {
     const reply = await service.ask(`/fleet/events${query}`);
     assert.equal(reply.status, 200, reply.text);
-    return fleetEventsSchema.parse(reply.body);
+    return parseResponse(fleetEventsSchema, reply.body);
   };
   const all = async (query = '?limit=1000'): Promise<FleetEvent[]> => (await ask(query)).events.reverse();
   const power = async (node: string, on: boolean): Promise<void> => {
@@ -62,7 +63,7 @@ describe('GET /fleet/events', () => {
 
   it('records a node failure, its fencing and the recovery of its resources', async () => {
     await start(true, 15);
-    const { guests } = fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
+    const { guests } = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
     const onNode = guests
       .filter(({ node, status }) => node === 'px-05' && status === 'running')
       .map(({ vmid }) => vmid)
@@ -101,8 +102,8 @@ describe('GET /fleet/events', () => {
     const fenced = await all('?kind=fencing,master');
     assert.ok(fenced.every(({ kind }) => kind === 'fencing' || kind === 'master'));
     const page = await ask('?limit=3');
-    assert.equal(page.kept, 'store');
-    assert.equal(page.notice, null);
+    assert.equal(page.persistence, 'store');
+    assert.equal(page.caveat, null);
     assert.notEqual(page.next, null);
     const rest = await ask(`?limit=1000&before=${page.next}`);
     assert.equal(page.events.length + rest.events.length, (await ask('?limit=1000')).events.length);
@@ -130,7 +131,7 @@ describe('GET /fleet/events', () => {
       'reading reading read>lost',
       'reading reading lost>read',
     ]);
-    const { kept, notice } = await ask('');
+    const { persistence: kept, caveat: notice } = await ask('');
     assert.equal(kept, 'memory');
     assert.equal(notice, apiErrorMessages.historyInMemory());
   });

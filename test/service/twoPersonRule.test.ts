@@ -130,7 +130,9 @@ describe('the two-person rule over HTTP', () => {
     };
     const { id } = (await file(mira, rollback)).body;
     const { body } = await call(otto, 'GET', '/operate/clusters/lab/guests/103/choices/delete_snapshot/name');
-    const blocked = (body.choices as OptionChoice[]).filter(({ obstacle }) => obstacle !== null);
+    const blocked = (body.choices as OptionChoice[]).filter(
+      ({ unavailableReason }) => unavailableReason !== null,
+    );
     assert.deepEqual(
       blocked.map(({ value }) => value),
       ['nightly'],

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { fleetUpdatesSchema } from '../../src/contract/model/updateStatus.ts';
 import { bootKernel, installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
@@ -14,8 +15,11 @@ describe('GET /fleet/updates', () => {
   const get = (query: string) => service.ask(serviceKey, 'GET', `/fleet/updates?${query}`);
   /** Reads all nodes again. A slow machine needs several requests. */
   async function read(cluster: string) {
-    for (let maxAgeS = 0; ; maxAgeS = 3_600) {
-      const reply = fleetUpdatesSchema.parse((await get(`cluster=${cluster}&maxAgeS=${maxAgeS}`)).json());
+    for (let maxAgeSeconds = 0; ; maxAgeSeconds = 3_600) {
+      const reply = parseResponse(
+        fleetUpdatesSchema,
+        (await get(`cluster=${cluster}&maxAgeSeconds=${maxAgeSeconds}`)).json(),
+      );
       const status = reply.clusters[0] ?? assert.fail();
       if (!status.isLoading) return status;
     }
@@ -71,7 +75,7 @@ describe('GET /fleet/updates', () => {
 
   it('rejects unknown clusters and invalid queries', async () => {
     assert.equal((await get('cluster=nowhere')).status, 404);
-    for (const query of ['maxAgeS=-1', 'maxAgeS=soon', 'node=a'])
+    for (const query of ['maxAgeSeconds=-1', 'maxAgeSeconds=soon', 'node=a'])
       assert.deepEqual([query, (await get(query)).status], [query, 422]);
   });
 });

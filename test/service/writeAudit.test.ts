@@ -69,12 +69,16 @@ class WriteExerciser {
     const container = this.#put({ type: 'lxc' });
     worldOf(this.#service, 'lab').guests.get(container)?.pending.set('swap', '1');
     await this.#operate('lab', [
-      { verb: 'clone', vmid: template, options: { name: 'linked', linked: true } },
-      { verb: 'backup', vmid, options: { storage: 'nas', mode: 'stop', protected: true } },
-      { verb: 'migrate', vmid, options: { target: 'pve2' } },
-      { verb: 'move_disk', vmid, options: { disk: 'scsi0', storage: 'nas', keep_original: true } },
-      { verb: 'snapshot', vmid: 103, options: { name: 'audit', description: 'text', with_memory: true } },
-      { verb: 'revert', vmid: container, options: { settings: ['swap'] } },
+      { operation: 'clone', vmid: template, options: { name: 'linked', linked: true } },
+      { operation: 'backup', vmid, options: { storage: 'nas', mode: 'stop', protected: true } },
+      { operation: 'migrate', vmid, options: { target: 'pve2' } },
+      { operation: 'move_disk', vmid, options: { disk: 'scsi0', storage: 'nas', keep_original: true } },
+      {
+        operation: 'snapshot',
+        vmid: 103,
+        options: { name: 'audit', description: 'text', with_memory: true },
+      },
+      { operation: 'revert', vmid: container, options: { settings: ['swap'] } },
     ]);
     await this.#complete(applied(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }), 'delete');
   }
@@ -83,7 +87,7 @@ class WriteExerciser {
     for (const kind of ['qemu', 'lxc'] as const) {
       const backup = putBackup(worldOf(this.#service, 'lab'), this.#put({ type: kind, status: 'stopped' }));
       const options = { backup, storage: 'nas', disconnect_network: true };
-      await this.#operate('lab', [{ verb: 'restore', vmid: this.#nextVmid++, node: 'pve1', options }]);
+      await this.#operate('lab', [{ operation: 'restore', vmid: this.#nextVmid++, node: 'pve1', options }]);
     }
   }
 
@@ -105,10 +109,10 @@ class WriteExerciser {
       return uuid;
     };
     const vmid = this.#put({});
-    await beginSlowly('qmshutdown', { verb: 'shutdown', vmid });
-    await this.#operate('lab', [{ verb: 'stop', vmid }]);
+    await beginSlowly('qmshutdown', { operation: 'shutdown', vmid });
+    await this.#operate('lab', [{ operation: 'stop', vmid }]);
     const uuid = await beginSlowly('vzdump', {
-      verb: 'backup',
+      operation: 'backup',
       vmid: this.#put({}),
       options: { storage: 'nas' },
     });
@@ -119,9 +123,9 @@ class WriteExerciser {
   #haGroups(): Promise<void> {
     const options = { nodes: [{ name: 'pve1' }] };
     return this.#operate('lab', [
-      { verb: 'create_ha_group', name: 'audit', options: { ...options, restricted: true } },
-      { verb: 'change_ha_group', name: 'audit', options },
-      { verb: 'delete_ha_group', name: 'audit' },
+      { operation: 'create_ha_group', name: 'audit', options: { ...options, restricted: true } },
+      { operation: 'change_ha_group', name: 'audit', options },
+      { operation: 'delete_ha_group', name: 'audit' },
     ]);
   }
 
@@ -135,11 +139,11 @@ class WriteExerciser {
       nodes: [...nodes.keys()].map((name) => ({ name })),
     };
     return this.#operate('prod', [
-      { verb: 'create_ha_rule', name: 'audit', options: { ...options, strict: true } },
-      { verb: 'change_ha_rule', name: 'audit', options },
-      { verb: 'delete_ha_rule', name: 'audit' },
-      { verb: 'disarm_ha', options: { mode: 'freeze' } },
-      { verb: 'arm_ha' },
+      { operation: 'create_ha_rule', name: 'audit', options: { ...options, strict: true } },
+      { operation: 'change_ha_rule', name: 'audit', options },
+      { operation: 'delete_ha_rule', name: 'audit' },
+      { operation: 'disarm_ha', options: { mode: 'freeze' } },
+      { operation: 'arm_ha' },
     ]);
   }
 
@@ -174,7 +178,7 @@ class WriteExerciser {
     const node = 'pve3';
     Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeOnLanMac: '02:00:00:00:00:03' });
     for (const operation of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
-      await this.#operate('lab', [{ verb: operation, node }]);
+      await this.#operate('lab', [{ operation, node }]);
   }
 
   #put(spec: Partial<Parameters<typeof putGuest>[1]>): number {
@@ -184,7 +188,7 @@ class WriteExerciser {
   #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
     return this.#complete(
       runOf(this.#service, steps, { cluster }),
-      steps.map(({ verb: operation }) => operation).join(),
+      steps.map(({ operation }) => operation).join(),
     );
   }
 
@@ -204,7 +208,7 @@ class WriteExerciser {
       diffs = [],
       action = 'destroy',
     } = changeRequest.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
-    for (const { verb: operation } of steps) this.performed.add(operation);
+    for (const { operation } of steps) this.performed.add(operation);
     for (const { op } of diffs) this.performed.add(op);
     if (changeRequest.route.endsWith('/execute')) this.performed.add(`approved ${action}`);
   }

@@ -67,7 +67,7 @@ describe('simulator admin routes', () => {
   });
 
   it("change a token's permissions immediately, even for a request that it has just made", async () => {
-    const may = async (privilege: string): Promise<unknown> => {
+    const allowedActions = async (privilege: string): Promise<unknown> => {
       const permissions = [{ path: '/', privileges: [privilege] }];
       const set = await admin('POST', '/clusters/lab/tokens', {
         action: 'set',
@@ -80,7 +80,10 @@ describe('simulator admin routes', () => {
       const answer = await call(`${lab?.url}/api2/json/access/permissions`, { headers });
       return (answer.json() as unknown as { data: Record<string, unknown> }).data['/'];
     };
-    assert.deepEqual([await may('VM.Audit'), await may('VM.Clone')], [{ 'VM.Audit': 1 }, { 'VM.Clone': 1 }]);
+    assert.deepEqual(
+      [await allowedActions('VM.Audit'), await allowedActions('VM.Clone')],
+      [{ 'VM.Audit': 1 }, { 'VM.Clone': 1 }],
+    );
   });
 
   it('count requests per cluster and path template, in total and since the last reset', async () => {

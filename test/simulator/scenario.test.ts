@@ -30,11 +30,11 @@ describe('scripted scenarios', () => {
   });
   afterEach(() => probe.dispose());
 
-  const play = async (id: ScenarioId, limitS: number): Promise<string[]> => {
+  const play = async (id: ScenarioId, limitSeconds: number): Promise<string[]> => {
     await probe.seconds(15);
     runner.start(id);
-    await probe.secondsUntil(limitS, () => runner.state?.isOver === true);
-    return (runner.state?.said ?? []).map(({ text }) => text);
+    await probe.secondsUntil(limitSeconds, () => runner.state?.isFinished === true);
+    return (runner.state?.messages ?? []).map(({ text }) => text);
   };
   const isAtRest = (): void => {
     for (const { member, power } of cluster().nodes.values()) assert.deepEqual([member, power], [true, 'on']);
@@ -79,7 +79,7 @@ describe('scripted scenarios', () => {
       ([sid, { state }]) => sid.startsWith('vm:') && state === 'started',
     );
     const stuck = 'vm:1040';
-    const sinceS = probe.clock.now() / 1000;
+    const sinceSeconds = probe.clock.now() / 1000;
     const messages = await play('rolling-reboot', 3600);
     assert.equal(messages.filter((text) => messagePattern(scenarioMessages.rebooting).test(text)).length, 4);
     assert.ok(
@@ -88,7 +88,7 @@ describe('scripted scenarios', () => {
     );
     const restarts = [...cluster().nodes.keys()]
       .flatMap((node) => cluster().tasks.listByNode(node))
-      .filter(({ type, starttime }) => starttime >= sinceS && /^qm(?:start|shutdown|stop)$/.test(type));
+      .filter(({ type, starttime }) => starttime >= sinceSeconds && /^qm(?:start|shutdown|stop)$/.test(type));
     assert.ok(restarts.length > 0, 'machines that HA leaves alone go down with their node');
     for (const [sid] of running)
       if (sid !== stuck)
@@ -112,7 +112,7 @@ describe('scripted scenarios', () => {
     );
     const nodes = new Set([1001, 1002, 1003].map((vmid) => services()[`vm:${vmid}`]?.node));
     assert.equal(nodes.size, 3);
-    await probe.secondsUntil(400, () => runner.state?.isOver === true);
+    await probe.secondsUntil(400, () => runner.state?.isFinished === true);
     const spread = probe.rows('prod', 'px-01', '/cluster/ha/rules').find((row) => row.rule === 'spread-web');
     assert.equal(spread?.errors, undefined);
   });
@@ -129,7 +129,7 @@ describe('scripted scenarios', () => {
     assert.throws(() => probe.rows('prod', 'px-01', '/cluster/ha/groups'), /migrated to rules/);
     assert.equal(listed()?.comment, 'left by an upgrade');
     assert.equal(listed()?.nodes, 'px-01:2,px-02,px-03,px-04,px-05');
-    await probe.secondsUntil(200, () => runner.state?.isOver === true);
+    await probe.secondsUntil(200, () => runner.state?.isFinished === true);
     assert.equal(listed(), undefined);
   });
 
@@ -145,7 +145,7 @@ describe('scripted scenarios', () => {
       await probe.secondsUntil(300, () =>
         placementGroups(cluster(), ceph).some(({ state }) => state === expected),
       );
-    await probe.secondsUntil(300, () => runner.state?.isOver === true);
+    await probe.secondsUntil(300, () => runner.state?.isFinished === true);
     assert.ok(placementGroups(cluster(), ceph).every(({ state }) => state === 'active+clean'));
   });
 
@@ -161,7 +161,7 @@ describe('scripted scenarios', () => {
       runner.start(id);
       await probe.seconds(75);
       runner.stop();
-      assert.equal(runner.state?.isOver, true);
+      assert.equal(runner.state?.isFinished, true);
       await probe.seconds(600);
       isAtRest();
       assert.deepEqual(

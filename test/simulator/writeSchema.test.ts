@@ -37,7 +37,7 @@ interface Operation {
 }
 
 /** Parameters of features that are not simulated: restoring, importing, and the target side of a migration. */
-const notOffered =
+const unsupported =
   /^(?:archive|restore|import-working-storage|live-restore|migratedfrom|migration_\w+|stateuri|targetstorage|nets-host-mtu|with-conntrack-state)$/;
 
 /** Disk geometry options, which Proxmox VE 9 no longer accepts. */
@@ -109,7 +109,7 @@ describe('parameters of simulated writes', () => {
               .map(({ name, schema }): [string, Schema] => [name, schema]),
           ];
           for (const [name, schema] of expected) {
-            if (notOffered.test(name)) continue;
+            if (unsupported.test(name)) continue;
             seen += 1;
             const label = `${method} ${path} ${name}`;
             const rule = rules[name] ?? ruleFor(rules, name.replace('[n]', '0'));

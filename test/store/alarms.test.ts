@@ -3,6 +3,7 @@ import type { AlarmStore, OccurrenceFilter } from '../../src/aggregator/alarms/a
 import { createMemoryAlarmStore } from '../../src/aggregator/alarms/memoryAlarmStore.ts';
 import { alarmSeverities } from '../../src/contract/model/alarmSeverity.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { changeResource, openEngine, setOnline } from '../unit/aggregator/alarms/engineHarness.ts';
 import { FakeProxmox, failure } from '../unit/aggregator/collect/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
@@ -19,7 +20,7 @@ const everything: OccurrenceFilter = {
 
 function buildAlarm(id: string, change: Partial<FleetAlarm> = {}): FleetAlarm {
   const fields = { id, kind: 'nodeLost', severity: 'critical', cluster: 'east', subject: id, summary: id };
-  return fleetAlarmSchema.parse({ ...fields, sinceMs: 100, ...change });
+  return parseResponse(fleetAlarmSchema, { ...fields, sinceMs: 100, ...change });
 }
 
 describeOnEngines('stored alarms', (stores) => {
@@ -119,7 +120,7 @@ describeOnEngines('stored alarms', (stores) => {
     changeResource(proxmox, 'qemu/101', { status: 'stopped' });
     const second = await start();
     await pass(45);
-    const crashed = second.find('guestOff');
+    const crashed = second.find('guestStopped');
     assert.deepEqual(
       crashed?.guests.map(({ vmid }) => vmid),
       [101],
@@ -128,8 +129,8 @@ describeOnEngines('stored alarms', (stores) => {
 
     const third = await start();
     await pass(3);
-    assert.deepEqual(third.find('guestOff'), crashed);
-    assert.deepEqual(await ends('guestOff'), [false]);
+    assert.deepEqual(third.find('guestStopped'), crashed);
+    assert.deepEqual(await ends('guestStopped'), [false]);
   });
 
   it('count the departures of a flapping node across restarts', async () => {

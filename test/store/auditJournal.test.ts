@@ -18,7 +18,7 @@ describeOnEngines('audit journal', (stores) => {
 
   it('shows an action as open until it is completed, then with its result', async () => {
     const { audit, clock } = await stores.fresh();
-    const beganS = clock.now() / 1000;
+    const beganSeconds = clock.now() / 1000;
     const entry = await audit.begin({ ...action, details: { cores: 4 } });
     const [open] = (await audit.list({})).entries;
     assert.equal(open?.result, 'open');
@@ -35,7 +35,7 @@ describeOnEngines('audit journal', (stores) => {
       {
         seq: 1,
         entry_id: '',
-        at: beganS,
+        at: beganSeconds,
         actor: 'anna',
         key_id: 'k1',
         action: 'intent_update_qemu',
@@ -45,7 +45,7 @@ describeOnEngines('audit journal', (stores) => {
         message: 'done',
         details: { cores: 4 },
         outcome: { upid: 'UPID:pve1:1' },
-        completed_at: beganS + 5,
+        completed_at: beganSeconds + 5,
         hash: '',
       },
     );

@@ -132,8 +132,8 @@ describe('an aggregator that is killed', () => {
           return (await service.request('tom', 'GET', route)).body as unknown as ApprovalRequest;
         },
         // An approved request whose execution was requested continues automatically.
-        ({ state, executed_at: orderedS }) =>
-          !['executing', orderedS === null ? '' : 'approved'].includes(state),
+        ({ state, executed_at: orderedSeconds }) =>
+          !['executing', orderedSeconds === null ? '' : 'approved'].includes(state),
       );
       // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
       await service.opened[0]!.writeServices!.intent.cleanup.waitUntilSettled();

@@ -3,13 +3,14 @@ import { channelAlarmId } from '../../src/aggregator/notifications/deliveryAlarm
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
 import { fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, namedKeys, startWriteServer, viewerKey, type WriteServer } from './support/writeServer.ts';
 
 const route = '/fleet/acknowledgements';
 const limitedKey = 'limited-key-of-at-least-thirty-two-characters';
 const alarm = channelAlarmId('chat');
-const failing = fleetAlarmSchema.parse({
+const failing = parseResponse(fleetAlarmSchema, {
   ...{ id: alarm, kind: 'channelFailing', severity: 'warning', cluster: null },
   ...{ subject: 'chat', summary: 'chat is failing', sinceMs: 1 },
 });

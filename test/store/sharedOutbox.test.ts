@@ -123,7 +123,7 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines.slice(1), [...incident, 'resolved nodeFlapping pve3']);
   });
 
-  for (const [when, stalledS] of [
+  for (const [when, stalledSeconds] of [
     ['before', 2],
     ['after', 20],
   ] as const)
@@ -133,7 +133,7 @@ describe('aggregators that share a store', () => {
       const stall = second.stallPolling();
       await show(10);
       first.kill();
-      await show(stalledS);
+      await show(stalledSeconds);
       stall.dispose();
       await show(30);
       assert.deepEqual(channel.lines, incident);

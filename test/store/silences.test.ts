@@ -30,7 +30,7 @@ describeOnEngines('silences and marks', (stores) => {
     const expiresAtMs = inAnHour();
     const comment = 'Rack move 木\n$(zap)';
     const limited = (await first.ask(miraKey, 'POST', silences, { node: 'pve3', comment, expiresAtMs })).body;
-    const open = (await first.ask(miraKey, 'POST', silences, { vmid: 101, kind: 'guestOff' })).body;
+    const open = (await first.ask(miraKey, 'POST', silences, { vmid: 101, kind: 'guestStopped' })).body;
     const mark = (await first.ask(miraKey, 'POST', marks, { type: 'node', name: 'pve3' })).body;
     assert.partialDeepStrictEqual(limited, { by: 'mira', comment, expiresAtMs });
     const listed = async (route: string) =>
@@ -59,9 +59,9 @@ describeOnEngines('silences and marks', (stores) => {
     const entries = (await first.ask(viewerKey, 'GET', '/audit')).body.entries as Record<string, unknown>[];
     assert.deepEqual(entries.map(({ action, actor, target }) => [action, actor, target]).reverse(), [
       ['alarm_silence', 'mira', 'node:pve3'],
-      ['alarm_silence', 'mira', 'vmid:101 kind:guestOff'],
+      ['alarm_silence', 'mira', 'vmid:101 kind:guestStopped'],
       ['mark_intentionally_off', 'mira', 'node:pve3'],
-      ['alarm_silence_end', 'tom', 'vmid:101 kind:guestOff'],
+      ['alarm_silence_end', 'tom', 'vmid:101 kind:guestStopped'],
       ['unmark_intentionally_off', 'tom', 'node:pve3'],
     ]);
   });

@@ -46,7 +46,7 @@ export function buildQuorum(overrides: Partial<Quorum> = {}): Quorum {
     margin: 1,
     approximate: true,
     device: { state: 'none', votes: null, algorithm: null, host: null, rawState: null },
-    answeringNode: 'pve1',
+    respondingNode: 'pve1',
     provenance: {
       quorate: '/cluster/status',
       expectedVotes: '/cluster/config/nodes',
@@ -63,7 +63,7 @@ export function buildMaster(overrides: Partial<HaMaster> = {}): HaMaster {
     node: 'pve1',
     state: 'active',
     scheduler: 'basic',
-    timestampS: builtAtMs / 1000,
+    timestampSeconds: builtAtMs / 1000,
     rawStatus: 'pve1 (active, Thu Jan  1 00:00:00 2026)',
     ...overrides,
   };
@@ -129,18 +129,18 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
         endpointId: 1,
         url: 'https://10.0.0.11:8006',
         node: 'pve1',
-        state: 'answering',
+        state: 'responding',
         tls: 'pinned',
         error: null,
       },
     ],
     duplicateOf: null,
-    authority: null,
-    missingRights: [],
+    caFingerprint: null,
+    missingReadPrivileges: [],
     missingPrivileges: [],
     failedBackups: [],
     backups: null,
-    unaskedStops: [],
+    unexpectedStops: [],
     unexplainedStops: [],
     taskListError: null,
     missedStarts: [],
@@ -149,7 +149,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     delayedReplications: null,
     replicationTargets: [],
     replicationError: null,
-    certificateEndMs: null,
+    certificateExpiryMs: null,
     certificateNode: null,
     thresholds: defaultThresholds,
     acknowledgements: [],
@@ -163,7 +163,7 @@ export function buildLrm(overrides: Partial<Lrm> = {}): Lrm {
   return {
     state: 'active',
     watchdog: 'active',
-    timestampS: builtAtMs / 1000,
+    timestampSeconds: builtAtMs / 1000,
     rawStatus: 'pve1 (active, watchdog active, Thu Jan  1 00:00:00 2026)',
     ...overrides,
   };
@@ -188,13 +188,13 @@ export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): 
     maxMemoryBytes: 100 * 2 ** 30,
     diskBytes: null,
     maxDiskBytes: null,
-    uptimeS: 86_400,
+    uptimeSeconds: 86_400,
     votes: 1,
     level: '',
     sslFingerprint: null,
     zfsCacheBytes: null,
     diskHealth: null,
-    lostSinceMs: null,
+    offlineSinceMs: null,
     lastOnlineMs: null,
     shutdownSinceMs: null,
     storages: null,
@@ -202,18 +202,18 @@ export function buildNode(name = 'pve1', overrides: Partial<ClusterNode> = {}): 
   };
 }
 
-/** A node that has been offline since `lostSinceMs`. */
+/** A node that has been offline since `offlineSinceMs`. */
 export function buildOfflineNode(
   name: string,
-  lostSinceMs: number,
+  offlineSinceMs: number,
   overrides: Partial<ClusterNode> = {},
 ): ClusterNode {
   return buildNode(name, {
     online: false,
     status: 'offline',
     haState: 'unknown',
-    lostSinceMs,
-    lastOnlineMs: lostSinceMs - 5_000,
+    offlineSinceMs,
+    lastOnlineMs: offlineSinceMs - 5_000,
     cpuRatio: null,
     memoryBytes: null,
     ...overrides,
@@ -258,7 +258,7 @@ export function buildStorage(name: string, overrides: Partial<ClusterStorage> = 
     name,
     node,
     nodes: node === null ? ['pve1', 'pve2', 'pve3'] : [node],
-    silentNodes: [],
+    unresponsiveNodes: [],
     type: node === null ? 'rbd' : 'lvmthin',
     content: ['images', 'rootdir'],
     usedRatio: 0.4,
@@ -290,7 +290,7 @@ export function buildGuest(vmid = 101, overrides: Partial<Guest> = {}): Guest {
     memoryBytes: 2 ** 30,
     maxMemoryBytes: 4 * 2 ** 30,
     maxDiskBytes: 32 * 2 ** 30,
-    ties: buildLocalResources(),
+    localResources: buildLocalResources(),
     ...overrides,
   };
 }
@@ -368,7 +368,7 @@ export function buildError(overrides: Partial<FleetError> = {}): FleetError {
     httpStatus: null,
     endpoint: '10.0.0.11:8006',
     sinceMs: builtAtMs,
-    retryAfterS: null,
+    retryAfterSeconds: null,
     certificate: null,
     expectedFingerprint: null,
     ...overrides,
@@ -389,7 +389,7 @@ export function buildDetail(overrides: Partial<GuestDetail> = {}): GuestDetail {
     pending: [],
     status: {
       status: 'running',
-      uptimeS: 3600,
+      uptimeSeconds: 3600,
       cpuRatio: 0.05,
       maxCpu: 4,
       memoryBytes: 2 ** 30,
@@ -438,11 +438,11 @@ export function buildEvents(
 ): FleetEvents {
   return {
     serverTimeMs: builtAtMs,
-    kept: 'store',
+    persistence: 'store',
     retentionDays: 30,
     maxRows: 200_000,
-    recorded: [{ cluster: 'prod', sinceMs: builtAtMs - 7 * 86_400_000 }],
-    notice: null,
+    recordingStarts: [{ cluster: 'prod', sinceMs: builtAtMs - 7 * 86_400_000 }],
+    caveat: null,
     events: [...events],
     next: null,
     ...overrides,
@@ -578,7 +578,7 @@ export class FakeConnection implements FleetConnection {
   }
 
   addresses(): Promise<ClusterAddresses> {
-    return Promise.resolve({ nodes: [], authority: null, error: null });
+    return Promise.resolve({ nodes: [], ca: null, error: null });
   }
 
   events(query: EventsQuery): Promise<FleetEvents> {

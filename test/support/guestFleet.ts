@@ -60,7 +60,7 @@ export function buildSnapshotEntry(
   name: string,
   days: number,
 ): NonNullable<GuestCoverage['snapshots']>[number] {
-  return { name, takenAtMs: builtAtMs - days * dayMs, ageS: (days * dayMs) / 1000 };
+  return { name, takenAtMs: builtAtMs - days * dayMs, ageSeconds: (days * dayMs) / 1000 };
 }
 
 /** The coverage of a guest that no job includes and no storage has a backup of. */

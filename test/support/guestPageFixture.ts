@@ -9,7 +9,7 @@ import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { settle } from './fakeClock.ts';
 import { buildDetail, buildEvents, buildFleet, buildGuest, builtAtMs } from './fleetBuilders.ts';
 
-const nowS = builtAtMs / 1000;
+const nowSeconds = builtAtMs / 1000;
 const mib = 1024 ** 2;
 
 /** One point per minute for the last hour, with a gap at the start. The last point has 4 and 1 MiB/s on the network. */
@@ -17,7 +17,7 @@ const load = Array.from({ length: 60 }, (_unused, index) => {
   const wave = 1 + 0.4 * Math.sin((59 - index) / 3);
   const value = (base: number): number | null => (index === 0 ? null : base * wave);
   return {
-    timeS: nowS - (59 - index) * 60,
+    timeSeconds: nowSeconds - (59 - index) * 60,
     cpuRatio: value(0.4),
     memoryBytes: value(2_048 * mib),
     maxMemoryBytes: 4_096 * mib,
@@ -28,9 +28,9 @@ const load = Array.from({ length: 60 }, (_unused, index) => {
   };
 });
 
-const task = (type: string, ageS: number, actor?: string) => ({
+const task = (type: string, ageSeconds: number, actor?: string) => ({
   ...{ upid: `UPID:${type}`, node: 'pve1', type, user: 'root@pam', actor, status: 'OK' },
-  ...{ startS: nowS - ageS, endS: nowS - ageS + 4 },
+  ...{ startSeconds: nowSeconds - ageSeconds, endSeconds: nowSeconds - ageSeconds + 4 },
 });
 
 const fullDetail: Partial<GuestDetail> = {
@@ -44,22 +44,29 @@ const fullDetail: Partial<GuestDetail> = {
     net0: 'virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=20',
     description: '<img src=x onerror="window.hacked=1">',
   },
-  pending: [{ key: 'memory', now: '4096', next: '8192' }],
+  pending: [{ key: 'memory', currentValue: '4096', next: '8192' }],
   snapshots: [
-    { name: 'pre-upgrade', takenS: nowS - 94 * 86_400, description: 'Größe 変更', withMemory: true },
+    {
+      name: 'pre-upgrade',
+      takenAtSeconds: nowSeconds - 94 * 86_400,
+      description: 'Größe 変更',
+      includesMemory: true,
+    },
   ],
   tasks: [task('vncproxy', 60), task('qmreboot', 3_600, 'mira'), task('qmstart', 7_200)],
 };
 
 const replies: Readonly<Record<string, object>> = {
   facts: {
-    ...{ serverTimeMs: builtAtMs, cluster: 'prod', vmid: 101, agent: 'answering', replications: [] },
+    ...{ serverTimeMs: builtAtMs, cluster: 'prod', vmid: 101, agent: 'responding', replications: [] },
     nics: [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['192.0.2.21/24', '2001:db8::21/64'] }],
     osName: 'Debian 13',
   },
   backups: {
     ...{ serverTimeMs: builtAtMs, hasAllBackups: true, count: 1 },
-    backups: [{ storage: 'pbs', takenS: nowS - 21_600, sizeBytes: 12_288 * mib, verification: 'ok' }],
+    backups: [
+      { storage: 'pbs', takenAtSeconds: nowSeconds - 21_600, sizeBytes: 12_288 * mib, verification: 'ok' },
+    ],
   },
 };
 

@@ -8,7 +8,7 @@ import { buildFleet, buildNode, buildStorage, builtAtMs } from './fleetBuilders.
 import { buildNodeUpdates, pendingUpdate } from './updateFixtures.ts';
 
 const gib = 2 ** 30;
-const nowS = builtAtMs / 1000;
+const nowSeconds = builtAtMs / 1000;
 
 /** A name that is long, not ASCII, and looks like markup. */
 export const oddName = `<b>東京</b>-${'ü'.repeat(90)}`;
@@ -44,7 +44,7 @@ const partData: Readonly<Record<string, unknown>> = {
   load: Array.from({ length: 60 }, (_, index) => {
     const wave = 1 + Math.sin(index / 4) / 4;
     return {
-      ...{ timeS: nowS - (59 - index) * 60, cpuRatio: 0.3 * wave, ioWaitRatio: 0.03 * wave },
+      ...{ timeSeconds: nowSeconds - (59 - index) * 60, cpuRatio: 0.3 * wave, ioWaitRatio: 0.03 * wave },
       ...{
         memoryBytes: 61 * gib,
         maxMemoryBytes: 100 * gib,
@@ -123,8 +123,8 @@ const tasks = ['mira', undefined].map((actor, index) => ({
     actor,
   },
   ...{
-    startS: nowS - 600 * (index + 1),
-    endS: nowS - 600 * (index + 1) + 4,
+    startSeconds: nowSeconds - 600 * (index + 1),
+    endSeconds: nowSeconds - 600 * (index + 1) + 4,
     status: index === 0 ? 'OK' : 'timeout',
   },
 }));
@@ -142,7 +142,7 @@ export function nodePageFleet(): FleetRecords {
     ],
     storages: [
       buildStorage('local-zfs', { type: 'zfspool', usedRatio: 0.93 }),
-      buildStorage('nas', { node: null, type: 'nfs', silentNodes: ['pve1'] }),
+      buildStorage('nas', { node: null, type: 'nfs', unresponsiveNodes: ['pve1'] }),
     ],
   };
 }

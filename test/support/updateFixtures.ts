@@ -5,7 +5,7 @@ import { builtAtMs } from './fleetBuilders.ts';
 
 /** Replies about updates and rolling updates, for a cluster named prod with the nodes pve1 to pve3. */
 
-const nowS = builtAtMs / 1000;
+const nowSeconds = builtAtMs / 1000;
 
 /** Builds the status of a node that is up to date. */
 export function buildNodeUpdates(node: string, fields: Partial<NodeUpdates> = {}): NodeUpdates {
@@ -94,7 +94,7 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
       actor: 'tom',
       mode: 'update',
       state: 'waiting_for_user',
-      created_at: nowS - 700,
+      created_at: nowSeconds - 700,
     },
     current: { node: 'pve3', step: 'update', can_skip: true },
     manual_step: {
@@ -115,12 +115,12 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
       })),
       steps: steps.map((step, offset) => {
         const position = index * steps.length + offset;
-        const [state, startS] = [stateAt(position, 11), nowS - 700 + position * 60];
+        const [state, startSeconds] = [stateAt(position, 11), nowSeconds - 700 + position * 60];
         return {
           ...step,
           state,
-          started_at: state === 'pending' ? null : startS,
-          ended_at: state === 'done' ? startS + 60 : null,
+          started_at: state === 'pending' ? null : startSeconds,
+          ended_at: state === 'done' ? startSeconds + 60 : null,
         };
       }),
     })),
@@ -130,7 +130,7 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
 
 /** The fields of a run that was canceled with a flag set and a guest moved. */
 export const canceledFields = {
-  ...{ state: 'cancelled', current: null, manual_step: null, ended_at: nowS },
+  ...{ state: 'cancelled', current: null, manual_step: null, ended_at: nowSeconds },
   leftovers: [
     {
       kind: 'ceph_flag',

@@ -49,7 +49,7 @@ export async function showUpdatesPage() {
   const differences = [{ component: 'manager', versions: ['9.1.5', '9.1.4'] }];
   const server = { isLoading: false, isDown: false, maxAges: [] as unknown[] };
   onlyConnection(fixture).responder = (_path, query) => {
-    server.maxAges.push(query.maxAgeS);
+    server.maxAges.push(query.maxAgeSeconds);
     if (server.isDown) throw new Error('connection refused');
     return {
       serverTimeMs: builtAtMs,

@@ -232,7 +232,7 @@ describe('a single object that a more specific role hides from the API token', (
       ({ vmid }) => vmid !== 100,
     );
     await cluster.round();
-    assert.deepEqual(cluster.cluster.missingRights, []);
+    assert.deepEqual(cluster.cluster.missingReadPrivileges, []);
   });
 });
 

@@ -24,14 +24,14 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 
 const hostile = '<img src=x onerror="window.hacked=1">';
 const gib = 2 ** 30;
-const nowS = builtAtMs / 1000;
+const nowSeconds = builtAtMs / 1000;
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 
 const storages = [
   buildStorage('local-lvm', { usedRatio: 0.93 }),
   buildStorage('local-lvm', { node: 'pve2' }),
   buildStorage('ceph', { node: null, content: ['images', hostile] }),
-  buildStorage('nas', { node: null, silentNodes: ['pve2'], type: 'nfs' }),
+  buildStorage('nas', { node: null, unresponsiveNodes: ['pve2'], type: 'nfs' }),
 ];
 
 /** The fake server's responses, by path. */
@@ -49,14 +49,14 @@ const answers: Readonly<Record<string, unknown>> = {
       metadataTotalBytes: 100,
     },
     growth: Array.from({ length: 30 }, (_, index) => ({
-      timeS: nowS - (30 - index) * 3_600,
+      timeSeconds: nowSeconds - (30 - index) * 3_600,
       usedBytes: (900 + index) * gib,
       totalBytes: 1000 * gib,
     })),
     growthTimeframe: 'week',
     guests: [{ vmid: 101, sizeBytes: 32 * gib }],
-    guestsAsked: 3,
-    guestsRead: 2,
+    totalGuests: 3,
+    loadedGuests: 2,
   },
   '/fleet/failed-tasks': {
     serverTimeMs: builtAtMs,
@@ -67,8 +67,8 @@ const answers: Readonly<Record<string, unknown>> = {
       type: 'vzdump',
       vmid: 101,
       user: 'root@pam',
-      startS: nowS - 3_600 * (index + 1),
-      endS: nowS - 3_600 * index,
+      startSeconds: nowSeconds - 3_600 * (index + 1),
+      endSeconds: nowSeconds - 3_600 * index,
       status,
     })),
   },
@@ -77,14 +77,18 @@ const answers: Readonly<Record<string, unknown>> = {
     cluster: 'prod',
     vmid: 101,
     nics: [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['10.0.0.5/24', 'fd00::5/64'] }],
-    agent: 'silent',
+    agent: 'unresponsive',
     hostName: hostile,
     osName: 'Debian GNU/Linux 13 (trixie)',
-    replications: [{ id: '101-0', target: 'pve2', failures: 2, error: 'no route', lastSyncS: nowS - 9_000 }],
+    replications: [
+      { id: '101-0', target: 'pve2', failures: 2, error: 'no route', lastSyncSeconds: nowSeconds - 9_000 },
+    ],
   },
   '/fleet/clusters/prod/guests/101/backups': {
     serverTimeMs: builtAtMs,
-    backups: [{ storage: 'pbs', takenS: nowS - 86_400 * 3, sizeBytes: 12 * gib, verification: 'ok' }],
+    backups: [
+      { storage: 'pbs', takenAtSeconds: nowSeconds - 86_400 * 3, sizeBytes: 12 * gib, verification: 'ok' },
+    ],
     hasAllBackups: true,
   },
 };

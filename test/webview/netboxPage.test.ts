@@ -14,8 +14,8 @@ describe('NetBox differences page in a browser', () => {
     shown = await openPage();
     fixture = await openFixture(() => ({
       ...differenceOfAllKinds,
-      remarks: [hostile],
-      failed: [{ object: hostile, cluster: null, why: hostile }],
+      notes: [hostile],
+      failed: [{ object: hostile, cluster: null, reason: hostile }],
     }));
   });
   after(async () => {

@@ -29,7 +29,7 @@ describe('page of a deletion request in a browser', () => {
             live: 'changed',
             last_backup: { state: 'found', storage: 'pbs' },
             message: 'Changed since.',
-            changes: [{ key: 'name', when_asked: 'db-01', now: hostile }],
+            changes: [{ key: 'name', requestedValue: 'db-01', now: hostile }],
           }),
         },
         me: meWith(),
@@ -63,7 +63,7 @@ describe('page of a deletion request in a browser', () => {
     await post({
       request: requestWith({
         state: 'approved',
-        may: { approve: allowed, reject: allowed, execute: allowed },
+        allowedActions: { approve: allowed, reject: allowed, execute: allowed },
       }),
     });
     assert.equal(await colorOf(destroy), 'rgb(199, 46, 15)');
@@ -72,7 +72,7 @@ describe('page of a deletion request in a browser', () => {
   it('shows the reason next to a disabled button, which sends nothing', async () => {
     await post({ request: ownRequest() });
     const action = shown.page.locator('.action', { hasText: requestPageMessages.approve() });
-    const reason = ownRequest().may?.approve.message;
+    const reason = ownRequest().allowedActions?.approve.message;
     assert.ok(reason && (await action.innerText()).includes(reason));
     const before = (await shown.sent()).length;
     await action.locator('vscode-button').click({ force: true });

@@ -190,7 +190,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 
   /**
    * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet, or whose backups,
-   * Ceph or disks have not been read, has an alarm of the kind `notRead`, so that it never looks healthy. Such alarms
+   * Ceph or disks have not been read, has an alarm of the kind `dataPending`, so that it never looks healthy. Such alarms
    * are neither stored nor sent.
    */
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {

@@ -47,8 +47,8 @@ function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
 export function dataPendingAlarm(cluster: Cluster, part: Part, sinceMs: number): FleetAlarm {
   const [summary, explanation] = texts[part];
   return {
-    id: `notRead ${cluster.id}`,
-    kind: 'notRead',
+    id: `dataPending ${cluster.id}`,
+    kind: 'dataPending',
     severity: 'warning',
     cluster: cluster.key,
     subject: cluster.name,

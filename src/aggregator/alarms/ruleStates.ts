@@ -25,7 +25,7 @@ const nodeStateSchema: z.ZodType<SavedNodeState> = z.object({
     })
     .nullable(),
   shutdown: z.object({ mode: z.enum(['failover', 'freeze']), seenMs: z.number() }).nullable(),
-  returned: z.object({ atMs: z.number(), affectedGuests: ids, lrmReportS: optionalTime }).nullable(),
+  returned: z.object({ atMs: z.number(), affectedGuests: ids, lrmReportSeconds: optionalTime }).nullable(),
   departures: z
     .object({ count: z.number(), firstMs: z.number(), lastMs: z.number(), returnedMs: optionalTime })
     .nullable(),

@@ -19,10 +19,14 @@ async function readNodeTime(api: Reader, node: string): Promise<number | null> {
   return parsed.success ? parsed.data.time * 1000 : null;
 }
 
-/** Returns what a node's clock showed `ageS` seconds ago, rounded down; `null` if the node does not report its time. */
-export async function readPastNodeTime(api: Reader, node: string, ageS: number): Promise<number | null> {
+/** Returns what a node's clock showed `ageSeconds` seconds ago, rounded down; `null` if the node does not report its time. */
+export async function readPastNodeTime(
+  api: Reader,
+  node: string,
+  ageSeconds: number,
+): Promise<number | null> {
   const nodeMs = await readNodeTime(api, node);
-  return nodeMs === null ? null : Math.floor(nodeMs / 1000 - ageS);
+  return nodeMs === null ? null : Math.floor(nodeMs / 1000 - ageSeconds);
 }
 
 /**

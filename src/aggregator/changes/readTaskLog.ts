@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
+import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
@@ -37,7 +38,8 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
   const timeout = new Promise<never>((_resolve, reject) => {
     const seconds = readTimeoutMs / 1000;
     timer = clock.setTimeout(
-      () => reject(rejection(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
+      () =>
+        reject(rejection(504, reasonCodes.taskLogTimeout, changeServiceMessages.taskLogTimeout({ seconds }))),
       readTimeoutMs,
     );
   });

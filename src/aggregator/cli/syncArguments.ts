@@ -33,7 +33,7 @@ interface SyncOptions {
   readonly json?: true;
 }
 
-const defaultTimeoutS = 3600;
+const defaultTimeoutSeconds = 3600;
 
 /**
  * Parses the arguments after `aggregator sync`. Returns `null` if the help was printed.
@@ -43,14 +43,14 @@ const defaultTimeoutS = 3600;
 export function readSyncArguments(args: readonly string[]): SyncArguments | null {
   const options = parseSyncOptions(args);
   if (options === null) return null;
-  const { config, sweep, adopt = [], timeout = String(defaultTimeoutS) } = options;
+  const { config, sweep, adopt = [], timeout = String(defaultTimeoutSeconds) } = options;
   if (config === undefined) throw new UsageError(cliMessages.configRequired());
   if (options.dryRun && sweep !== undefined) throw new UsageError(cliMessages.sweepWithDryRun());
   if (options.delete && sweep === undefined) throw new UsageError(cliMessages.deleteRequiresSweep());
   if (adopt.some((value) => value.includes('=') && !/^.+=(?:\d{1,15}|new)$/.test(value)))
     throw new UsageError(cliMessages.invalidAdopt());
-  const timeoutS = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
-  if (timeoutS < 1) throw new UsageError(cliMessages.invalidTimeout());
+  const timeoutSeconds = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
+  if (timeoutSeconds < 1) throw new UsageError(cliMessages.invalidTimeout());
   return {
     config,
     isDryRun: options.dryRun === true,
@@ -60,7 +60,7 @@ export function readSyncArguments(args: readonly string[]): SyncArguments | null
     shouldDelete: options.delete === true,
     branch: options.branch ?? null,
     shouldWait: options.wait === true,
-    timeoutMs: timeoutS * 1000,
+    timeoutMs: timeoutSeconds * 1000,
     isJson: options.json === true,
   };
 }
@@ -77,7 +77,7 @@ function parseSyncOptions(args: readonly string[]): SyncOptions | null {
     .option('--delete', help.delete())
     .option('--branch <NAME>', help.branch())
     .option('--wait', help.wait())
-    .option('--timeout <SECONDS>', help.timeout({ seconds: defaultTimeoutS }))
+    .option('--timeout <SECONDS>', help.timeout({ seconds: defaultTimeoutSeconds }))
     .option('--json', help.json())
     .addHelpText('after', `\n${help.exitCodes()}`);
   return parseOptions<SyncOptions>(command, args);

@@ -5,6 +5,8 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import { netboxReportSchema } from '../../contract/netboxReport.ts';
+import { toWire } from '../../contract/wireNames.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { createFleetCollector } from '../collect/fleetCollector.ts';
 import { type ResolvedConfig, secretsOf } from '../config.ts';
@@ -68,7 +70,11 @@ export async function runSyncCommand(args: readonly string[]): Promise<number> {
       onProgress: progress.show,
     });
     progress.end();
-    print(syncArguments.isJson ? JSON.stringify(report) : reportLines(report).join('\n'));
+    print(
+      syncArguments.isJson
+        ? JSON.stringify(toWire(netboxReportSchema, report))
+        : reportLines(report).join('\n'),
+    );
     return exitCodeOf(report);
   } catch (error) {
     progress.end();
@@ -195,6 +201,6 @@ function openFleet(
 /** Returns the exit code for a report. A dry run that found differences counts as a success. */
 export function exitCodeOf(report: NetBoxReport): ExitCode {
   const isIncomplete =
-    report.failed.length > 0 || report.questions.length > 0 || report.unreadClusters.length > 0;
+    report.failed.length > 0 || report.possibleMatches.length > 0 || report.skippedClusters.length > 0;
   return isIncomplete ? exitCodes.incomplete : exitCodes.done;
 }

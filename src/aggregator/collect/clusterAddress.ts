@@ -202,7 +202,7 @@ export class ClusterAddress<Reader extends PveReader> {
   /** Returns the endpoint record for API responses. */
   describe(isPreferred: boolean): ClusterEndpoint {
     const { endpointId, url, tls } = this.config;
-    const healthyState = isPreferred ? 'answering' : 'standby';
+    const healthyState = isPreferred ? 'responding' : 'standby';
     return {
       endpointId,
       url,

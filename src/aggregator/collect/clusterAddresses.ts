@@ -57,7 +57,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
         authority,
       );
     }),
-    authority: authority && { pem: authority.pem, certificate: authority.details },
+    ca: authority && { pem: authority.pem, certificate: authority.details },
     error,
   };
 }
@@ -74,7 +74,7 @@ function toNodeAddress(
     address: member.ip ?? joinInfo?.pve_addr ?? null,
     names: isCustomCertificate ? [...(certificate?.names ?? [])] : [],
     online: member.online,
-    answered: member.local === true,
+    isResponding: member.local === true,
     fingerprint256: certificate?.details.fingerprint256 ?? joinInfo?.pve_fp ?? null,
     signedByCluster:
       certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),

@@ -257,7 +257,9 @@ export class ClusterCollector {
       const offline = this.#records.nodes.filter(({ online }) => online === false).map(({ name }) => name);
       if (record === null || !cephIoOf(record).dependsOnNodes([...lostNodes, ...offline])) return;
       this.localResources.trackRunningGuests(this.#records);
-      const vmidsToLoad = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
+      const vmidsToLoad = this.#records.guests
+        .filter(({ localResources }) => localResources === null)
+        .map(({ vmid }) => vmid);
       await this.localResources.ensure(vmidsToLoad, timeoutMs);
     };
     this.#waitingPredictions += 1;

@@ -87,8 +87,8 @@ export class ClusterMetadata {
           known.push({ node, ...parseNodeCertificates(info) });
         }
         const expirations = known.flatMap(({ node, presented }) => {
-          const endS = presented?.notafter ?? null;
-          return endS === null ? [] : [{ node, endMs: endS * 1000 }];
+          const endSeconds = presented?.notafter ?? null;
+          return endSeconds === null ? [] : [{ node, endMs: endSeconds * 1000 }];
         });
         const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
         return {

@@ -186,7 +186,7 @@ export class PveClusterReader implements ClusterReader {
         list === 'haGroups' && isMigratedToRules(error)
           ? 'movedToRules'
           : list === 'haRules' && isNotImplemented(error)
-            ? 'notOffered'
+            ? 'unsupported'
             : null;
       if (absentState !== null) {
         this.#recordReply();

@@ -63,7 +63,7 @@ export async function readGuestDetail(
     status: parsedStatus.success
       ? {
           status: parsedStatus.data.status,
-          uptimeS: parsedStatus.data.uptime,
+          uptimeSeconds: parsedStatus.data.uptime,
           cpuRatio: parsedStatus.data.cpu,
           maxCpu: parsedStatus.data.cpus,
           memoryBytes: parsedStatus.data.mem,
@@ -107,7 +107,9 @@ class NodeClient {
   /** Never rejects. Offline nodes are skipped, because pveproxy would wait 30 seconds for them. */
   async get(node: string, path: string): Promise<PartResult> {
     const { records, reader } = this.#collector;
-    const sinceMs = records.nodes.find(({ name, online }) => name === node && online === false)?.lostSinceMs;
+    const sinceMs = records.nodes.find(
+      ({ name, online }) => name === node && online === false,
+    )?.offlineSinceMs;
     if (sinceMs !== undefined)
       return {
         data: undefined,
@@ -149,11 +151,11 @@ async function readTasks(nodes: NodeClient, vmid: number, guestNode: string): Pr
 function toSnapshots(data: unknown): GuestSnapshotRow[] | null {
   const rows = parseSnapshots(data)?.map(({ name, snaptime, description, vmstate }) => ({
     name,
-    takenS: snaptime,
+    takenAtSeconds: snaptime,
     description,
-    withMemory: vmstate,
+    includesMemory: vmstate,
   }));
-  return rows?.sort((a, b) => (a.takenS ?? 0) - (b.takenS ?? 0)) ?? null;
+  return rows?.sort((a, b) => (a.takenAtSeconds ?? 0) - (b.takenAtSeconds ?? 0)) ?? null;
 }
 
 function toTasks(data: unknown): GuestTask[] {
@@ -164,19 +166,19 @@ function toTasks(data: unknown): GuestTask[] {
       node: row.node,
       type: row.type,
       user: row.user,
-      startS: row.starttime,
-      endS: row.endtime,
+      startSeconds: row.starttime,
+      endSeconds: row.endtime,
       // For a running task, Proxmox reports "RUNNING" in place of the result.
       status: row.endtime === null ? null : row.status,
     }))
-    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+    .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0))
     .slice(0, taskLimit);
 }
 
 function toLoad(data: unknown): LoadPoint[] {
   const { rows } = parsePveRows(pveRrdPoint, Array.isArray(data) ? data : []);
   return rows.map((row) => ({
-    timeS: row.time,
+    timeSeconds: row.time,
     cpuRatio: row.cpu,
     memoryBytes: row.mem,
     maxMemoryBytes: row.maxmem,

@@ -14,7 +14,7 @@ import { collectMessages } from './collectMessages.ts';
 /** Detects guests that did not start at boot although `onboot` is set. */
 
 /** How long a node may take to start its guests after booting, including their start delays. */
-const bootGraceS = 10 * 60;
+const bootGraceSeconds = 10 * 60;
 
 /**
  * How often a guest is rechecked, depending on whether it missed its start. One that did is rechecked often, because
@@ -79,7 +79,7 @@ export class MissedStartDetector {
     const before = this.#bootTimes;
     this.#bootTimes = new Map(nodes.flatMap((node) => bootTimeOf(node, nowMs)));
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
-    const canSeeTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
+    const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
     const stopped = guests.filter(
       (guest): guest is Guest & GuestLocation => canSeeTasks && this.#isCandidate(guest),
     );
@@ -91,7 +91,8 @@ export class MissedStartDetector {
     });
     // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
     const hasRestarted = (node: string): boolean =>
-      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) > bootGraceS * 500;
+      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) >
+      bootGraceSeconds * 500;
     const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
     if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
   }
@@ -142,6 +143,8 @@ export class MissedStartDetector {
   }
 }
 
-function bootTimeOf({ name, online, uptimeS }: ClusterNode, nowMs: number): [string, number][] {
-  return online === true && uptimeS !== null && uptimeS >= bootGraceS ? [[name, nowMs - uptimeS * 1000]] : [];
+function bootTimeOf({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {
+  return online === true && uptimeSeconds !== null && uptimeSeconds >= bootGraceSeconds
+    ? [[name, nowMs - uptimeSeconds * 1000]]
+    : [];
 }

@@ -22,8 +22,8 @@ const stalledFactor = 3;
 const firstSyncStalledAfterMs = 24 * hourMs;
 
 /** Converts a time in a job's state to epoch milliseconds. Proxmox uses zero for "never". */
-export function toSyncMs(timeS: number | null): number | null {
-  return timeS ? timeS * 1000 : null;
+export function toSyncMs(timeSeconds: number | null): number | null {
+  return timeSeconds ? timeSeconds * 1000 : null;
 }
 
 /** Returns whether the last attempt of an enabled job failed. */

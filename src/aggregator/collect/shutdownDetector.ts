@@ -73,10 +73,12 @@ export class ShutdownDetector {
     const uptimes = new Map(nodeRows?.map(({ node, uptime }) => [node, uptime]));
     for (const { type, name, online } of status ?? []) {
       if (type !== 'node' || name === null) continue;
-      const uptimeS = uptimes.get(name) ?? null;
+      const uptimeSeconds = uptimes.get(name) ?? null;
       const evidence = this.#evidenceByNode.get(name);
-      const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - maxUptimeAgeMs : 0;
-      const hasRebooted = online === true && uptimeS !== null && this.#recordUptime(name, uptimeS * 1000);
+      const bootMs =
+        online === true && uptimeSeconds !== null ? readAtMs - uptimeSeconds * 1000 - maxUptimeAgeMs : 0;
+      const hasRebooted =
+        online === true && uptimeSeconds !== null && this.#recordUptime(name, uptimeSeconds * 1000);
       // A node can reboot between two rounds, and is then never seen offline.
       const hasReturned =
         evidence !== undefined &&

@@ -13,7 +13,7 @@ export function toFleetError(error: unknown, nowMs: number, endpoint: string | n
       httpStatus: error.httpStatus,
       endpoint: error.endpoint,
       sinceMs: nowMs,
-      retryAfterS: error.retryAfterS,
+      retryAfterSeconds: error.retryAfterSeconds,
       certificate: error.certificate,
       expectedFingerprint: error.expectedFingerprint,
     };
@@ -26,7 +26,7 @@ export function toFleetError(error: unknown, nowMs: number, endpoint: string | n
     httpStatus: null,
     endpoint,
     sinceMs: nowMs,
-    retryAfterS: null,
+    retryAfterSeconds: null,
     certificate: null,
     expectedFingerprint: null,
   };

@@ -25,7 +25,7 @@ const statusIntervalMs = 5 * 60_000;
 const absenceTtlMs = 10_000;
 export const extendedAbsenceTtlMs = 5 * 60_000;
 
-type AbsentList = Extract<ListResult, { state: 'notOffered' | 'movedToRules' }>;
+type AbsentList = Extract<ListResult, { state: 'unsupported' | 'movedToRules' }>;
 
 interface CachedAbsence {
   readonly result: AbsentList;
@@ -70,7 +70,7 @@ export class VerifiedReader {
     if (known !== undefined && (await this.#isStillAbsent(list, known))) return known.result;
     const result = await this.#readVerified(list);
     const { source } = this.#reader.endpoints;
-    if (result.state === 'movedToRules' || result.state === 'notOffered')
+    if (result.state === 'movedToRules' || result.state === 'unsupported')
       this.#absent.set(list, { result, source, atMs: this.#clock.monotonicMs() });
     else this.#absent.delete(list);
     return result;

@@ -66,11 +66,11 @@ export class FleetAddressIndex implements Disposable {
     const query = normalizeAddress(address);
     const hits: GuestSearch['hits'] = [];
     let guestCount = 0;
-    let guestsRead = 0;
+    let loadedGuests = 0;
     for (const cluster of clusters) {
       const index = this.open(cluster);
       guestCount += this.#collector.records(cluster)?.guests.length ?? 0;
-      guestsRead += index?.entries.size ?? 0;
+      loadedGuests += index?.entries.size ?? 0;
       for (const [vmid, { value }] of index?.entries ?? []) {
         const best = value.addresses.includes(query)
           ? query
@@ -81,7 +81,12 @@ export class FleetAddressIndex implements Disposable {
     }
     const rank = (hit: { readonly address: string }): number => (hit.address === query ? 0 : 1);
     hits.sort((a, b) => rank(a) - rank(b));
-    return { hits: hits.slice(0, hitLimit), total: hits.length, guestsAsked: guestCount, guestsRead };
+    return {
+      hits: hits.slice(0, hitLimit),
+      total: hits.length,
+      totalGuests: guestCount,
+      loadedGuests,
+    };
   }
 
   dispose(): void {

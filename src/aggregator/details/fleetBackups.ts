@@ -145,7 +145,7 @@ export class FleetBackupReader implements Disposable {
         typeof snapshots === 'object'
           ? snapshots.map((snapshot) => ({
               ...snapshot,
-              ageS:
+              ageSeconds:
                 snapshot.takenAtMs === null
                   ? null
                   : Math.max(0, Math.round((nowMs - snapshot.takenAtMs) / 1000)),

@@ -31,11 +31,11 @@ export async function readGuestBackups(
     .filter((backup) => backup.vmid === vmid)
     .map(({ storage, timeSeconds, sizeBytes, verification }) => ({
       storage,
-      takenS: timeSeconds,
+      takenAtSeconds: timeSeconds,
       sizeBytes,
       verification,
     }))
-    .sort((a, b) => (b.takenS ?? 0) - (a.takenS ?? 0));
+    .sort((a, b) => (b.takenAtSeconds ?? 0) - (a.takenAtSeconds ?? 0));
   return {
     serverTimeMs: clock.now(),
     backups: guestBackups?.slice(0, backupLimit) ?? null,

@@ -14,7 +14,7 @@ import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntim
 
 /** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */
 
-type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
+type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'guestInfoError'>;
 type ReplicationInfo = Pick<GuestFacts, 'replications' | 'replicationError'>;
 
 /** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
@@ -29,7 +29,7 @@ export async function readGuestFacts(
   const unavailable =
     node?.online === false
       ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
-          sinceMs: node.lostSinceMs,
+          sinceMs: node.offlineSinceMs,
         })
       : (guest?.node ?? null) === null
         ? fleetError('nodeUnreachable', detailReadMessages.guestNodeUnknown())
@@ -39,7 +39,7 @@ export async function readGuestFacts(
   const [runtime, replication] = await Promise.all([
     unavailable === null
       ? readRuntime(kind, `${path}/${kind}/${vmid}`, guest?.status === 'running', get, clock)
-      : { ...emptyRuntimeInfo, insideError: unavailable },
+      : { ...emptyRuntimeInfo, guestInfoError: unavailable },
     unavailable === null
       ? readReplication(`${path}/replication?guest=${vmid}`, vmid, get, clock)
       : { replications: null, replicationError: unavailable },
@@ -52,7 +52,7 @@ const emptyRuntimeInfo: RuntimeInfo = {
   agent: null,
   hostName: null,
   osName: null,
-  insideError: null,
+  guestInfoError: null,
 };
 
 async function readRuntime(
@@ -64,22 +64,22 @@ async function readRuntime(
 ): Promise<RuntimeInfo> {
   try {
     const hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
-    if (hardware === null) return { ...emptyRuntimeInfo, insideError: malformedResponse };
+    if (hardware === null) return { ...emptyRuntimeInfo, guestInfoError: malformedResponse };
     const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, get);
     const { agent } = runtime;
     const [hostName, os] = await Promise.all([
       readHostName(path, hardware, runtime, get),
-      agent === 'answering' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
+      agent === 'responding' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
     ]);
     return {
       nics: allInterfaces(runtime),
       agent,
       hostName,
       osName: agentOsName(os),
-      insideError: null,
+      guestInfoError: null,
     };
   } catch (error) {
-    return { ...emptyRuntimeInfo, insideError: toFleetError(error, clock.now(), null) };
+    return { ...emptyRuntimeInfo, guestInfoError: toFleetError(error, clock.now(), null) };
   }
 }
 
@@ -109,10 +109,10 @@ function toReplication(state: ReplicationState, nowMs: number): GuestReplication
     id,
     target,
     schedule,
-    isOff: disable === true,
+    isDisabled: disable === true,
     // Proxmox uses zero for "never".
-    lastSyncS: last_sync === 0 ? null : last_sync,
-    nextSyncS: next_sync === 0 ? null : next_sync,
+    lastSyncSeconds: last_sync === 0 ? null : last_sync,
+    nextSyncSeconds: next_sync === 0 ? null : next_sync,
     failures: fail_count,
     problem: detectReplicationDelay(state, nowMs)?.problem ?? null,
     error,

@@ -49,7 +49,7 @@ export async function readGuestRuntimeInfo(
   if (!isRunning) return toInfo('stopped', null);
   try {
     const reportedInterfaces = agentInterfaces(await get(`${path}/agent/network-get-interfaces`));
-    return toInfo(reportedInterfaces === null ? 'unknown' : 'answering', reportedInterfaces);
+    return toInfo(reportedInterfaces === null ? 'unknown' : 'responding', reportedInterfaces);
   } catch (error) {
     return toInfo(agentStateAfterError(error), null);
   }
@@ -59,7 +59,7 @@ export async function readGuestRuntimeInfo(
 function agentStateAfterError(error: unknown): GuestRuntimeInfo['agent'] {
   if (!(error instanceof HttpFailure)) return 'unknown';
   if (error.code === 'forbidden') return 'forbidden';
-  return error.code === 'httpError' && error.httpStatus === 500 ? 'silent' : 'unknown';
+  return error.code === 'httpError' && error.httpStatus === 500 ? 'unresponsive' : 'unknown';
 }
 
 /** Returns the host name from the guest agent, or from a container's configuration. `null` if it is unknown. */
@@ -69,7 +69,7 @@ export async function readHostName(
   { agent }: GuestRuntimeInfo,
   get: ClusterApiClient['get'],
 ): Promise<string | null> {
-  if (agent !== 'answering') return hardware.hostName;
+  if (agent !== 'responding') return hardware.hostName;
   return agentHostName(await get(`${path}/agent/get-host-name`).catch(() => null));
 }
 

@@ -20,7 +20,7 @@ const timeoutMs = 12_000;
 /** Reads the requested parts of a node's details in parallel. Never rejects; each part has its own error. */
 export async function readNodeDetail(
   { key, get }: ClusterApiClient,
-  { name, online, lostSinceMs }: Pick<ClusterNode, 'name' | 'online' | 'lostSinceMs'>,
+  { name, online, offlineSinceMs }: Pick<ClusterNode, 'name' | 'online' | 'offlineSinceMs'>,
   options: NodePartOptions & { readonly parts: readonly string[] },
   clock: Clock,
 ): Promise<NodeDetail> {
@@ -35,7 +35,9 @@ export async function readNodeDetail(
     // pveproxy would wait 30 seconds for an offline node. The load history is the exception: every node has a copy.
     if (online === false && partName !== 'load')
       return failed(
-        fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), { sinceMs: lostSinceMs }),
+        fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), {
+          sinceMs: offlineSinceMs,
+        }),
       );
     try {
       const response = await get(`/nodes/${encodeURIComponent(name)}${part.path(options)}`, timeoutMs);

@@ -97,7 +97,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     path: ({ timeframe }) => `/rrddata?timeframe=${timeframe}&cf=AVERAGE`,
     privilege: 'Sys.Audit',
     parse: rowsOf(pveNodeRrdPoint, (row) => ({
-      timeS: row.time,
+      timeSeconds: row.time,
       cpuRatio: row.cpu,
       ioWaitRatio: row.iowait,
       memoryBytes: row.memused,

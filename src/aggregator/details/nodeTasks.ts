@@ -23,7 +23,7 @@ const timeoutMs = 8_000;
 
 export interface TaskFilter {
   /** Lists only the tasks that failed or had warnings and started at this time or later, in epoch seconds. */
-  readonly failedSinceS?: number;
+  readonly failedSinceSeconds?: number;
   readonly node: string | undefined;
 }
 
@@ -36,24 +36,28 @@ type NodeResult = { readonly tasks: readonly FailedTask[] } | { readonly error: 
 export async function readNodeTasks(
   { key, get }: ClusterApiClient,
   { clusters, nodes }: FleetRecords,
-  { failedSinceS, node: nodeFilter }: TaskFilter,
+  { failedSinceSeconds, node: nodeFilter }: TaskFilter,
   clock: Clock,
 ): Promise<Omit<FailedTasks, 'serverTimeMs'>> {
   const queried = nodes.filter(({ name }) => nodeFilter === undefined || name === nodeFilter);
   if (queried.length === 0) {
     const error =
       clusters[0]?.freshness.error ?? fleetError('nodeUnreachable', detailReadMessages.nodesUnknown());
-    return { tasks: [], unread: [{ cluster: key, node: nodeFilter ?? null, error }], cut: [] };
+    return {
+      tasks: [],
+      unreadableNodes: [{ cluster: key, node: nodeFilter ?? null, error }],
+      truncatedNodes: [],
+    };
   }
   const results = new Map<string, NodeResult>();
-  const queryNode = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeResult> => {
+  const queryNode = async ({ name, online, offlineSinceMs }: ClusterNode): Promise<NodeResult> => {
     if (online === false)
       return {
         error: fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), {
-          sinceMs: lostSinceMs,
+          sinceMs: offlineSinceMs,
         }),
       };
-    const filter = failedSinceS === undefined ? 'source=all' : `errors=1&since=${failedSinceS}`;
+    const filter = failedSinceSeconds === undefined ? 'source=all' : `errors=1&since=${failedSinceSeconds}`;
     const query = `${filter}&limit=${tasksPerNode}`;
     try {
       const rows = await get(`/nodes/${encodeURIComponent(name)}/tasks?${query}`);
@@ -77,10 +81,10 @@ export async function readNodeTasks(
   }));
   return {
     tasks: nodeResults.flatMap(({ result }) => ('tasks' in result ? result.tasks : [])),
-    unread: nodeResults.flatMap(({ result, ...location }) =>
+    unreadableNodes: nodeResults.flatMap(({ result, ...location }) =>
       'error' in result ? [{ ...location, error: result.error }] : [],
     ),
-    cut: nodeResults.flatMap(({ result, ...location }) =>
+    truncatedNodes: nodeResults.flatMap(({ result, ...location }) =>
       'tasks' in result && result.tasks.length >= tasksPerNode ? [location] : [],
     ),
   };
@@ -92,7 +96,7 @@ function toTasks(cluster: string, rows: Parameters<typeof toClusterTasks>[0]): F
   return toClusterTasks(rows).map(({ startMs, endMs, ...task }) => ({
     ...task,
     cluster,
-    startS: startMs / 1000,
-    endS: endMs === null ? null : endMs / 1000,
+    startSeconds: startMs / 1000,
+    endSeconds: endMs === null ? null : endMs / 1000,
   }));
 }

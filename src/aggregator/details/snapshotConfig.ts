@@ -31,7 +31,7 @@ export async function readGuestSnapshot(
     return reply(
       null,
       fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
-        sinceMs: node.lostSinceMs,
+        sinceMs: node.offlineSinceMs,
       }),
     );
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';

@@ -37,7 +37,7 @@ export async function readStorageDetail(
     ({ name, online }) => storage.nodes.includes(name) && online === true,
   );
   // Prefer a node that reports the storage, because other nodes would block on it.
-  const node = reachable.find(({ name }) => !storage.silentNodes.includes(name)) ?? reachable[0];
+  const node = reachable.find(({ name }) => !storage.unresponsiveNodes.includes(name)) ?? reachable[0];
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<PartResult<T>> => {
     if (node === undefined)
       return {
@@ -75,15 +75,15 @@ export async function readStorageDetail(
     thinPool: thinPool.value,
     thinPoolError: thinPool.error,
     growth: (growth.value ?? []).flatMap(({ time, used, total }) =>
-      time === null ? [] : [{ timeS: time, usedBytes: used, totalBytes: total }],
+      time === null ? [] : [{ timeSeconds: time, usedBytes: used, totalBytes: total }],
     ),
     growthTimeframe: timeframe,
     growthError: growth.error,
     guests: entries.flatMap(({ vmid, disks }) =>
       disks.has(storage.name) ? [{ vmid, sizeBytes: disks.get(storage.name) ?? null }] : [],
     ),
-    guestsAsked: candidates.length,
-    guestsRead: entries.length,
+    totalGuests: candidates.length,
+    loadedGuests: entries.length,
   };
 }
 

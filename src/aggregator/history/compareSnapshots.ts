@@ -1,6 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Completeness, completenessOf, type WatchedList } from './completeness.ts';
 import { isSameState, type StateChange } from './historyStore.ts';
@@ -190,7 +191,7 @@ function subjectOfRecord(id: string): string | null {
 function baselineMarker(subject: string, atMs: number): StateChange {
   return {
     subject,
-    kind: 'reading',
+    kind: pollingEventName,
     state: 'read',
     node: null,
     atMs,

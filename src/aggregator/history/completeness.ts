@@ -62,8 +62,8 @@ function isClusterQuorate(cluster: Cluster): boolean | null {
       return true;
     case 'split': {
       // The data comes from the quorate side, unless only the other side has sent it so far.
-      const { views, answeringNode } = cluster.quorum;
-      return !views.some(({ node, quorate }) => node === answeringNode && quorate === false);
+      const { views, respondingNode } = cluster.quorum;
+      return !views.some(({ node, quorate }) => node === respondingNode && quorate === false);
     }
     case 'notQuorate':
       return false;

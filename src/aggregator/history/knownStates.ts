@@ -1,4 +1,5 @@
 import { internJson } from '../../base/interner.ts';
+import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { LastState } from './historyStore.ts';
 
 /** Caches the last recorded state of each node, guest and other timeline subject, to detect changes. */
@@ -30,7 +31,7 @@ export class KnownStates {
 
   set(last: LastState): void {
     const { subject, state, node } = last;
-    if (subject === 'reading') this.pollingState = last;
+    if (subject === pollingEventName) this.pollingState = last;
     this.#states.set(subject, internJson({ state, node }));
   }
 }

@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
 import {
   type ClusterTask,
   classifyChange,
@@ -74,7 +75,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
         if (action === 'skip') continue;
         const { subject, state, atMs } = change;
         const seq = (known?.seq ?? 0) + 1;
-        const seenAtMs = subject === 'reading' && state === 'read' ? atMs : (known?.seenAtMs ?? null);
+        const seenAtMs = subject === pollingEventName && state === 'read' ? atMs : (known?.seenAtMs ?? null);
         lastStates.set(subject, {
           subject,
           state,
@@ -90,11 +91,11 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
 
     recordPoll(cluster, atMs) {
       const lastStates = statesOf(cluster);
-      const known = lastStates.get('reading');
+      const known = lastStates.get(pollingEventName);
       if (known === undefined) return Promise.resolve(null);
       if (known.state === 'read')
-        lastStates.set('reading', { ...known, seenAtMs: laterTimestamp(known.seenAtMs, atMs) });
-      return Promise.resolve(lastStates.get('reading') ?? null);
+        lastStates.set(pollingEventName, { ...known, seenAtMs: laterTimestamp(known.seenAtMs, atMs) });
+      return Promise.resolve(lastStates.get(pollingEventName) ?? null);
     },
 
     saveTasks(cluster, tasks) {
@@ -107,7 +108,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     listRecordedSince: () =>
       Promise.resolve(
         [...clusters].flatMap(([cluster, lastStates]) => {
-          const started = lastStates.get('began');
+          const started = lastStates.get(recordingStartName);
           return started === undefined ? [] : [{ cluster, sinceMs: Math.max(started.atMs, droppedBeforeMs) }];
         }),
       ),

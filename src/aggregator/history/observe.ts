@@ -1,9 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { Cluster } from '../../contract/model/cluster.ts';
+import { haMasterSchema } from '../../contract/model/cluster.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import { requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { lrmSchema } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
+import { wireValue } from '../../contract/wireNames.ts';
 import type { Completeness } from './completeness.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
 
@@ -52,14 +56,14 @@ export function observeCluster(cluster: Cluster, completeness: Completeness): Ob
       ...defaults,
       subject: 'master',
       kind: 'master',
-      state: stateIfTrusted(master.state, haRead),
+      state: stateIfTrusted(wireValue(haMasterSchema.shape.state, master.state), haRead),
       node: master.node,
     },
     {
       ...defaults,
       subject: 'arming',
       kind: 'arming',
-      state: fencing.state === 'notOffered' ? '' : stateIfTrusted(fencing.state, haRead),
+      state: fencing.state === 'unsupported' ? '' : stateIfTrusted(fencing.state, haRead),
       detail: fencing.resourceMode,
     },
   ];
@@ -92,7 +96,7 @@ export function observeLrm({ name, lrm }: ClusterNode, completeness: Completenes
     ...defaults,
     subject: `lrm:${name}`,
     kind: 'node',
-    state: isReported ? lrm.state : '',
+    state: isReported ? wireValue(lrmSchema.shape.state, lrm.state) : '',
     node: name,
   };
 }
@@ -105,7 +109,7 @@ export function observeRequestedState(resource: HaResource, completeness: Comple
   const { sid, requestState, vmid, name } = resource;
   const requested = requestState === 'enabled' ? 'started' : requestState;
   const state = completeness.services === 'complete' ? (requested ?? '') : '';
-  return { ...defaults, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
+  return { ...defaults, subject: `${requestedStatePrefix}${sid}`, kind: 'service', state, vmid, name };
 }
 
 /** Observes the actual state and node of an HA resource. */

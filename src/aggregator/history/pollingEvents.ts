@@ -1,4 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
+import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
+import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
+import { wireValue } from '../../contract/wireNames.ts';
 import type { LastState, StateChange } from './historyStore.ts';
 
 /**
@@ -13,8 +16,8 @@ const minGapMs = 60_000;
 const failureThreshold = 2;
 
 const pollingChange = {
-  subject: 'reading',
-  kind: 'reading',
+  subject: pollingEventName,
+  kind: pollingEventName,
   node: null,
   vmid: null,
   name: null,
@@ -42,7 +45,7 @@ export function pollingEvents(
         state: 'lost',
         atMs: freshness.lastAttemptMs,
         afterMs: previousSuccessMs,
-        detail: freshness.error.code,
+        detail: wireValue(fleetErrorCodeSchema, freshness.error.code),
         ...(previousSuccessMs === null ? {} : { skipIfSeenAfterMs: previousSuccessMs }),
       },
     ];
@@ -58,8 +61,8 @@ export function pollingEvents(
   };
   if (known === undefined)
     return [
-      { ...read, detail: 'began' },
-      { ...read, subject: 'began', isSilent: true },
+      { ...read, detail: recordingStartName },
+      { ...read, subject: recordingStartName, isSilent: true },
     ];
   if (known.state !== 'read') return [read];
   const maxGapMs = Math.max(minGapMs, 3 * (freshness.intervalMs ?? 0));

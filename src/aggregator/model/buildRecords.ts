@@ -30,13 +30,13 @@ export function buildRecords(
   };
   const { state, droppedRows } = parts.sections.resources;
   if (state === 'read' && droppedRows === 0)
-    cluster.missingRights = combineMissingPrivileges(records, previous);
+    cluster.missingReadPrivileges = combineMissingPrivileges(records, previous);
   return records;
 }
 
 /** Combines the missing privileges that Proxmox reports with those inferred from the lists. */
 function combineMissingPrivileges(records: FleetRecords, previous: FleetRecords): MissingPrivilege[] | null {
-  const reported = records.clusters[0]?.missingRights ?? null;
+  const reported = records.clusters[0]?.missingReadPrivileges ?? null;
   if (reported === null) return privilegesFromHiddenGuests(records.resources, records.guests);
   const inferred = inferMissingPrivileges(records, previous);
   return [...reported, ...inferred.filter(({ part }) => !reported.some((entry) => entry.part === part))];

@@ -17,7 +17,7 @@ import { defaultCrushRules, type PveCrushRules } from '../../pve/ceph/crushRules
 
 /** Why a request returned no data. `notInstalled`: Ceph is not set up. `connection`: Proxmox itself was unreachable. */
 export interface CephFailure {
-  readonly kind: 'notInstalled' | 'forbidden' | 'notOffered' | 'timeout' | 'connection' | 'error';
+  readonly kind: 'notInstalled' | 'forbidden' | 'unsupported' | 'timeout' | 'connection' | 'error';
   readonly error: string;
 }
 
@@ -81,9 +81,9 @@ export function buildCeph(input: CephInput): Ceph {
   const { values, failures, nodes } = input;
   const { status, pools, metadataServers } = values;
   // If this Proxmox version has no API for the CRUSH map, only Ceph's default rule is known.
-  const rules = values.crush ?? (failures.crush?.kind === 'notOffered' ? defaultCrushRules : undefined);
+  const rules = values.crush ?? (failures.crush?.kind === 'unsupported' ? defaultCrushRules : undefined);
   const needsMetadataServers =
-    input.storages.some(({ type }) => type === 'cephfs') && failures.metadataServers?.kind !== 'notOffered';
+    input.storages.some(({ type }) => type === 'cephfs') && failures.metadataServers?.kind !== 'unsupported';
   return {
     state: stateOf(input),
     error: failures.status?.error ?? null,

@@ -100,7 +100,7 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
       parts.sections[name] = failedSection(known.sections[name], result.error, nowMs);
       return undefined;
     }
-    if (name === 'haRules' && result.state === 'notOffered' && (known.haRules?.length ?? 0) > 0) {
+    if (name === 'haRules' && result.state === 'unsupported' && (known.haRules?.length ?? 0) > 0) {
       // During an upgrade, the responding node may not support rules yet. The rules still exist.
       parts.sections[name] = failedSection(known.sections[name], olderNodeError, nowMs);
       return undefined;

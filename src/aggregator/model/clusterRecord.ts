@@ -39,7 +39,7 @@ export function buildCluster(
       ...flags,
       // Behind a load balancer, the two lists may come from different sides of a split. The side without quorum takes
       // precedence.
-      answeringNode: (flags.statusQuorate === false ? localNode : null) ?? quorumRow?.node ?? localNode,
+      respondingNode: (flags.statusQuorate === false ? localNode : null) ?? quorumRow?.node ?? localNode,
       members: quorumMembers(parts),
       device: quorumDevice(parts),
       views: context.views,
@@ -49,12 +49,12 @@ export function buildCluster(
     placementModel: placementModel(parts),
     endpoints: [...context.endpoints],
     duplicateOf: context.duplicateOf,
-    authority: context.metadata.certificates?.authority ?? null,
-    missingRights:
+    caFingerprint: context.metadata.certificates?.authority ?? null,
+    missingReadPrivileges:
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
     backups: context.metadata.backups,
-    unaskedStops: [...context.metadata.unexpectedStops],
+    unexpectedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
     unexplainedStops: [...context.metadata.unexplainedStops],
     taskListError: context.metadata.taskListError,
@@ -66,7 +66,7 @@ export function buildCluster(
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     ceph: context.ceph ?? null,
-    certificateEndMs: context.metadata.certificates?.earliestExpiryMs ?? null,
+    certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
     certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),
     thresholds: previous?.thresholds ?? defaultThresholds,
@@ -88,14 +88,14 @@ function buildMaster(parts: ClusterParts): HaMaster {
   const row = haRow(parts, 'master');
   if (row === undefined) {
     const state = isHaStatusComplete(parts) ? 'never' : 'unknown';
-    return { node: null, state, scheduler: 'unknown', timestampS: null, rawStatus: null };
+    return { node: null, state, scheduler: 'unknown', timestampSeconds: null, rawStatus: null };
   }
   const text = parseHaStatusText(row.status ?? '');
   return {
     node: row.node,
     state: masterState(text),
     scheduler: schedulerOf(text),
-    timestampS: row.timestamp,
+    timestampSeconds: row.timestamp,
     rawStatus: row.status,
   };
 }
@@ -105,7 +105,7 @@ const fencingStates = ['armed', 'standby', 'disarming', 'disarmed'] as const;
 function buildFencing(parts: ClusterParts, context: RecordInputs, previous: Cluster | undefined): HaFencing {
   const row = haRow(parts, 'fencing');
   if (row === undefined) {
-    const state = isHaStatusComplete(parts) ? 'notOffered' : 'unknown';
+    const state = isHaStatusComplete(parts) ? 'unsupported' : 'unknown';
     return { state, resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   }
   const state = fencingStates.find((candidate) => candidate === row['armed-state']) ?? 'unknown';

@@ -37,7 +37,7 @@ export function duplicateCheckKey(records: FleetRecords): string {
   // Proxmox returns nodes in varying order.
   const nodes = records.nodes.map(({ name, sslFingerprint }) => `${name} ${sslFingerprint}`).sort();
   const isReliable = cluster !== undefined && !isMisrouted(cluster);
-  return JSON.stringify([isReliable, cluster?.authority, urls, nodes, records.guests.length > 0]);
+  return JSON.stringify([isReliable, cluster?.caFingerprint, urls, nodes, records.guests.length > 0]);
 }
 
 /** Whether the cluster's addresses may lead to another cluster. */
@@ -63,10 +63,10 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
   return duplicates;
 }
 
-function identifiersOf({ urls, fingerprint: { authority, nodes } }: FingerprintedCluster): string[] {
+function identifiersOf({ urls, fingerprint: { caFingerprint, nodes } }: FingerprintedCluster): string[] {
   return [
     ...urls,
-    ...(authority === null ? [] : [`authority ${authority}`]),
+    ...(caFingerprint === null ? [] : [`authority ${caFingerprint}`]),
     ...[...nodes].flatMap(([name, certificate]) =>
       certificate === null ? [] : [`node ${certificate} ${name}`],
     ),

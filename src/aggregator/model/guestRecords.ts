@@ -212,13 +212,13 @@ export function buildGuests(
           : 'unknown';
     const localResources =
       known !== undefined && changedVmids?.has(row.vmid) === false
-        ? known.ties
-        : reuseIfEqual(known?.ties, guestLocalResources(row.vmid, context.localResources, shared));
+        ? known.localResources
+        : reuseIfEqual(known?.localResources, guestLocalResources(row.vmid, context.localResources, shared));
     const isSame =
       known !== undefined &&
       known.haManaged === haManaged &&
       ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
-      known.ties === localResources;
+      known.localResources === localResources;
     isSameList &&= isSame && previous.guests[index] === known;
     guests.push(
       isSame
@@ -245,7 +245,7 @@ export function buildGuests(
             memoryBytes: row.mem,
             maxMemoryBytes: row.maxmem,
             maxDiskBytes: row.maxdisk,
-            ties: localResources,
+            localResources,
           },
     );
   }

@@ -189,6 +189,6 @@ export function withLocalResources(
 ): Guest[] {
   return guests.map((guest) => {
     const resources = guestLocalResources(guest.vmid, known, shared);
-    return deepEqual(guest.ties, resources) ? guest : { ...guest, ties: resources };
+    return deepEqual(guest.localResources, resources) ? guest : { ...guest, localResources: resources };
   });
 }

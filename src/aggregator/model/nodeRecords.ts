@@ -58,11 +58,11 @@ export function buildNodes(
       zfsCacheBytes: member.online === false ? null : (disks?.zfsCacheBytes ?? null),
       diskBytes: row?.disk ?? null,
       maxDiskBytes: row?.maxdisk ?? null,
-      uptimeS: row?.uptime ?? null,
+      uptimeSeconds: row?.uptime ?? null,
       votes: votes.get(name) ?? null,
       level: member.level ?? row?.level ?? null,
       sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,
-      lostSinceMs: member.online === false ? (known?.lostSinceMs ?? context.nowMs) : null,
+      offlineSinceMs: member.online === false ? (known?.offlineSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
       shutdownSinceMs: context.shutdownSinceMs?.(name) ?? null,
       storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row, capabilities),
@@ -106,7 +106,7 @@ function buildLrm(parts: ClusterParts, node: string): Lrm | null {
       watchdog === null || watchdog === 'active' || watchdog === 'standby' || watchdog === 'released'
         ? watchdog
         : 'unknown',
-    timestampS: row.timestamp,
+    timestampSeconds: row.timestamp,
     rawStatus: row.status,
   };
 }

@@ -10,7 +10,7 @@ export interface QuorumInput {
   readonly statusQuorate: boolean | null;
   /** The flag in the quorum row of `/cluster/ha/status/current`. */
   readonly haQuorate: boolean | null;
-  readonly answeringNode: string | null;
+  readonly respondingNode: string | null;
   /** The members with their corosync votes. `null` if the configuration could not be read. */
   readonly members:
     | readonly { readonly votes: number | 'unreadable'; readonly online: boolean | null }[]
@@ -38,7 +38,7 @@ export function computeQuorum(input: QuorumInput): Quorum {
     ...votes,
     approximate: true,
     device,
-    answeringNode: input.answeringNode,
+    respondingNode: input.respondingNode,
     provenance: {
       quorate:
         input.haQuorate !== null

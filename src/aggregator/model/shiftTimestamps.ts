@@ -50,7 +50,7 @@ export function shiftRecords(records: FleetRecords, shift: TimeShift): FleetReco
     ),
     nodes: records.nodes.map((node) => ({
       ...node,
-      lostSinceMs: shift(node.lostSinceMs),
+      offlineSinceMs: shift(node.offlineSinceMs),
       lastOnlineMs: shift(node.lastOnlineMs),
     })),
     resources: records.resources.map((resource) => ({

@@ -36,7 +36,7 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
     name: first.storage,
     node: first.shared === true ? null : first.node,
     nodes,
-    silentNodes: nodes.filter((name) =>
+    unresponsiveNodes: nodes.filter((name) =>
       rows.some(({ node, status }) => node === name && status !== 'available'),
     ),
     type: first.type,

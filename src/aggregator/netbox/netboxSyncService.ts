@@ -66,7 +66,7 @@ export class NetBoxSyncService implements Disposable {
     const progress = this.#progress;
     return {
       url: this.#options.config.url,
-      running: progress === null ? null : { step: progress.step, done: progress.done, of: progress.total },
+      running: progress === null ? null : { step: progress.step, done: progress.done, total: progress.total },
       lastUpdate: this.#lastUpdate,
       lastError: this.#lastError,
       nextUpdateAtMs: this.#nextUpdateAtMs,

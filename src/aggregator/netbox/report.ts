@@ -32,14 +32,14 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     changes: (outcome?.written ?? plan.changes).map((change) => toChange(change, url)),
     unchanged: plan.unchangedCount,
     failed: [
-      ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, why: text })),
+      ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, reason: text })),
       ...(outcome?.failed ?? []).map(({ change, message: reason }) => ({
         object: `${kindDefinitions[change.kind].displayName} ${change.label}`,
         cluster: change.cluster,
-        why: reason,
+        reason,
       })),
     ],
-    questions: plan.possibleMatches.map(
+    possibleMatches: plan.possibleMatches.map(
       ({ kind, key, label, id, origin, dependentCount, prerequisiteKey, changes }) => ({
         name: nameOfKey(key),
         subject: key,
@@ -47,12 +47,12 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         netboxId: id,
         url: objectUrl(url, kind, id),
         origin,
-        waiting: dependentCount,
+        blockedCount: dependentCount,
         after: prerequisiteKey === null ? null : nameOfKey(prerequisiteKey),
         changes: changes.map((change) => toChange(change, url)),
       }),
     ),
-    gone: plan.orphans.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
+    orphans: plan.orphans.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
       netboxId: id,
       url: objectUrl(url, 'vm', id),
       cluster,
@@ -63,13 +63,13 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       ...(isMarked || outcome === null
         ? {
             deletes: [...deletion.deletedObjects],
-            keeps: deletion.keptAddresses.map(({ address }) => address),
+            retainedAddresses: deletion.keptAddresses.map(({ address }) => address),
           }
         : {}),
     })),
     sweepCode: computeSweepCode(plan.orphans),
-    unreadClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, why: reason })),
-    remarks: [
+    skippedClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, reason })),
+    notes: [
       ...plan.notes.map(({ label, text }) => `${label}: ${text}`),
       ...(outcome?.rejectedDuplicates ?? []).map(({ label, rejectionNote }) => `${label}: ${rejectionNote}`),
     ],

@@ -20,25 +20,25 @@ export function reportLines(report: NetBoxReport): string[] {
     ...report.changes.flatMap((change) => {
       const deleted =
         change.action === 'remove' && change.isSweep === true
-          ? report.gone.find(({ netboxId }) => netboxId === change.netboxId)
+          ? report.orphans.find(({ netboxId }) => netboxId === change.netboxId)
           : undefined;
       return [changeLine(change), ...(deleted?.deletes ?? []).map((part) => `    - ${part}`)];
     }),
-    ...report.failed.map(({ object, why: reason }) => `! ${object}: ${reason}`),
-    ...report.questions.flatMap((possibleMatch) => possibleMatchLines(possibleMatch, dryRun)),
-    ...report.gone
+    ...report.failed.map(({ object, reason }) => `! ${object}: ${reason}`),
+    ...report.possibleMatches.flatMap((possibleMatch) => possibleMatchLines(possibleMatch, dryRun)),
+    ...report.orphans
       .filter(({ netboxId }) => !sweptObjects.has(netboxId))
       .flatMap((orphan) => orphanLines(orphan, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []
       : [
-          report.gone.every(({ isMarked }) => isMarked)
+          report.orphans.every(({ isMarked }) => isMarked)
             ? `  ${syncReportMessages.deleteHint({ code: report.sweepCode })}`
             : `  ${syncReportMessages.markHint({ code: report.sweepCode })}`,
         ]),
-    ...report.remarks.map((text) => `  ${text}`),
-    ...report.unreadClusters.map(
-      ({ cluster, why: reason }) => `! ${syncReportMessages.clusterSkipped({ cluster, reason })}`,
+    ...report.notes.map((text) => `  ${text}`),
+    ...report.skippedClusters.map(
+      ({ cluster, reason }) => `! ${syncReportMessages.clusterSkipped({ cluster, reason })}`,
     ),
     summaryLine(report),
   ].map((line) => plainText(line, maxLineLength));
@@ -73,7 +73,7 @@ function summaryLine({
 const maxLineLength = 2_000;
 
 function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boolean): string[] {
-  const { name, object, netboxId, origin, waiting, after, changes = [] } = possibleMatch;
+  const { name, object, netboxId, origin, blockedCount: waiting, after, changes = [] } = possibleMatch;
   return [
     joinSentences(
       `? ${syncReportMessages.possibleMatch({ object, id: netboxId, origin, name })}`,
@@ -85,13 +85,15 @@ function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boo
 }
 
 function orphanLines(
-  { object, cluster, vmid, isMarked, deletes = [], keeps = [] }: NetBoxOrphan,
+  { object, cluster, vmid, isMarked, deletes = [], retainedAddresses = [] }: NetBoxOrphan,
   withDeletion: boolean,
 ): string[] {
   return [
     `x ${(isMarked ? syncReportMessages.markedOrphan : syncReportMessages.orphan)({ object, cluster, vmid })}`,
     ...(withDeletion ? deletes.map((part) => `    ${syncReportMessages.alsoDeleted({ object: part })}`) : []),
-    ...(withDeletion ? keeps.map((address) => `    ${syncReportMessages.addressKept({ address })}`) : []),
+    ...(withDeletion
+      ? retainedAddresses.map((address) => `    ${syncReportMessages.addressKept({ address })}`)
+      : []),
   ];
 }
 

@@ -27,9 +27,9 @@ export function tryAcquireSyncLock(netboxUrl: string, clock: Clock): Disposable 
   }
   let heartbeat: Disposable;
   const touch = (): void => {
-    const nowS = clock.now() / 1000;
+    const nowSeconds = clock.now() / 1000;
     try {
-      utimesSync(file, nowS, nowS);
+      utimesSync(file, nowSeconds, nowSeconds);
     } catch {
       // The lock file was deleted. The sync continues without it.
     }

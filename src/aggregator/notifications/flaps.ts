@@ -22,7 +22,7 @@ export function isFlap(alarm: FleetAlarm, durationMs: number, warnings: readonly
   const clusterWarnings = warnings.filter(({ cluster }) => cluster === alarm.cluster);
   if (clusterWarnings.length === 0 || durationMs >= maxFlapMs) return false;
   if (alarm.kind === 'nodeLost') return clusterWarnings.some(({ subject }) => subject === alarm.subject);
-  if (alarm.kind !== 'splitView') return false;
+  if (alarm.kind !== 'partitioned') return false;
   // The alarm does not list the isolated nodes, so compare its guests instead. If a node without guests is also
   // isolated, it is reported once it appears offline.
   const vmids = new Set(clusterWarnings.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));

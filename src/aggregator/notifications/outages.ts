@@ -22,26 +22,26 @@ const detectionSkewMs = 20_000;
 
 const kinds = (...list: AlarmKind[]): ReadonlySet<string> => new Set(list);
 
-const clusterOutageKinds = kinds('quorumLost', 'splitView');
+const clusterOutageKinds = kinds('quorumLost', 'partitioned');
 const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
 /** Alarms about a node that precede or follow its outage. */
-const nodeKinds = kinds('nodeFailing', 'nodeSilent', 'nodeTrouble');
+const nodeKinds = kinds('nodeFailing', 'nodeUnresponsive', 'nodeWarning');
 /** Alarms that an outage causes briefly. If they outlast the failover, they are problems of their own. */
 const transientEffectKinds = kinds(
-  'partUnread',
+  'haStatusIncomplete',
   'statusUnavailable',
   'tasksUnavailable',
-  'storageAway',
+  'storageUnavailable',
   'nodeExhausted',
   'cephUnknown',
 );
 /** Alarms that an outage causes elsewhere in its cluster while it lasts. A kind that is in no list is always sent. */
 const sideEffectKinds = kinds(
-  'managerSilent',
-  'marginGone',
-  'noSpare',
+  'masterUnresponsive',
+  'noVoteMargin',
+  'noFailureTolerance',
   'finding',
-  'ruleBroken',
+  'ruleViolated',
   'ruleIgnored',
   'replicationFailed',
   'replicationStalled',
@@ -159,7 +159,7 @@ export class Outages {
   /** Whether an alarm reports a partition although no node is offline. It may be the start of a loss of quorum. */
   isUnconfirmedPartition(alarm: FleetAlarm): boolean {
     return (
-      alarm.kind === 'splitView' &&
+      alarm.kind === 'partitioned' &&
       !this.#outagesOf(alarm).some(
         (outage) => outage.alarm.kind === 'nodeLost' && outage.absentSinceMs === null,
       )
@@ -172,7 +172,7 @@ export class Outages {
       if (absentSinceMs !== null) return false;
       if (alarm.kind === 'nodeLost') return false;
       // An isolated node self-fences, and then only appears offline.
-      if (alarm.kind === 'splitView') return outage.kind !== 'plannedOutage';
+      if (alarm.kind === 'partitioned') return outage.kind !== 'plannedOutage';
       if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
         return clusterOutageKinds.has(outage.kind);
       if (isPartOfOutage(alarm)) return isAboutOutageNode(alarm, outage);
@@ -221,14 +221,14 @@ function isSameOutage(
   if (cause === 'quorumLost')
     return alarm.kind !== cause && outage.wasAnnounced && firstSeenMs <= outage.lastOpenMs;
   const hasSameGuests = alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
-  if (cause === 'splitView') {
+  if (cause === 'partitioned') {
     const isSoonAfter = firstSeenMs <= Math.min(outage.lastOpenMs, outage.firstSeenMs + detectionSkewMs);
     return alarm.kind === 'nodeLost' && outage.wasAnnounced && isSoonAfter && hasSameGuests;
   }
   // A node that is booting has no quorum until it has joined.
   const isEarlier = outage.wasAnnounced || outage.firstSeenMs < firstSeenMs;
   return (
-    alarm.kind === 'splitView' &&
+    alarm.kind === 'partitioned' &&
     isEarlier &&
     (isFailingOver || (hasSameGuests && outage.absentSinceMs === null))
   );

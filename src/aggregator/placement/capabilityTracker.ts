@@ -172,8 +172,8 @@ export class CapabilityTracker {
     const reportingNodes = new Set(
       nodes.flatMap(({ name, online, status }) => (online && status === 'online' ? [name] : [])),
     );
-    const reads = storages.filter(mayHoldDisks).flatMap(({ name, silentNodes }) =>
-      silentNodes
+    const reads = storages.filter(mayHoldDisks).flatMap(({ name, unresponsiveNodes }) =>
+      unresponsiveNodes
         .filter((node) => reportingNodes.has(node))
         .map((node): ScheduledRead => {
           const key = `${node}/${name}`;

@@ -79,9 +79,12 @@ export async function readReplicaStates(
   const states = readReplicationStates(await tryGet(get, `${nodePath(node)}/replication`));
   if (states === null) return null;
   const byVmid = new Map<number, Replica[]>();
-  for (const { id, guest, target, disable, last_sync: lastSyncS, fail_count: failCount } of states) {
+  for (const { id, guest, target, disable, last_sync: lastSyncSeconds, fail_count: failCount } of states) {
     // Proxmox uses zero for "never".
-    const sync = { isReported: lastSyncS !== null, lastSyncMs: lastSyncS ? lastSyncS * 1000 : null };
+    const sync = {
+      isReported: lastSyncSeconds !== null,
+      lastSyncMs: lastSyncSeconds ? lastSyncSeconds * 1000 : null,
+    };
     const replica = { jobId: id, target, isEnabled: disable !== true, failCount, ...sync };
     byVmid.set(guest, [...(byVmid.get(guest) ?? []), replica]);
   }

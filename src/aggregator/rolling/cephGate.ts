@@ -138,11 +138,11 @@ export function cephOutageWaitReason(
   };
   const lost = new Set([node, ...offNodes]);
   // Ignore unrecognized health checks. `cephHealthWaitReasons` reports them, and the user may have accepted them.
-  const { io, why, blockChance } = worstVerdict(
+  const { io, reason, blockChance } = worstVerdict(
     [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).redundancyAfterFailure(storage, lost)),
   );
   if (io === 'continues') return null;
-  const params = { node, reason: why ?? '' };
+  const params = { node, reason: reason ?? '' };
   if (io === 'unknown')
     return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
   // Wait while Ceph is recovering. Too little redundancy will not resolve by itself, so pause the run if it persists.

@@ -150,7 +150,7 @@ function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
 }
 
 function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInput): WaitReason[] {
-  if (alarms.some(({ kind }) => kind === 'notRead'))
+  if (alarms.some(({ kind }) => kind === 'dataPending'))
     return [pauseIfPersistent(messages.alarmsUnknown.message())];
   const isStoppedByRun = (vmid: number): boolean =>
     node.guests.some(
@@ -158,7 +158,9 @@ function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInp
     );
   return criticalAlarms(alarms)
     .filter(({ key }) => !plan.accepted.includes(key))
-    .filter(({ kind, guests }) => kind !== 'guestOff' || !guests.every(({ vmid }) => isStoppedByRun(vmid)))
+    .filter(
+      ({ kind, guests }) => kind !== 'guestStopped' || !guests.every(({ vmid }) => isStoppedByRun(vmid)),
+    )
     .map(({ key, subject, summary }) =>
       pauseIfPersistent(messages.newAlarm.message({ subject, summary }), key),
     );

@@ -77,7 +77,7 @@ export async function readVotes(
     nodes.some(({ name, online }) => name === member && online === true);
   return (offlineNode) =>
     computeQuorum({
-      ...{ mode: 'cluster', statusQuorate: null, haQuorate: null, answeringNode: null, views: [], device },
+      ...{ mode: 'cluster', statusQuorate: null, haQuorate: null, respondingNode: null, views: [], device },
       members:
         dropped > 0
           ? null
@@ -123,7 +123,9 @@ export async function hasRebooted(
   { name, reboot }: NodeState,
 ): Promise<boolean | null> {
   if (reboot === null) return false;
-  const elapsedS = (clock.now() - reboot.requestedMs) / 1000;
-  const uptimeS = await orNull(readUptime(api, name));
-  return uptimeS === null ? null : uptimeS < reboot.uptimeS || uptimeS < elapsedS;
+  const elapsedSeconds = (clock.now() - reboot.requestedMs) / 1000;
+  const uptimeSeconds = await orNull(readUptime(api, name));
+  return uptimeSeconds === null
+    ? null
+    : uptimeSeconds < reboot.uptimeSeconds || uptimeSeconds < elapsedSeconds;
 }

@@ -40,10 +40,10 @@ export function restartKey({ vmid }: GuestState): string {
 }
 
 function toGuest(step: DrainStep, acceptsRisks: boolean): GuestState {
-  const { vmid, name, verb, reason } = step;
+  const { vmid, name, action: drainAction, reason } = step;
   const kind = step.kind === 'lxc' ? 'lxc' : 'qemu';
   const target = step.target ?? (acceptsRisks ? step.possible_target : null) ?? null;
-  const action = verb === 'maintenance' ? 'ha' : target === null ? 'shutdown' : 'migrate';
+  const action = drainAction === 'maintenance' ? 'ha' : target === null ? 'shutdown' : 'migrate';
   const downtime = action === 'shutdown' ? 'reboot' : kind === 'lxc' ? 'restart' : 'none';
   return { vmid, name, kind, action, target, downtime, reason, state: 'pending', operation_run_uuid: null };
 }

@@ -54,7 +54,7 @@ export async function planRollingUpdate(
   const offNodes = findIntentionallyOffNodes(cluster, live);
   const names = orderNodes(cluster.key, live, request.nodes, offNodes);
   const status = await readCephStatus(cluster, live.facts);
-  const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'notOffered');
+  const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'unsupported');
   const knownChecks = 'value' in status ? cephWarnings(status.value) : [];
   const accepted = [...alarms, ...knownChecks].map(({ key }) => key);
   const states: NodeState[] = [];
@@ -199,7 +199,7 @@ function orderNodes(
         operationStepMessages.nodeUnknown({ cluster, node }),
       );
     if (requested?.indexOf(node) !== index)
-      throw new ChangeRejectedError(422, 'node_repeated', messages.nodeRepeated({ node }));
+      throw new ChangeRejectedError(422, 'duplicate_node', messages.nodeRepeated({ node }));
   }
   const master = haRows.find(({ type }) => type === 'master')?.node;
   all.sort((a, b) => Number(a === master) - Number(b === master) || compareNatural(a, b));

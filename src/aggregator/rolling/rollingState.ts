@@ -38,7 +38,7 @@ export interface NodeState {
   /** The reboot request, which is stored before it is sent. */
   reboot: {
     readonly requestedMs: number;
-    readonly uptimeS: number;
+    readonly uptimeSeconds: number;
     /** `notSent`: Proxmox did not accept the request. `overdue`: the reboot timed out, which paused the run. */
     status: 'requested' | 'notSent' | 'overdue' | 'done';
   } | null;

@@ -8,8 +8,8 @@ import { currentStep, parseRunState } from './rollingState.ts';
  * once. A paused run blocks nothing, so that the user can handle an emergency.
  */
 export function createRollingUpdateBlocker(store: Pick<RollingStore, 'list'>): ConflictBlocker {
-  return async (cluster, { verb, node }) => {
-    if (verb !== 'reboot_node' && verb !== 'shut_down_node') return null;
+  return async (cluster, { operation, node }) => {
+    if (operation !== 'reboot_node' && operation !== 'shut_down_node') return null;
     const [run] = await store.list({ clusters: null, cluster, isActive: true, limit: 1 });
     const state = run === undefined ? null : parseRunState(run);
     const current = state === null ? undefined : currentStep(state)?.node.name;

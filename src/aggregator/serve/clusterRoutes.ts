@@ -18,7 +18,7 @@ import { rejectIfAllFailed } from './unreachableClusters.ts';
 /** The HTTP handlers for cluster status, resources and nodes in the format of proxbox-api. */
 
 /** The error for a missing cluster status. It is never returned in practice, because all Proxmox versions have one. */
-const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
+const noStatus = fleetError('unsupported', apiErrorMessages.noClusterStatus());
 
 /**
  * Registers the proxbox-api-compatible cluster and node routes. An unreadable cluster gets an error row, whereas

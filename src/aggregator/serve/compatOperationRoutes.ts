@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
+import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import {
   compatOperationRoutes,
   type DispatchedOperation,
@@ -82,7 +83,7 @@ function registerRoutesFor(
   const { intent, streams, actorOf, chooseCluster, translateErrors } = options;
   const { runs } = intent.store;
 
-  registrar.route(routes.verb, async (input, request, reply) =>
+  registrar.route(routes.operation, async (input, request, reply) =>
     translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedOperation> => {
       const { verb: operation, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
@@ -108,7 +109,7 @@ function registerRoutesFor(
         await intent.operate
           .start(cluster, actor, {
             runUuid: uuid,
-            steps: [{ verb: operation, vmid, options: toOperationOptions(operation, body ?? {}) }],
+            steps: [{ operation, vmid, options: toOperationOptions(operation, body ?? {}) }],
             concurrency: 1,
           })
           .catch((error: unknown) => {
@@ -127,7 +128,7 @@ function registerRoutesFor(
         vmid,
         vm_type: kind,
         endpoint_id: query.endpoint_id ?? cluster.endpointIds[0] ?? null,
-        result: item.status === 'skipped' ? (noOpResults[operation] ?? 'already_so') : 'ok',
+        result: item.status === 'skipped' ? (noOpResults[operation] ?? reasonCodes.alreadyInState) : 'ok',
         proxmox_task_upid: upid,
         journal_entry_url: `/intent/runs/${encodeURIComponent(uuid)}`,
         dispatched_at: new Date(item.started_at_ms ?? 0).toISOString(),

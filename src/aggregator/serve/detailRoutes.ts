@@ -75,8 +75,8 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     backups.read(await loadClusterKeys(request, query.cluster), { vmid: query.vmid }),
   );
 
-  registrar.route(routes.fleetUpdates, async ({ query: { cluster, maxAgeS = 300 } }, request) =>
-    updates.read(await loadClusterKeys(request, cluster), maxAgeS * 1000),
+  registrar.route(routes.fleetUpdates, async ({ query: { cluster, maxAgeSeconds = 300 } }, request) =>
+    updates.read(await loadClusterKeys(request, cluster), maxAgeSeconds * 1000),
   );
 
   registrar.route(routes.guestSnapshot, async ({ params }) => {
@@ -137,14 +137,16 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     );
     return {
       serverTimeMs: clock.now(),
-      tasks: results.flatMap(({ tasks }) => tasks).sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0)),
-      unread: results.flatMap(({ unread }) => unread),
-      cut: results.flatMap(({ cut }) => cut),
+      tasks: results
+        .flatMap(({ tasks }) => tasks)
+        .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0)),
+      unreadableNodes: results.flatMap(({ unreadableNodes: unread }) => unread),
+      truncatedNodes: results.flatMap(({ truncatedNodes: cut }) => cut),
     };
   };
 
   registrar.route(routes.failedTasks, async ({ query: { cluster, node, since } }, request) =>
-    readTasks(await loadClusterKeys(request, cluster), { failedSinceS: since, node }),
+    readTasks(await loadClusterKeys(request, cluster), { failedSinceSeconds: since, node }),
   );
 
   registrar.route(routes.tasks, async ({ query: { cluster, node } }, request) =>

@@ -20,11 +20,11 @@ export type FindSyncService = () => Promise<NetBoxSyncService | null>;
 export function registerNetBoxRoutes(
   registrar: RouteRegistrar,
   findSyncService: FindSyncService,
-  pluginWroteAtMs: () => number | null,
+  lastPluginWriteMs: () => number | null,
 ): void {
   const stateOf = ({ state }: NetBoxSyncService): NetBoxState => ({
     ...state,
-    pluginWroteAtMs: pluginWroteAtMs(),
+    lastPluginWriteMs: lastPluginWriteMs(),
   });
   const requireService = async (): Promise<NetBoxSyncService> => {
     const service = await findSyncService();

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { productVersion } from '../../base/productVersion.ts';
-import { outputSchemaOf } from '../../contract/lenient.ts';
 import { clusterSchema } from '../../contract/model/cluster.ts';
 import { guestSchema } from '../../contract/model/guest.ts';
 import { clusterNodeSchema } from '../../contract/model/node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from '../../contract/model/placement.ts';
 import { clusterStorageSchema } from '../../contract/model/storage.ts';
+import { outputSchemaOf } from '../../contract/outputSchemas.ts';
 import { apiKeyHeader } from '../../contract/routes.ts';
 import { clusterResourceSchema, clusterStatusSchema, wireNodeSchema } from '../../contract/wire/cluster.ts';
 import {
@@ -15,6 +15,7 @@ import {
   haWireResourceSchema,
   haWireRuleSchema,
 } from '../../contract/wire/ha.ts';
+import { toWire, wireNameOf } from '../../contract/wireNames.ts';
 import { openApiMessages } from './openApiMessages.ts';
 import type { AnyRoute } from './routeRegistrar.ts';
 
@@ -163,6 +164,7 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
       // Later versions may add fields to responses.
       if (io === 'output' && jsonSchema.additionalProperties === false)
         delete jsonSchema.additionalProperties;
+      useWireNames(zodSchema, jsonSchema);
       if (output !== undefined) Object.assign(jsonSchema, toSchema(output));
       if (name === undefined) return;
       for (const keyword of Object.keys(jsonSchema)) delete jsonSchema[keyword];
@@ -170,4 +172,19 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
     },
   });
   return plain;
+}
+
+/** Replaces the code's names in the JSON Schema of one object or enum. */
+function useWireNames(schema: z.core.$ZodTypes, jsonSchema: z.core.JSONSchema.BaseSchema): void {
+  const { def } = schema._zod;
+  const { properties, required } = jsonSchema;
+  if (def.type === 'default' || def.type === 'catch') jsonSchema.default = toWire(schema, jsonSchema.default);
+  if (def.type === 'enum' && jsonSchema.enum !== undefined)
+    jsonSchema.enum = jsonSchema.enum.map((value) => toWire(schema, value) as typeof value);
+  if (def.type !== 'object' || properties === undefined) return;
+  const nameOf = (key: string): string => wireNameOf(key, def.shape[key] ?? schema);
+  jsonSchema.properties = Object.fromEntries(
+    Object.entries(properties).map(([key, field]) => [nameOf(key), field]),
+  );
+  if (required !== undefined) jsonSchema.required = required.map(nameOf);
 }

@@ -80,7 +80,7 @@ export function notFound(): ReplyError {
 }
 
 /** The approximate time that a database takes to restart. */
-const retryAfterS = 5;
+const retryAfterSeconds = 5;
 
 /**
  * Returns the 503 for a request that needs the store while it is failing.
@@ -95,7 +95,7 @@ export function storeFailure(isReadOnly: boolean, isUnreachable: boolean): Reply
         503,
         apiErrorMessages.storeUnreachable(),
         `${warning}${apiErrorMessages.storeUnreachableHint()}`,
-        { 'retry-after': String(retryAfterS) },
+        { 'retry-after': String(retryAfterSeconds) },
       )
     : ReplyError.application(
         503,

@@ -5,6 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
+import { toWire } from '../../contract/wireNames.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
 import { requireNamedClusters } from './access/clusterScope.ts';
@@ -177,7 +178,7 @@ export class RouteRegistrar {
         const body = await handle(request, reply);
         // The handler has already streamed its response, or the client has disconnected.
         if (reply.sent || reply.raw.headersSent || reply.raw.destroyed) return reply;
-        return sendJson(request, reply, body);
+        return sendJson(request, reply, toWire(route.reply, body));
       },
     });
   }

@@ -1,5 +1,6 @@
-import type { FleetSnapshot } from '../../contract/model/fleet.ts';
+import { type FleetSnapshot, fleetSnapshotSchema } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
+import { toWire } from '../../contract/wireNames.ts';
 
 /** Serializes a fleet snapshot to JSON in chunks. */
 
@@ -24,7 +25,8 @@ export function* serializeSnapshot({
     text += `,"${name}":[`;
     for (let at = 0; at < list.length; at += recordsPerChunk) {
       if (at > 0) text += ',';
-      yield text + JSON.stringify(list.slice(at, at + recordsPerChunk)).slice(1, -1);
+      const records = toWire(fleetSnapshotSchema.shape[name], list.slice(at, at + recordsPerChunk));
+      yield text + JSON.stringify(records).slice(1, -1);
       text = '';
     }
     text += ']';

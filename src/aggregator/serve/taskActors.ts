@@ -24,10 +24,10 @@ const consoleTaskTypes: ReadonlySet<string> = new Set(['vncproxy', 'vncshell', '
 export function createTaskActorLookup(repository: TaskActorRepository | null, clock: Clock): AddTaskActors {
   return async (cluster, tasks) => {
     if (repository === null) return [...tasks];
-    const references = tasks.map(({ upid, type, startS }) => {
+    const references = tasks.map(({ upid, type, startSeconds }) => {
       const { id } = parseUpid(upid);
       const vmid = /^\d{1,9}$/.test(id) ? Number(id) : null;
-      return { upid, vmid, startMs: (startS ?? 0) * 1000, isConsole: consoleTaskTypes.has(type) };
+      return { upid, vmid, startMs: (startSeconds ?? 0) * 1000, isConsole: consoleTaskTypes.has(type) };
     });
     const actors = new Map<string, string>();
     const search = async (): Promise<void> => {

@@ -5,7 +5,8 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.ts';
 import { isCoveredByAcknowledgement } from '../../domain/alarms/acknowledgement.ts';
-import { alarmKind, alarmKinds } from '../../domain/alarms/alarmKinds.ts';
+import { kindOfAlarmId } from '../../domain/alarms/alarmIds.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { AlarmFeed } from '../alarms/alarmFeed.ts';
 import type { Store } from '../store/store.ts';
 import { acknowledgementKey, type SuppressionPublisher } from './suppressionPublisher.ts';
@@ -117,7 +118,7 @@ export class AcknowledgementCleaner implements Disposable {
       return null;
     }
     // A client of another version may have alarms that this server does not evaluate.
-    const kind = alarmKinds.find((known) => id.startsWith(`${known} `));
+    const kind = kindOfAlarmId(id);
     const hasEnded =
       cluster === null ||
       (kind !== undefined && alarms.canConfirmEnd({ id, kind, cluster, sinceMs: acknowledgement.atMs }));

@@ -2,6 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
 import type {
   StoreSchema,
   TimelineEventRow,
@@ -63,7 +64,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
     },
 
     async recordPoll(cluster, atMs) {
-      const primaryKey = { cluster, lane: 'reading' };
+      const primaryKey = { cluster, lane: pollingEventName };
       await db
         .updateTable('timeline_lanes')
         .set({ seen_at_ms: atMs })
@@ -139,7 +140,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       const rows = await db
         .selectFrom('timeline_lanes')
         .select(['cluster', 'at_ms'])
-        .where('lane', '=', 'began')
+        .where('lane', '=', recordingStartName)
         .orderBy('cluster')
         .execute();
       const beforeMs = await readPruneCutoff(db);
@@ -323,7 +324,7 @@ function stateRow(cluster: string, change: StateChange, before: TimelineLaneRow 
     state,
     node: change.node ?? before?.node ?? null,
     at_ms: atMs,
-    seen_at_ms: subject === 'reading' && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
+    seen_at_ms: subject === pollingEventName && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
   };
 }
 

@@ -34,8 +34,8 @@ export class OutageLogger {
   /** @param sentAtMs when the successful query was sent, on the monotonic clock. */
   recordSuccess(sentAtMs: number): void {
     if (this.#startedMs === null || sentAtMs - this.#lastFailureMs < recoveryDelayMs) return;
-    const outageS = Math.round((this.#lastFailureMs - this.#startedMs) / 1_000);
+    const outageSeconds = Math.round((this.#lastFailureMs - this.#startedMs) / 1_000);
     this.#startedMs = null;
-    this.#logger.info(storeMessages.logRecovered(), { outageS });
+    this.#logger.info(storeMessages.logRecovered(), { outageSeconds });
   }
 }

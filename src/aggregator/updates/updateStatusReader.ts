@@ -107,14 +107,14 @@ export class UpdateStatusReader {
 }
 
 function isDue(
-  { uptimeS }: ClusterNode,
+  { uptimeSeconds }: ClusterNode,
   status: NodeUpdates | undefined,
   nowMs: number,
   maxAgeMs: number,
 ): boolean {
   if (status?.readAtMs == null) return true;
   const ageMs = Math.abs(nowMs - status.readAtMs);
-  const hasRebooted = uptimeS !== null && uptimeS > 0 && uptimeS * 1000 < ageMs;
+  const hasRebooted = uptimeSeconds !== null && uptimeSeconds > 0 && uptimeSeconds * 1000 < ageMs;
   const hasFailed = status.error !== null || (status.pendingError?.code ?? 'forbidden') !== 'forbidden';
   return hasRebooted || ageMs >= (hasFailed ? Math.min(retryMs, maxAgeMs) : maxAgeMs);
 }
@@ -126,9 +126,9 @@ function clusterError({ clusters, nodes }: FleetRecords): FleetError | null {
   );
 }
 
-function offlineError({ name, online, lostSinceMs }: ClusterNode): FleetError | null {
+function offlineError({ name, online, offlineSinceMs }: ClusterNode): FleetError | null {
   return online === false
-    ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), { sinceMs: lostSinceMs })
+    ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), { sinceMs: offlineSinceMs })
     : null;
 }
 

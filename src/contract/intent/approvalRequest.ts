@@ -3,6 +3,7 @@ import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '
 import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
 import { restoreValidationMessages } from '../operate/restoreValidationMessages.ts';
 import { plainLine } from '../plainLine.ts';
+import { wireName } from '../wireNames.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
@@ -143,15 +144,18 @@ export const approvalRequestSchema = z.object({
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
   history: lenientRows(requestHistoryEntrySchema),
   /** The actions that the calling key may perform on this request now. */
-  may: z
-    .object({
-      approve: actionPermissionSchema,
-      reject: actionPermissionSchema,
-      execute: actionPermissionSchema,
-    })
-    .nullable()
-    .catch(null)
-    .default(null),
+  allowedActions: wireName(
+    'may',
+    z
+      .object({
+        approve: actionPermissionSchema,
+        reject: actionPermissionSchema,
+        execute: actionPermissionSchema,
+      })
+      .nullable()
+      .catch(null)
+      .default(null),
+  ),
 });
 export type ApprovalRequest = z.infer<typeof approvalRequestSchema>;
 
@@ -252,17 +256,23 @@ export const requestComparisonSchema = z.object({
    * `gone`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
    * respond.
    */
-  live: openEnum(['same', 'changed', 'replaced', 'gone']),
+  liveState: wireName('live', openEnum(['same', 'changed', 'replaced', 'deleted'], { deleted: 'gone' })),
   message: lenientText,
-  /** The differing settings. `when_asked` is the value at the time of the request. */
-  changes: lenientRows(z.object({ key: z.string(), when_asked: lenientText, now: lenientText })),
+  /** The differing settings. `requestedValue` is the value at the time of the request. */
+  changes: lenientRows(
+    z.object({
+      key: z.string(),
+      requestedValue: wireName('when_asked', lenientText),
+      currentValue: wireName('now', lenientText),
+    }),
+  ),
   /** Not in proxbox-api: whether the changes are significant enough that the request can no longer be approved. */
-  material: z.boolean().nullable().catch(null).default(null),
+  isSignificant: wireName('material', z.boolean().nullable().catch(null).default(null)),
   status: lenientText,
   node: lenientText,
   ha: lenientRows(haConsequenceSchema),
   /** Not in proxbox-api: side effects other than those on HA; `null` when they could not be read. */
-  along: lenientRows(sideEffectSchema).nullable().catch(null).default(null),
+  sideEffects: wireName('along', lenientRows(sideEffectSchema).nullable().catch(null).default(null)),
   /** Not in proxbox-api. */
   last_backup: latestBackupSchema.nullable().catch(null).default(null),
 });

@@ -3,6 +3,7 @@ import { plainLine } from '../plainLine.ts';
 import { parseWithinLimits } from '../sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
+import { reasonCodes } from './reasonCodes.ts';
 
 /** The schema of a requested guest change (a diff), and its validation. */
 
@@ -59,7 +60,7 @@ export interface InvalidDiff {
   readonly vmid: number | null;
   readonly name: string | null;
   readonly problem: {
-    readonly code: 'payload_invalid' | 'firewall_not_offered';
+    readonly code: 'payload_invalid' | typeof reasonCodes.firewallUnsupported;
     readonly message: string;
     readonly path: string;
   };
@@ -79,7 +80,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
       vmid,
       name,
       problem: {
-        code: 'firewall_not_offered',
+        code: reasonCodes.firewallUnsupported,
         message: intentValidationMessages.firewallUnsupported(),
         path: 'kind',
       },

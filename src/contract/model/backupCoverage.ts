@@ -58,7 +58,7 @@ export const guestCoverageSchema = z.object({
     .default(null),
   /** The snapshots, oldest first. `null` until they have been read. */
   snapshots: z
-    .array(z.object({ name: z.string(), takenAtMs: lenientNumber, ageS: lenientNumber }))
+    .array(z.object({ name: z.string(), takenAtMs: lenientNumber, ageSeconds: lenientNumber }))
     .nullable()
     .catch(null)
     .default(null),

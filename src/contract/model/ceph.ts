@@ -157,7 +157,7 @@ export const cephPredictionSchema = z.object({
       name: z.string(),
       io: openEnum(['continues', 'blocks', 'unsafe']),
       /** The reason for a result other than `continues`, or a caveat, as sentences. */
-      why: lenientText,
+      reason: lenientText,
       /** For `unsafe` results that depend on the placement: the estimated chance that I/O blocks, from 0 to 1. */
       blockChance: z.number().optional().catch(undefined),
     }),

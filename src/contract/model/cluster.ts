@@ -1,12 +1,7 @@
 import * as z from 'zod';
-import {
-  lenientFlag,
-  lenientNumber,
-  lenientRows,
-  lenientText,
-  openEnum,
-  withOutputSchema,
-} from '../lenient.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { withOutputSchema } from '../outputSchemas.ts';
+import { wireName } from '../wireNames.ts';
 import { suppressionsSchema } from './acknowledgement.ts';
 import { backupStatusSchema } from './backupStatus.ts';
 import { cephSchema } from './ceph.ts';
@@ -70,7 +65,7 @@ export const quorumSchema = z.object({
     })
     .catch({ state: 'unknown', votes: null, algorithm: null, host: null, rawState: null }),
   /** The node that reported this state. */
-  answeringNode: lenientText,
+  respondingNode: wireName('answeringNode', lenientText),
   /** The Proxmox API path that each value comes from, or `null` if it was not reported. */
   provenance: z
     .object({ quorate: lenientText, expectedVotes: lenientText, votes: lenientText, device: lenientText })
@@ -87,20 +82,22 @@ export const haMasterSchema = z.object({
    * `silent`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is no
    * master row yet.
    */
-  state: openEnum(['active', 'idle', 'silent', 'clockDrift', 'never']),
+  state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'never'], { unresponsive: 'silent' }),
   /** The scheduler mode from the row's suffix, or `basic` if there is none. */
   scheduler: openEnum(['basic', 'static', 'dynamic']),
-  timestampS: lenientNumber,
+  timestampSeconds: wireName('timestampS', lenientNumber),
   rawStatus: lenientText,
 });
 export type HaMaster = z.infer<typeof haMasterSchema>;
 
 /**
- * The fencing row (HA manager 5.1.3 and newer). `notOffered`: an older version that does not report it, which is not
+ * The fencing row (HA manager 5.1.3 and newer). `unsupported`: an older version that does not report it, which is not
  * the same as disarmed.
  */
 export const haFencingSchema = z.object({
-  state: openEnum(['armed', 'standby', 'disarming', 'disarmed', 'notOffered']),
+  state: openEnum(['armed', 'standby', 'disarming', 'disarmed', 'unsupported'], {
+    unsupported: 'notOffered',
+  }),
   resourceMode: openEnum(['freeze', 'ignore']).nullable().default(null),
   rawStatus: lenientText,
   /** When the aggregator first saw disarming or disarmed, epoch milliseconds. */
@@ -111,11 +108,11 @@ export const haFencingSchema = z.object({
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
 /**
- * The load state of one section of a cluster's data: `read` (loaded), `notOffered` (unsupported by this Proxmox
+ * The load state of one section of a cluster's data: `read` (loaded), `unsupported` (unsupported by this Proxmox
  * version), `movedToRules` (groups were migrated to rules), `failed`, or `never` (not loaded yet).
  */
 export const sectionSchema = z.object({
-  state: openEnum(['read', 'notOffered', 'movedToRules', 'failed', 'never']),
+  state: openEnum(['read', 'unsupported', 'movedToRules', 'failed', 'never'], { unsupported: 'notOffered' }),
   /** When it was last read successfully, epoch milliseconds. */
   readAtMs: lenientNumber,
   error: nullableError,
@@ -138,7 +135,7 @@ export const clusterEndpointSchema = z.object({
     .refine((url) => url.length <= 300),
   /** The node at this endpoint, once known. */
   node: lenientText,
-  state: openEnum(['answering', 'standby', 'failing', 'never']),
+  state: openEnum(['responding', 'standby', 'failing', 'never'], { responding: 'answering' }),
   tls: openEnum(['verified', 'pinned', 'customCa', 'notVerified', 'plain']),
   error: nullableError,
 });
@@ -198,9 +195,12 @@ export const clusterSchema = z.object({
   /** Another configured cluster that looks like the same Proxmox cluster. */
   duplicateOf: lenientText,
   /** SHA-256 fingerprint of the cluster CA, which identifies the cluster. */
-  authority: lenientText,
+  caFingerprint: wireName('authority', lenientText),
   /** The read privileges that the credential lacks, and the data that each one hides. `null` if unknown. */
-  missingRights: z.array(missingPrivilegeSchema).nullable().catch(null).default(null),
+  missingReadPrivileges: wireName(
+    'missingRights',
+    z.array(missingPrivilegeSchema).nullable().catch(null).default(null),
+  ),
   /** The privileges that operations need and that the credential lacks on every path. Empty if unknown. */
   missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that failed or had warnings. `null` until the task list has been loaded. */
@@ -208,7 +208,7 @@ export const clusterSchema = z.object({
   /** The backup jobs and the guests that they do not protect. `null` until they have been loaded. */
   backups: backupStatusSchema.nullable().catch(null).default(null),
   /** Unexpected stops: guests that stopped without a task that requested it. */
-  unaskedStops: lenientRows(unexpectedStopSchema),
+  unexpectedStops: wireName('unaskedStops', lenientRows(unexpectedStopSchema)),
   /** VMIDs of guests that have stopped, where the task list does not yet show whether the stop was requested. */
   unexplainedStops: z.array(z.number()).catch([]).default([]),
   /** Why the task list cannot be read; `null` if it can. */
@@ -226,7 +226,7 @@ export const clusterSchema = z.object({
   /** Why the replication jobs or their status could not be loaded. */
   replicationError: lenientText,
   /** The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported. */
-  certificateEndMs: lenientNumber,
+  certificateExpiryMs: wireName('certificateEndMs', lenientNumber),
   /** The node with that certificate. Servers without this field report the responding node's certificate. */
   certificateNode: lenientText,
   /** How many configurations of HA guests have been read. Present only while some are waiting for their first read. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
 
 /** Schemas of the addresses and certificates of a cluster's nodes. */
@@ -13,7 +14,7 @@ export const nodeAddressSchema = z.object({
   names: lenientRows(z.string()),
   online: lenientFlag,
   /** Whether this node sent the response. */
-  answered: z.boolean().catch(false),
+  isResponding: wireName('answered', z.boolean().catch(false)),
   /** SHA-256 of the certificate that its API presents, or `null` if not reported. */
   fingerprint256: lenientText,
   /** Whether the cluster CA signed that certificate, or `null` if not reported. */
@@ -28,7 +29,7 @@ export type ClusterCa = z.infer<typeof clusterCaSchema>;
 /** All nodes of a cluster with their addresses and certificates. Values that could not be loaded are `null`. */
 export const clusterAddressesSchema = z.object({
   nodes: lenientRows(nodeAddressSchema),
-  authority: clusterCaSchema.nullable().catch(null).default(null),
+  ca: wireName('authority', clusterCaSchema.nullable().catch(null).default(null)),
   /** Why nodes, addresses or fingerprints are missing; `null` when everything was read. */
   error: fleetErrorSchema.nullable().catch(null).default(null),
 });

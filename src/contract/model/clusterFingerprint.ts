@@ -5,7 +5,7 @@ import type { ClusterNode } from './node.ts';
 /** The data that identifies a Proxmox cluster, independent of its name and addresses. */
 export interface ClusterFingerprint {
   /** Fingerprint of the cluster CA, or `null` if not reported. */
-  readonly authority: string | null;
+  readonly caFingerprint: string | null;
   /** Certificate fingerprints by node name. A value is `null` if not reported. */
   readonly nodes: ReadonlyMap<string, string | null>;
   readonly guests: readonly Pick<Guest, 'vmid' | 'name'>[];
@@ -13,12 +13,12 @@ export interface ClusterFingerprint {
 
 /** Extracts the identifying data from a cluster's records. */
 export function clusterFingerprint(
-  cluster: Pick<Cluster, 'authority'>,
+  cluster: Pick<Cluster, 'caFingerprint'>,
   nodes: readonly Pick<ClusterNode, 'name' | 'sslFingerprint'>[],
   guests: ClusterFingerprint['guests'],
 ): ClusterFingerprint {
   return {
-    authority: cluster.authority,
+    caFingerprint: cluster.caFingerprint,
     nodes: new Map(nodes.map(({ name, sslFingerprint }) => [name, sslFingerprint])),
     guests,
   };
@@ -31,8 +31,8 @@ export function clusterFingerprint(
 export function fingerprintsMatch(first: ClusterFingerprint, second: ClusterFingerprint): boolean {
   const shared = [...first.nodes].filter(([name]) => second.nodes.has(name));
   if (shared.length === 0) return false;
-  const bothHaveCa = first.authority !== null && second.authority !== null;
-  if (bothHaveCa && first.authority !== second.authority) return false;
+  const bothHaveCa = first.caFingerprint !== null && second.caFingerprint !== null;
+  if (bothHaveCa && first.caFingerprint !== second.caFingerprint) return false;
   const certificateMatches = shared.flatMap(([name, fingerprint]) => {
     const otherFingerprint = second.nodes.get(name) ?? null;
     return fingerprint === null || otherFingerprint === null ? [] : [fingerprint === otherFingerprint];

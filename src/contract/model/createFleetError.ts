@@ -14,7 +14,7 @@ export function fleetError(
     httpStatus: null,
     endpoint: null,
     sinceMs: null,
-    retryAfterS: null,
+    retryAfterSeconds: null,
     certificate: null,
     expectedFingerprint: null,
     ...details,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** A backup that failed or had warnings, and has not succeeded since. */
 export const failedBackupSchema = z.object({
@@ -26,6 +27,6 @@ export const failedBackupSchema = z.object({
    * True if the job aborted before it logged its guests. `guests` then includes the guests of every matching backup
    * job, so fewer may be affected.
    */
-  mayBeFewer: z.boolean().catch(false).default(false),
+  isUpperBound: wireName('mayBeFewer', z.boolean().catch(false).default(false)),
 });
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { guestTaskSchema } from './guestDetail.ts';
 
@@ -29,9 +30,12 @@ export const failedTasksSchema = z.object({
     }),
   ),
   /** Nodes that could not be queried. An entry without a node refers to the whole cluster. */
-  unread: lenientRows(z.object({ cluster: z.string(), node: lenientText, error: fleetErrorSchema })),
+  unreadableNodes: wireName(
+    'unread',
+    lenientRows(z.object({ cluster: z.string(), node: lenientText, error: fleetErrorSchema })),
+  ),
   /** Nodes whose task list was truncated to the newest entries. */
-  cut: lenientRows(z.object({ cluster: z.string(), node: z.string() })),
+  truncatedNodes: wireName('cut', lenientRows(z.object({ cluster: z.string(), node: z.string() }))),
 });
 export type FailedTasks = z.infer<typeof failedTasksSchema>;
 export type FailedTask = FailedTasks['tasks'][number];

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** The schema of connection errors, with their codes and certificate details. */
 
@@ -7,49 +8,52 @@ import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
  * The kind of failure between the aggregator and Proxmox, or between the extension and the aggregator. The code
  * selects the text and advice in the UI. `message` is the original cause, redacted.
  */
-export const fleetErrorCodeSchema = openEnum([
-  /** No response before the timeout. */
-  'timeout',
-  'connectionRefused',
-  'connectionReset',
-  'hostNotFound',
-  'unreachable',
-  /** The certificate is not trusted. `certificate` has the one that was presented. */
-  'tlsUntrusted',
-  /** The certificate does not match the pinned fingerprint. The credential was not sent. */
-  'tlsFingerprintMismatch',
-  /** TLS was used on a plain HTTP port. */
-  'tlsToPlainPort',
-  /** Plain HTTP was used on a TLS port. */
-  'plainToTlsPort',
-  /** The server supports only TLS versions before 1.2. */
-  'tlsTooOld',
-  /** The TLS handshake failed for another reason, such as a required client certificate. */
-  'tlsHandshake',
-  /** 401: token, ticket or key rejected. */
-  'unauthorized',
-  /** 403: credential accepted but lacks a privilege. */
-  'forbidden',
-  /** 429 after too many requests. */
-  'rateLimited',
-  /** 429 after too many wrong keys. */
-  'lockedOut',
-  /** 404 on a required route: the server is too old or is a different program. */
-  'notOffered',
-  /** 595/596: the responding node cannot reach the target node. */
-  'nodeUnreachable',
-  /** Any other HTTP error status. */
-  'httpError',
-  'redirected',
-  'htmlInsteadOfJson',
-  'invalidJson',
-  'unexpectedShape',
-  'bodyTooLarge',
-  /** The stored secret could not be read, or the named environment variable is empty. */
-  'secretUnavailable',
-  'cancelled',
-  'internal',
-]);
+export const fleetErrorCodeSchema = openEnum(
+  [
+    /** No response before the timeout. */
+    'timeout',
+    'connectionRefused',
+    'connectionReset',
+    'hostNotFound',
+    'unreachable',
+    /** The certificate is not trusted. `certificate` has the one that was presented. */
+    'tlsUntrusted',
+    /** The certificate does not match the pinned fingerprint. The credential was not sent. */
+    'tlsFingerprintMismatch',
+    /** TLS was used on a plain HTTP port. */
+    'tlsToPlainPort',
+    /** Plain HTTP was used on a TLS port. */
+    'plainToTlsPort',
+    /** The server supports only TLS versions before 1.2. */
+    'tlsTooOld',
+    /** The TLS handshake failed for another reason, such as a required client certificate. */
+    'tlsHandshake',
+    /** 401: token, ticket or key rejected. */
+    'unauthorized',
+    /** 403: credential accepted but lacks a privilege. */
+    'forbidden',
+    /** 429 after too many requests. */
+    'rateLimited',
+    /** 429 after too many wrong keys. */
+    'lockedOut',
+    /** 404 on a required route: the server is too old or is a different program. */
+    'unsupported',
+    /** 595/596: the responding node cannot reach the target node. */
+    'nodeUnreachable',
+    /** Any other HTTP error status. */
+    'httpError',
+    'redirected',
+    'htmlInsteadOfJson',
+    'invalidJson',
+    'unexpectedShape',
+    'bodyTooLarge',
+    /** The stored secret could not be read, or the named environment variable is empty. */
+    'secretUnavailable',
+    'cancelled',
+    'internal',
+  ],
+  { unsupported: 'notOffered' },
+);
 export type FleetErrorCode = z.infer<typeof fleetErrorCodeSchema>;
 
 /** The certificate that a server presented, which the user compares before trusting it. */
@@ -73,7 +77,7 @@ export const fleetErrorSchema = z.object({
   /** When this kind of failure began, epoch milliseconds. */
   sinceMs: lenientNumber,
   /** Seconds to wait before retrying (Retry-After). */
-  retryAfterS: lenientNumber,
+  retryAfterSeconds: wireName('retryAfterS', lenientNumber),
   certificate: certificateSchema.nullable().catch(null).default(null),
   /** Fingerprint that was expected, for `tlsFingerprintMismatch`. */
   expectedFingerprint: lenientText,

@@ -1,8 +1,18 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { sidPattern } from './placement.ts';
 
 /** The events of the timeline, and the queries for them. */
+
+/** The stored kind and subject of the events about whether the aggregator can poll the cluster. */
+export const pollingEventName = 'reading';
+
+/** The stored subject that holds when recording started, and the detail of the first event. */
+export const recordingStartName = 'began';
+
+/** The stored prefix of the subject that holds the requested state of an HA resource. */
+export const requestedStatePrefix = 'wanted:';
 
 /**
  * The kinds of timeline event:
@@ -24,7 +34,7 @@ export const fleetEventKinds = [
   'quorum',
   'arming',
   'rule',
-  'reading',
+  pollingEventName,
   'task',
 ] as const;
 export type FleetEventKind = (typeof fleetEventKinds)[number];
@@ -109,14 +119,14 @@ export const fleetEventsSchema = z.object({
    * Where the events are stored. `memory`: there is no store, so the timeline is lost on restart and holds at most
    * `maxRows` events.
    */
-  kept: openEnum(['store', 'memory']),
+  persistence: wireName('kept', openEnum(['store', 'memory'])),
   /** The retention limits. */
   retentionDays: lenientNumber,
   maxRows: lenientNumber,
   /** When recording started for each cluster. The only gaps after that are marked by `reading` events. */
-  recorded: lenientRows(z.object({ cluster: z.string(), sinceMs: z.number() })),
+  recordingStarts: wireName('recorded', lenientRows(z.object({ cluster: z.string(), sinceMs: z.number() }))),
   /** A caveat about the list, as a sentence. `null` if there is none. */
-  notice: lenientText,
+  caveat: wireName('notice', lenientText),
   events: lenientRows(fleetEventSchema),
   /** Pass as `before` for older ones; `null` at the end. */
   next: lenientText,

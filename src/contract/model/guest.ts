@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { guestLocalResourcesSchema } from './guestLocalResources.ts';
 
 /** The schema of the guest record, which describes a VM or a container. */
@@ -32,6 +33,6 @@ export const guestSchema = z.object({
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
   /** The guest's local resources, loaded if HA manages it or one of its storages is at risk. `null` until loaded. */
-  ties: guestLocalResourcesSchema.nullable().catch(null).default(null),
+  localResources: wireName('ties', guestLocalResourcesSchema.nullable().catch(null).default(null)),
 });
 export type Guest = z.infer<typeof guestSchema>;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { guestSchema } from './guest.ts';
 import { loadTimeframes } from './loadTimeframe.ts';
@@ -18,8 +19,8 @@ export const guestTaskSchema = z.object({
   user: lenientText,
   /** The person who started the task through an aggregator. Absent for other tasks, and on older servers. */
   actor: z.string().optional().catch(undefined),
-  startS: lenientNumber,
-  endS: lenientNumber,
+  startSeconds: wireName('startS', lenientNumber),
+  endSeconds: wireName('endS', lenientNumber),
   /** `OK`, `WARNINGS: n` or an error text; `null` while it runs. */
   status: lenientText,
 });
@@ -27,7 +28,7 @@ export type GuestTask = z.infer<typeof guestTaskSchema>;
 
 /** One point of the load series; `null` is a gap. */
 export const loadPointSchema = z.object({
-  timeS: z.number(),
+  timeSeconds: wireName('timeS', z.number()),
   cpuRatio: lenientNumber,
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
@@ -43,10 +44,10 @@ export type LoadPoint = z.infer<typeof loadPointSchema>;
 export const guestSnapshotRowSchema = z.object({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
-  takenS: lenientNumber,
+  takenAtSeconds: wireName('takenS', lenientNumber),
   description: lenientText,
   /** Whether the snapshot includes the guest's RAM. */
-  withMemory: lenientFlag,
+  includesMemory: wireName('withMemory', lenientFlag),
 });
 export type GuestSnapshotRow = z.infer<typeof guestSnapshotRowSchema>;
 
@@ -55,7 +56,7 @@ export const pendingSettingSchema = z.object({
   /** The configuration key, such as `memory`. */
   key: z.string(),
   /** `null` if the setting is not set yet. */
-  now: lenientText,
+  currentValue: wireName('now', lenientText),
   /** `null` if the setting will be removed. */
   next: lenientText,
 });
@@ -85,7 +86,7 @@ export const guestDetailSchema = z.object({
   status: z
     .object({
       status: lenientText,
-      uptimeS: lenientNumber,
+      uptimeSeconds: wireName('uptimeS', lenientNumber),
       cpuRatio: lenientNumber,
       maxCpu: lenientNumber,
       memoryBytes: lenientNumber,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { guestCoverageSchema } from './backupCoverage.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { delayedReplicationSchema } from './replication.ts';
@@ -22,7 +23,7 @@ export type GuestNic = z.infer<typeof guestNicSchema>;
 export const guestBackupSchema = z.object({
   storage: z.string(),
   /** Epoch seconds. */
-  takenS: lenientNumber,
+  takenAtSeconds: wireName('takenS', lenientNumber),
   sizeBytes: lenientNumber,
   /** The backup server's verification result (`ok`, `failed`), or `null` if the backup was not verified. */
   verification: lenientText,
@@ -35,9 +36,9 @@ export const guestReplicationSchema = z.object({
   target: z.string(),
   schedule: lenientText,
   /** Whether the job is disabled. */
-  isOff: z.boolean().catch(false),
-  lastSyncS: lenientNumber,
-  nextSyncS: lenientNumber,
+  isDisabled: wireName('isOff', z.boolean().catch(false)),
+  lastSyncSeconds: wireName('lastSyncS', lenientNumber),
+  nextSyncSeconds: wireName('nextSyncS', lenientNumber),
   /** The number of consecutive failures. */
   failures: lenientNumber,
   /** The error of the latest failure. */
@@ -60,12 +61,17 @@ export const guestFactsSchema = z.object({
    * The state of a VM's guest agent. `off`: not enabled in the configuration. `stopped`: the guest is not running.
    * `null` for a container, and while the configuration is unknown.
    */
-  agent: openEnum(['answering', 'silent', 'forbidden', 'off', 'stopped']).nullable().catch(null),
+  agent: openEnum(['responding', 'unresponsive', 'forbidden', 'off', 'stopped'], {
+    responding: 'answering',
+    unresponsive: 'silent',
+  })
+    .nullable()
+    .catch(null),
   /** The host name and operating system that the guest reports. */
   hostName: lenientText,
   osName: lenientText,
   /** Why the data reported by the guest (`nics`, `agent`, `hostName`, `osName`) could not be loaded. */
-  insideError: nullableError,
+  guestInfoError: wireName('insideError', nullableError),
   replications: lenientRows(guestReplicationSchema).nullable().catch(null),
   replicationError: nullableError,
 });

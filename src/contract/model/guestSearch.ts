@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../configSchemaMessages.ts';
 import { lenientRows } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** The query and the response of the search for guests by IP or MAC address. */
 
@@ -20,10 +21,10 @@ export const guestSearchSchema = z.object({
   /** The total number of matches, including those omitted from `hits`. */
   total: z.number().catch(0),
   /**
-   * The total number of guests to search (`guestsAsked`), and how many of them are indexed (`guestsRead`). Indexing
+   * The total number of guests to search (`totalGuests`), and how many of them are indexed (`loadedGuests`). Indexing
    * continues while requests keep arriving.
    */
-  guestsAsked: z.number().catch(0),
-  guestsRead: z.number().catch(0),
+  totalGuests: wireName('guestsAsked', z.number().catch(0)),
+  loadedGuests: wireName('guestsRead', z.number().catch(0)),
 });
 export type GuestSearch = z.infer<typeof guestSearchSchema>;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
 import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
@@ -11,7 +12,7 @@ export const remainingGuestSchema = z.object({
   sid: z.string(),
   name: lenientText,
   /** Why HA does not move it, as a sentence. */
-  why: lenientText,
+  reason: wireName('why', lenientText),
 });
 export type RemainingGuest = z.infer<typeof remainingGuestSchema>;
 
@@ -21,15 +22,15 @@ export const drainProgressSchema = z.object({
    * `inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. `poweredOff`: drained
    * and offline. `lost`: went offline before it was drained.
    */
-  state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'lost']),
+  state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'failed'], { failed: 'lost' }),
   /** Running resources that remain, including those being migrated. */
-  left: lenientNumber,
+  remainingCount: wireName('left', lenientNumber),
   /** The remaining resources that are being migrated. */
-  underway: lenientNumber,
+  migratingCount: wireName('underway', lenientNumber),
   /** The remaining resources that have no eligible node. */
-  stuck: lenientNumber,
+  stuckCount: wireName('stuck', lenientNumber),
   /** Resources that have left and will return after maintenance. `null` if the manager status was not loaded. */
-  moved: lenientNumber,
+  movedCount: wireName('moved', lenientNumber),
 });
 export type DrainProgress = z.infer<typeof drainProgressSchema>;
 
@@ -44,13 +45,13 @@ export const maintenanceReadinessSchema = z.object({
    * `ready`: all running guests move and quorum holds. `attention`: possible, but guests will stop or capacity is
    * tight. `blocked`: the node cannot be drained, or quorum needs it. `unknown`: an input is missing.
    */
-  answer: openEnum(['ready', 'attention', 'blocked']),
+  verdict: wireName('answer', openEnum(['ready', 'attention', 'blocked'])),
   /** Sentences that explain an answer other than `ready`, most severe first. */
   reasons: lenientRows(z.string()),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */
-  unknowns: lenientRows(z.string()),
+  missingInputs: wireName('unknowns', lenientRows(z.string())),
   drain: drainProgressSchema,
   /** Votes once the node is off. */
   quorum: z
@@ -61,13 +62,19 @@ export const maintenanceReadinessSchema = z.object({
       /** How many more voters can fail then. */
       marginAfter: lenientNumber,
       /** Whether the cluster keeps quorum; `null` if unknown. */
-      holds: lenientFlag,
+      remainsQuorate: wireName('holds', lenientFlag),
     })
-    .catch({ votesBefore: null, votesAfter: null, neededVotes: null, marginAfter: null, holds: null }),
+    .catch({
+      votesBefore: null,
+      votesAfter: null,
+      neededVotes: null,
+      marginAfter: null,
+      remainsQuorate: null,
+    }),
   /** The HA resources that are affected. `from` is a different node for those that move because of a rule. */
   resources: lenientRows(resourceOutcomeSchema),
   /** Running guests that stay and stop with the node. */
-  staying: lenientRows(remainingGuestSchema),
+  remainingGuests: wireName('staying', lenientRows(remainingGuestSchema)),
   /** The I/O on Ceph afterward. `null` if no running guest uses Ceph. */
   ceph: cephPredictionSchema.nullable().catch(null).default(null),
   /** Guests that hang because their Ceph storage blocks, including those that a drain migrates off the node. */

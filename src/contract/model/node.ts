@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { diskHealthSchema } from './diskHealth.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
 import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
@@ -8,21 +9,24 @@ import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
 
 /** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
 export const lrmSchema = z.object({
-  state: openEnum([
-    'active',
-    'idle',
-    'waitingForLock',
-    'lostLock',
-    'maintenance',
-    'restarting',
-    'shuttingDown',
-    'disarmed',
-    'silent',
-    'clockDrift',
-    'unreadable',
-  ]),
+  state: openEnum(
+    [
+      'active',
+      'idle',
+      'waitingForLock',
+      'lostLock',
+      'maintenance',
+      'restarting',
+      'shuttingDown',
+      'disarmed',
+      'unresponsive',
+      'clockDrift',
+      'unreadable',
+    ],
+    { unresponsive: 'silent' },
+  ),
   watchdog: openEnum(['active', 'standby', 'released']).nullable().default(null),
-  timestampS: lenientNumber,
+  timestampSeconds: wireName('timestampS', lenientNumber),
   /** The unparsed status text. */
   rawStatus: lenientText,
 });
@@ -53,14 +57,14 @@ export const clusterNodeSchema = z.object({
   zfsCacheBytes: lenientNumber,
   diskBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
-  uptimeS: lenientNumber,
+  uptimeSeconds: wireName('uptimeS', lenientNumber),
   /** Corosync votes of this node; `null` when not reported. */
   votes: lenientNumber,
   /** Subscription level, raw. */
   level: lenientText,
   sslFingerprint: lenientText,
   /** When the aggregator first saw the node offline, in epoch milliseconds. `null` while it is online. */
-  lostSinceMs: lenientNumber,
+  offlineSinceMs: wireName('lostSinceMs', lenientNumber),
   /** When the aggregator last saw it online before that; `null` while online, and when it never saw it online. */
   lastOnlineMs: lenientNumber,
   /**

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { loadTimeframes } from './loadTimeframe.ts';
 
@@ -51,7 +52,7 @@ export type NodeStatus = z.infer<typeof nodeStatusSchema>;
 
 /** One point of the load series; `null` is a gap. */
 const nodeLoadPointSchema = z.object({
-  timeS: z.number(),
+  timeSeconds: wireName('timeS', z.number()),
   cpuRatio: lenientNumber,
   ioWaitRatio: lenientNumber,
   memoryBytes: lenientNumber,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** The records of HA groups, rules and resources. */
 
@@ -49,7 +50,7 @@ export const haRuleSchema = z.object({
   /** Proxmox's errors by field, for a rule that HA ignores because it is infeasible. */
   errors: z.record(z.string(), z.array(z.string())).catch({}).default({}),
   /** False if the server does not report rule errors. An empty `errors` then does not prove that the rule is applied. */
-  conflictsTold: z.boolean().optional().catch(undefined),
+  reportsConflicts: wireName('conflictsTold', z.boolean().optional().catch(undefined)),
   /** Name of the group this rule came from (`ha-group-<group>`), while that group still exists. */
   fromGroup: lenientText,
   digest: lenientText,

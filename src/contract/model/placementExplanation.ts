@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { sidPattern } from './placement.ts';
 
 /** The request and response of the HA placement explanation. */
@@ -18,7 +19,7 @@ export const evaluatedNodeSchema = z.object({
   /** The number of HA resources on the node, or `null` if the node is unavailable. */
   resources: lenientNumber,
   /** The reason for the verdict, as a sentence. */
-  why: lenientText,
+  reason: wireName('why', lenientText),
 });
 export type EvaluatedNode = z.infer<typeof evaluatedNodeSchema>;
 
@@ -27,7 +28,7 @@ export const consideredRuleSchema = z.object({
   name: z.string(),
   kind: openEnum(['rule', 'group']),
   /** `decides`: it narrows the choice of nodes. `holds`: it is satisfied either way. `ignored`: HA ignores it. */
-  effect: openEnum(['decides', 'holds', 'ignored']),
+  effect: openEnum(['restricts', 'satisfied', 'ignored'], { restricts: 'decides', satisfied: 'holds' }),
   /** The rule's constraint, or the reason why it is ignored. */
   text: z.string(),
 });
@@ -41,13 +42,13 @@ export const placementExplanationSchema = z.object({
   name: lenientText,
   node: lenientText,
   /** The main explanation. */
-  answer: z.string(),
-  /** `moves`: in the manager's next round. `later`: after an event described in `outlook`. */
+  summary: wireName('answer', z.string()),
+  /** `moves`: in the manager's next round. `later`: after an event described in `moveConditions`. */
   movement: openEnum(['stays', 'moves', 'later']),
   /** Sentences that describe when the resource would move. */
-  outlook: lenientRows(z.string()),
+  moveConditions: wireName('outlook', lenientRows(z.string())),
   /** The node that HA would choose for a fresh start. `null` if none is eligible or the choice is unpredictable. */
-  best: lenientText,
+  bestNode: wireName('best', lenientText),
   scheduler: openEnum(['basic', 'static', 'dynamic']),
   /** Whether it fails back to a preferred node. `null` if not reported. */
   failback: lenientFlag,
@@ -56,7 +57,7 @@ export const placementExplanationSchema = z.object({
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */
-  unknowns: lenientRows(z.string()),
+  missingInputs: wireName('unknowns', lenientRows(z.string())),
 });
 export type PlacementExplanation = z.infer<typeof placementExplanationSchema>;
 

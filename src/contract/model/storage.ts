@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /**
  * A storage of a cluster (`storage` rows of `/cluster/resources`). A shared storage has one record, and a local
@@ -18,7 +19,7 @@ export const clusterStorageSchema = z.object({
    * The nodes that report no status for it, because it is disabled or unreachable there, or the node is not
    * responding.
    */
-  silentNodes: z.array(z.string()).catch([]),
+  unresponsiveNodes: wireName('silentNodes', z.array(z.string()).catch([])),
   /** The Proxmox storage type: `dir`, `lvmthin`, `zfspool`, `nfs`, `rbd`, `pbs`, … */
   type: lenientText,
   /** The allowed content types: `images`, `rootdir`, `backup`, `iso`, … */

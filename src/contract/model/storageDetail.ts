@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { loadTimeframes } from './loadTimeframe.ts';
 import { clusterStorageSchema } from './storage.ts';
@@ -10,7 +11,7 @@ const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A storage's usage at one point in time. `null` is a gap. */
 export const storagePointSchema = z.object({
-  timeS: z.number(),
+  timeSeconds: wireName('timeS', z.number()),
   usedBytes: lenientNumber,
   totalBytes: lenientNumber,
 });
@@ -47,10 +48,10 @@ export const storageDetailSchema = z.object({
   /** The guests with disks on this storage, and the total size of those disks. */
   guests: lenientRows(z.object({ vmid: z.number(), sizeBytes: lenientNumber })),
   /**
-   * The number of guests that could have disks here (`guestsAsked`), and how many of their configurations have been
-   * loaded so far (`guestsRead`).
+   * The number of guests that could have disks here (`totalGuests`), and how many of their configurations have been
+   * loaded so far (`loadedGuests`).
    */
-  guestsAsked: z.number().catch(0),
-  guestsRead: z.number().catch(0),
+  totalGuests: wireName('guestsAsked', z.number().catch(0)),
+  loadedGuests: wireName('guestsRead', z.number().catch(0)),
 });
 export type StorageDetail = z.infer<typeof storageDetailSchema>;

@@ -40,5 +40,5 @@ export function hasPoolProblem(
 export function nodesAtRisk(storage: ClusterStorage, thresholds: Thresholds): readonly string[] {
   if (!mayHoldDisks(storage)) return [];
   const mayFillUp = isNearlyFull(storage, thresholds) && !isPreallocated(storage);
-  return mayFillUp || hasPoolProblem(storage, thresholds) ? storage.nodes : storage.silentNodes;
+  return mayFillUp || hasPoolProblem(storage, thresholds) ? storage.nodes : storage.unresponsiveNodes;
 }

@@ -65,7 +65,7 @@ export type ClusterUpdates = z.infer<typeof clusterUpdatesSchema>;
 /** Query of `GET /fleet/updates`. */
 export const fleetUpdatesQuerySchema = z.strictObject({
   cluster: z.string().min(1).max(63).optional(),
-  maxAgeS: z.coerce
+  maxAgeSeconds: z.coerce
     .number()
     .int()
     .min(0)

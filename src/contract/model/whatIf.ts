@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
 
 /** The request and response of the node failure prediction. */
@@ -13,7 +14,7 @@ export const resourceOutcomeSchema = z.object({
   /**
    * The outcome:
    * - `recovers`: started on another node
-   * - `takenOver`: assigned to another node without being started
+   * - `reassigned`: assigned to another node without being started
    * - `moves`: migrated because of a rule
    * - `stuck`: no node is eligible
    * - `waits`: not moved, because quorum is lost or HA is disarmed
@@ -22,12 +23,17 @@ export const resourceOutcomeSchema = z.object({
    * - `stays`: unaffected
    * - `unknown`: an input is missing (`to` is set if only the start on that node is uncertain)
    */
-  fate: openEnum(['recovers', 'takenOver', 'moves', 'stuck', 'waits', 'fails', 'down', 'stays']),
+  outcome: wireName(
+    'fate',
+    openEnum(['recovers', 'reassigned', 'moves', 'stuck', 'waits', 'fails', 'down', 'stays'], {
+      reassigned: 'takenOver',
+    }),
+  ),
   to: lenientText,
   /** The reason for the outcome, as a sentence. */
-  why: lenientText,
+  reason: wireName('why', lenientText),
   /** For a guest that starts from a replica, the age of that replica in seconds. Data written since then is lost. */
-  dataLossS: z.number().optional().catch(undefined),
+  dataLossSeconds: z.number().optional().catch(undefined),
 });
 export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 
@@ -38,7 +44,7 @@ export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 export const targetNodeSchema = z.object({
   node: z.string(),
   /** The number of HA resources that move to it and run there. */
-  arriving: lenientNumber,
+  incomingCount: wireName('arriving', lenientNumber),
   beforeBytes: lenientNumber,
   afterBytes: lenientNumber,
   maxBytes: lenientNumber,
@@ -52,28 +58,31 @@ export type TargetNode = z.infer<typeof targetNodeSchema>;
 export const whatIfSchema = z.object({
   cluster: z.string(),
   /** Names of the nodes that were requested to fail. */
-  lost: z.array(z.string()).catch([]).default([]),
+  failedNodes: wireName('lost', z.array(z.string()).catch([]).default([])),
   /** Names of the nodes that are already offline. The prediction includes them and their guests. */
   alreadyOffline: z.array(z.string()).catch([]).default([]),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */
-  unknowns: lenientRows(z.string()),
+  missingInputs: wireName('unknowns', lenientRows(z.string())),
   quorum: z
     .object({
       votesBefore: lenientNumber,
       votesAfter: lenientNumber,
       neededVotes: lenientNumber,
       /** Whether the cluster keeps quorum; `null` if unknown. */
-      holds: lenientFlag,
+      remainsQuorate: wireName('holds', lenientFlag),
     })
-    .catch({ votesBefore: null, votesAfter: null, neededVotes: null, holds: null }),
+    .catch({ votesBefore: null, votesAfter: null, neededVotes: null, remainsQuorate: null }),
   /** Nodes that self-fence because they lose quorum. */
-  resets: lenientRows(z.object({ node: z.string(), atS: lenientNumber })),
+  watchdogResets: wireName(
+    'resets',
+    lenientRows(z.object({ node: z.string(), atSeconds: wireName('atS', lenientNumber) })),
+  ),
   /** The affected HA resources. */
   resources: lenientRows(resourceOutcomeSchema),
   /** The number of unaffected HA resources. */
-  staying: lenientNumber,
+  unaffectedCount: wireName('staying', lenientNumber),
   /** Guests that will stay down because HA does not manage them, including those of the offline nodes. */
   unmanaged: lenientRows(
     z.object({ vmid: z.number(), name: lenientText, node: lenientText, kind: openEnum(['qemu', 'lxc']) }),
@@ -85,7 +94,7 @@ export const whatIfSchema = z.object({
   targets: lenientRows(targetNodeSchema),
   /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),
-  timeline: lenientRows(z.object({ atS: z.number(), text: z.string() })),
+  timeline: lenientRows(z.object({ atSeconds: wireName('atS', z.number()), text: z.string() })),
 });
 export type WhatIf = z.infer<typeof whatIfSchema>;
 

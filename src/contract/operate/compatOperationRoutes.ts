@@ -28,7 +28,7 @@ export const dispatchedOperationSchema = z.object({
 export type DispatchedOperation = z.infer<typeof dispatchedOperationSchema>;
 
 const routesFor = (kind: 'qemu' | 'lxc') => ({
-  verb: route({
+  operation: route({
     method: 'POST',
     path: `/proxmox/${kind}/{vmid}/{verb}`,
     isPublic: false,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** Schemas of the plan that moves or stops all guests of a node. */
 
@@ -13,7 +14,7 @@ export const drainStepSchema = z.object({
    * migrated earlier. `undecided`: its possible targets could not be read, or a migration has a risk, so the user must decide. `migrating`:
    * another migration is already moving it.
    */
-  verb: openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating']),
+  action: wireName('verb', openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating'])),
   /** Target node. */
   target: lenientText,
   /** For an undecided guest, the best node if the user accepts the risk in `reason`. */

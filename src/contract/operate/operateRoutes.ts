@@ -16,16 +16,15 @@ export const maxSteps = 1_000;
 
 /** Describes the options of all guest operations for the OpenAPI document. */
 const optionDocs = guestOperationNames
-  .flatMap((verb) =>
-    Object.entries(declarationOf(verb).options).map(
+  .flatMap((operation) =>
+    Object.entries(declarationOf(operation).options).map(
       ([option, { description, isOptional }]) =>
-        `- \`${verb}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${description}`,
+        `- \`${operation}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${description}`,
     ),
   )
   .join('\n');
 
-/** One operation on a guest, a node or HA. */
-export const operateStepSchema = z.strictObject({
+const wireStepSchema = z.strictObject({
   /** The name of the operation. */
   verb: z.enum(operationNames),
   /** Target guest, or the free VMID that `restore` creates. */
@@ -37,7 +36,15 @@ export const operateStepSchema = z.strictObject({
   /** Validated against the operation's option schema. */
   options: z.record(z.string(), z.unknown()).optional().describe(optionDocs),
 });
-export type OperateStep = z.input<typeof operateStepSchema>;
+
+/** One operation on a guest, a node or HA. It is renamed after validation, so that errors name the request's fields. */
+const operateStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({ operation: verb, ...target }));
+export type OperateStep = z.output<typeof operateStepSchema>;
+
+/** Returns a step as it is sent in a request. */
+export function toWireStep({ operation, ...target }: OperateStep): z.input<typeof wireStepSchema> {
+  return { verb: operation, ...target };
+}
 
 export const operateRequestSchema = z.strictObject({
   /** Idempotency key chosen by the client. Repeating it returns the same run. */

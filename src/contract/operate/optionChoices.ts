@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 
 /** Schemas of the values that a user can choose for an operation's option. */
 
@@ -11,14 +12,14 @@ export const optionChoiceSchema = z.object({
   /** Whether `detail` is a warning. */
   is_doubtful: lenientFlag,
   /** Why the value cannot be chosen, phrased to follow the value ("is offline"); `null` when it can be. */
-  obstacle: lenientText,
+  unavailableReason: wireName('obstacle', lenientText),
 });
 export type OptionChoice = z.infer<typeof optionChoiceSchema>;
 
 /** The possible values of an operation's option for a guest, best first. */
 export const optionChoicesSchema = z.object({
   /** Why there are no choices, as a sentence. */
-  obstacle: lenientText,
+  unavailableReason: wireName('obstacle', lenientText),
   choices: lenientRows(optionChoiceSchema),
 });
 export type OptionChoices = z.infer<typeof optionChoicesSchema>;

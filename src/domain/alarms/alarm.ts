@@ -6,6 +6,7 @@ import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type StateLabel, toMessage } from '../states/states.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 
 /** The `Alarm` type, and helpers for creating alarms. */
@@ -144,7 +145,7 @@ export function clusterAlarm(
   const recordId = details.recordId ?? entry.id;
   const isEscalated = details.tone === 'fail' && alarmKind(details.kind).escalates === true;
   return {
-    id: `${details.kind} ${recordId}${isEscalated ? ' critical' : ''}`,
+    id: alarmIdOf(details.kind, recordId, isEscalated ? 'critical' : undefined),
     connectionId: entry.connection.id,
     clusterId: entry.id,
     recordId,

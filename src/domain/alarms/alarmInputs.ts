@@ -103,7 +103,7 @@ const cephStatusInputs: AlarmInputs = {
 /** The kinds whose inputs differ from {@link defaultInputs}. */
 const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   quorumLost: { sections: ['status'] },
-  splitView: { sections: ['status'] },
+  partitioned: { sections: ['status'] },
   unreachable: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
   connection: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
   nodeLost: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
@@ -116,13 +116,13 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     coversOfflineNodes: true,
     isKnown: ({ source }, recordId) => source.departuresOf(recordId ?? '') === undefined,
   },
-  partUnread: { sections: [...haSections, 'haRules', 'haGroups'] },
+  haStatusIncomplete: { sections: [...haSections, 'haRules', 'haGroups'] },
   statusUnavailable: { sections: ['resources'] },
   tasksUnavailable: { sections: [], isKnown: ({ cluster }) => cluster.taskListError === null },
-  haOff: { sections: ['haStatus'] },
-  managerSilent: { sections: ['haStatus'], coversOfflineNodes: true, isKnown: areAllNodesOnline },
-  deviceLost: { sections: ['status', 'qdevice'] },
-  marginGone: {
+  haInactive: { sections: ['haStatus'] },
+  masterUnresponsive: { sections: ['haStatus'], coversOfflineNodes: true, isKnown: areAllNodesOnline },
+  quorumDeviceLost: { sections: ['status', 'qdevice'] },
+  noVoteMargin: {
     sections: ['status', 'configNodes'],
     isKnown: (context) => context.cluster.quorum.margin !== null && areAllNodesOnline(context),
   },
@@ -153,18 +153,18 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
   },
   // While the storage has any problem and an online node does not report it, it may still be unavailable.
-  storageAway: {
+  storageUnavailable: {
     ...defaultInputs,
     isKnown: ({ source, clusterId }, recordId) =>
       !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
-      source.storage(recordId ?? '')?.silentNodes.every((node) => source.isOffline(clusterId, node)) !==
+      source.storage(recordId ?? '')?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !==
         false,
   },
   thinMetadataFull: {
     sections: ['status', 'resources'],
     isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.metadataRatio !== null,
   },
-  backupWarned: { sections: [], coversOfflineNodes: true, isKnown: areBackupsKnown },
+  backupWarning: { sections: [], coversOfflineNodes: true, isKnown: areBackupsKnown },
   replicationFailed: {
     sections: ['status'],
     isKnown: (context) => context.cluster.failedReplications !== null && areAllNodesOnline(context),
@@ -176,14 +176,14 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   cephWarning: cephInputs,
   cephUnknown: cephStatusInputs,
   cephNotice: cephStatusInputs,
-  certificateEnds: { sections: [], isKnown: ({ cluster }) => cluster.certificateEndMs !== null },
-  ruleBroken: { sections: placementSections },
+  certificateExpiry: { sections: [], isKnown: ({ cluster }) => cluster.certificateExpiryMs !== null },
+  ruleViolated: { sections: placementSections },
   ruleIgnored: { sections: placementSections },
   finding: {
     sections: placementSections,
     isKnown: ({ source, clusterId }) => source.findings(clusterId) !== undefined,
   },
-  noSpare: {
+  noFailureTolerance: {
     sections: placementSections,
     isKnown: (context) => {
       const { source, clusterId, cluster, isPredictionPending } = context;
@@ -266,6 +266,6 @@ function isReported({ source, cluster }: InputContext, id: string): boolean {
   const { status, resources } = cluster.sections;
   return (
     status.droppedRows + resources.droppedRows === 0 &&
-    !cluster.missingRights?.some((row) => row.part === part)
+    !cluster.missingReadPrivileges?.some((row) => row.part === part)
   );
 }

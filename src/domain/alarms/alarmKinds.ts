@@ -2,11 +2,7 @@ import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 
 /** Defines every kind of alarm, with its order and its notification settings. */
 
-/**
- * Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. `margin` is for a cluster without
- * spare votes, `reading` for an unreachable cluster, `deletion` for approval requests, and `start` for the startup
- * summary.
- */
+/** Kinds of notifications. Each has its own setting. `margin` is for a cluster without spare votes. */
 export const notificationKinds = [
   'quorum',
   'margin',
@@ -17,9 +13,9 @@ export const notificationKinds = [
   'capacity',
   'backup',
   'disarmed',
-  'reading',
-  'deletion',
-  'start',
+  'connectivity',
+  'approval',
+  'startup',
 ] as const;
 export type NotificationKind = (typeof notificationKinds)[number];
 
@@ -75,10 +71,7 @@ const dataProtectionProblem = {
 } as const;
 const guestDown = { usesFirstSeenTime: true, hasGuestsDown: true, scope: 'guests' } as const;
 
-/**
- * Every kind of alarm in display order, most severe first. The keys are part of the alarm ids that acknowledgements
- * store, so they must not change.
- */
+/** Every kind of alarm in display order, most severe first. Renaming one requires an entry in `alarmIds.ts`. */
 const definitions = {
   quorumLost: {
     usesFirstSeenTime: true,
@@ -87,7 +80,7 @@ const definitions = {
     channelSettleMs: 0,
   },
   // A network partition. The effect on guests is known only once the isolated nodes are reported as offline.
-  splitView: {
+  partitioned: {
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 15_000 },
@@ -98,10 +91,10 @@ const definitions = {
   unreachable: {
     usesFirstSeenTime: true,
     scope: 'cluster',
-    notification: { kind: 'reading', settleMs: 60_000 },
+    notification: { kind: 'connectivity', settleMs: 60_000 },
   },
   // The list of guests and storages cannot be read, or lacks the status of some guests.
-  statusUnavailable: { scope: 'cluster', notification: { kind: 'reading', settleMs: 0 } },
+  statusUnavailable: { scope: 'cluster', notification: { kind: 'connectivity', settleMs: 0 } },
   // I/O on Ceph hangs, so its guests are frozen.
   cephBlocked: { usesFirstSeenTime: true, notification: { kind: 'capacity', settleMs: 2_000 } },
   resourceError: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
@@ -109,7 +102,7 @@ const definitions = {
   // A guest is paused by a storage error or an internal error.
   guestHalted: { ...guestDown, notification: { kind: 'resource', settleMs: 2_000 } },
   // A guest is stopped although it should be running.
-  guestOff: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
+  guestStopped: { ...guestDown, notification: { kind: 'resource', settleMs: 60_000 } },
   // A node is rebooting, shut down cleanly, or off for maintenance.
   plannedOutage: { isInformational: true, escalates: true, hasGuestsDown: true },
   // A node is back, but some of its guests have not started yet.
@@ -133,13 +126,13 @@ const definitions = {
   cephNoRedundancy: { isRisk: true, channelSettleMs: 60_000 },
   cephWarning: { isRisk: true, channelSettleMs: 60_000 },
   // Ceph does not respond, or has no manager.
-  cephUnknown: { notification: { kind: 'reading', settleMs: 60_000 } },
+  cephUnknown: { notification: { kind: 'connectivity', settleMs: 60_000 } },
   // A storage is unavailable.
-  storageAway: { isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 15_000 } },
+  storageUnavailable: { isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 15_000 } },
   // A node is out of memory or CPU.
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
   // An online node reports no statistics or no LRM status.
-  nodeSilent: { channelSettleMs: 60_000 },
+  nodeUnresponsive: { channelSettleMs: 60_000 },
   // A rolling update is paused, or has been waiting for long.
   rollingUpdatePaused: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
   // A bug in a rule or a prediction prevented part of the cluster's evaluation.
@@ -147,7 +140,7 @@ const definitions = {
   // An alarm that a server raised about itself, or one of a kind that only a newer server knows.
   aggregator: { isUrgentWarning: true },
   // Part of the HA status could not be loaded.
-  partUnread: { channelSettleMs: 60_000 },
+  haStatusIncomplete: { channelSettleMs: 60_000 },
   // The task list cannot be read.
   tasksUnavailable: { channelSettleMs: 0 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
@@ -177,31 +170,31 @@ const definitions = {
   diskFailing: { ...storageProblem, isRisk: true },
   diskWornOut: { isRisk: true, notification: storageProblem.notification },
   // HA is disarmed or on standby.
-  haOff: { isRisk: true, isUrgentWarning: true, notification: { kind: 'disarmed', settleMs: 2_000 } },
+  haInactive: { isRisk: true, isUrgentWarning: true, notification: { kind: 'disarmed', settleMs: 2_000 } },
   // The HA master is not responding.
-  managerSilent: { isRisk: true, notification: { kind: 'manager', settleMs: 15_000 } },
+  masterUnresponsive: { isRisk: true, notification: { kind: 'manager', settleMs: 15_000 } },
   // The quorum device is disconnected.
-  deviceLost: {
+  quorumDeviceLost: {
     isRisk: true,
     isUrgentWarning: true,
     notification: { kind: 'quorumDevice', settleMs: 5_000 },
   },
   // The cluster has no spare votes although all are present, which is normal with two nodes.
-  marginGone: {
+  noVoteMargin: {
     isRisk: true,
     isInformational: true,
     isUrgentWarning: true,
     notification: { kind: 'margin', settleMs: 5_000 },
   },
   // A node has a warning, such as clock drift or a blocked drain.
-  nodeTrouble: { isRisk: true, channelSettleMs: 60_000 },
+  nodeWarning: { isRisk: true, channelSettleMs: 60_000 },
   // A node's certificate has expired or will expire soon.
-  certificateEnds: { isRisk: true, escalates: true },
+  certificateExpiry: { isRisk: true, escalates: true },
   // An HA rule is violated. That is normal while the guests of a rule migrate one after another.
-  ruleBroken: { isRisk: true, channelSettleMs: 10 * 60_000 },
+  ruleViolated: { isRisk: true, channelSettleMs: 10 * 60_000 },
   // Proxmox ignores an HA rule because it is infeasible.
   ruleIgnored: { isRisk: true, isInformational: true },
-  backupWarned: { isRisk: true, isPersistent: true, isInformational: true },
+  backupWarning: { isRisk: true, isPersistent: true, isInformational: true },
   // Guests are in no enabled backup job.
   noBackupJob: { isRisk: true, isPersistent: true, isInformational: true },
   guestPaused: { isRisk: true, isPersistent: true, isInformational: true, scope: 'guests' },
@@ -209,7 +202,7 @@ const definitions = {
   // A harmless or expected Ceph condition, or a Ceph cluster whose health Proxmox does not report.
   cephNotice: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
-  noSpare: { isRisk: true, isPersistent: true, isInformational: true },
+  noFailureTolerance: { isRisk: true, isPersistent: true, isInformational: true },
   // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
   connection: {
     sortSeverity: 'warning',

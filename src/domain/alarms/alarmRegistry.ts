@@ -6,7 +6,8 @@ import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { AlarmDelays } from './alarmDelays.ts';
-import { type AlarmKind, alarmKind } from './alarmKinds.ts';
+import { kindOfAlarmId } from './alarmIds.ts';
+import { alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { sortAlarms, sortClusters } from './alarmOrder.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -156,7 +157,7 @@ export class AlarmRegistry {
     if (unreachable === undefined) {
       this.#lastReachableAlarms.set(
         clusterId,
-        found.filter((alarm) => !isRisk(alarm) || alarm.kind === 'haOff'),
+        found.filter((alarm) => !isRisk(alarm) || alarm.kind === 'haInactive'),
       );
       return found;
     }
@@ -174,9 +175,10 @@ export class AlarmRegistry {
    */
   #clearEndedAcknowledgements(clusterId: string, alarms: readonly Alarm[]): void {
     const activeIds = new Set(alarms.map(({ id }) => id));
-    const endedIds = [...(this.#firstSeen.get(clusterId)?.keys() ?? [])].filter(
-      (id) => !activeIds.has(id) && !isRisk({ kind: id.slice(0, id.indexOf(' ')) as AlarmKind }),
-    );
+    const endedIds = [...(this.#firstSeen.get(clusterId)?.keys() ?? [])].filter((id) => {
+      const kind = kindOfAlarmId(id);
+      return !activeIds.has(id) && (kind === undefined || !isRisk({ kind }));
+    });
     this.acknowledgements.end(endedIds);
     const entry = this.#source.clusterEntry(clusterId);
     if (entry === undefined || endedIds.length === 0) return;

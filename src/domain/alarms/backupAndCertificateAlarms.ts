@@ -6,6 +6,7 @@ import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupButton } from './backupJobAlarms.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
@@ -36,8 +37,8 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 120),
     });
     return clusterAlarm(entry, {
-      kind: hasFailed ? 'backupFailed' : 'backupWarned',
-      id: `${hasFailed ? 'backupFailed' : 'backupWarned'} ${entry.id} ${alarmKey(backup, backups)}`,
+      kind: hasFailed ? 'backupFailed' : 'backupWarning',
+      id: alarmIdOf(hasFailed ? 'backupFailed' : 'backupWarning', entry.id, alarmKey(backup, backups)),
       tone: 'warn',
       icon: 'archive',
       recordId: source.nodeId(entry.id, node),
@@ -80,13 +81,15 @@ function guestsWithoutBackup(
   return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(input, { vmid: failed.vmid, node }));
 }
 
-function backupImpact({ vmid, guests, mayBeFewer }: FailedBackup, count: number): Message | null {
+function backupImpact({ vmid, guests, isUpperBound }: FailedBackup, count: number): Message | null {
   if (vmid !== null || count === 0) return null;
-  return (guests === null || mayBeFewer ? messages.maxNotBackedUp : messages.notBackedUp).message({ count });
+  return (guests === null || isUpperBound ? messages.maxNotBackedUp : messages.notBackedUp).message({
+    count,
+  });
 }
 
 function describeMissingBackups(
-  { vmid, hasFailed, guests, mayBeFewer, storage, warnings = [] }: FailedBackup,
+  { vmid, hasFailed, guests, isUpperBound, storage, warnings = [] }: FailedBackup,
   count: number,
 ): string {
   if (!hasFailed)
@@ -96,7 +99,7 @@ function describeMissingBackups(
     ].join(' ');
   if (vmid === null && guests === null) return messages.someGuestsNotBackedUp();
   if (count === 0) return messages.unlistedGuest();
-  if (mayBeFewer) return messages.guestsPossiblyNotBackedUp({ count });
+  if (isUpperBound) return messages.guestsPossiblyNotBackedUp({ count });
   return storage == null
     ? messages.guestsNotBackedUp({ count })
     : messages.guestsNotBackedUpToStorage({ count, storage: nameText(storage) });
@@ -116,15 +119,15 @@ function guestsOf(
 
 /** Returns the alarm for a certificate that has expired or is about to. */
 export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
-  const { certificateEndMs, certificateNode, quorum } = entry.record;
-  if (certificateEndMs === null) return [];
-  const remainingMs = source.toLocalTime(entry.connection.id, certificateEndMs) - nowMs;
+  const { certificateExpiryMs, certificateNode, quorum } = entry.record;
+  if (certificateExpiryMs === null) return [];
+  const remainingMs = source.toLocalTime(entry.connection.id, certificateExpiryMs) - nowMs;
   if (remainingMs > expiryWarningMs) return [];
   const isExpired = remainingMs <= 0;
-  const node = certificateNode ?? quorum.answeringNode;
+  const node = certificateNode ?? quorum.respondingNode;
   return [
     clusterAlarm(entry, {
-      kind: 'certificateEnds',
+      kind: 'certificateExpiry',
       ...(node === null ? {} : { recordId: source.nodeId(entry.id, node) }),
       tone: isExpired ? 'fail' : 'warn',
       icon: 'shield',

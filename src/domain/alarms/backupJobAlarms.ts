@@ -6,6 +6,7 @@ import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
@@ -57,7 +58,7 @@ function missedRunAlarms(
   return [
     clusterAlarm(entry, {
       kind: 'backupMissed',
-      id: `backupMissed ${entry.id} ${id}`,
+      id: alarmIdOf('backupMissed', entry.id, id),
       tone: 'warn',
       icon: 'archive',
       subject: messages.job({ job: nameText(id) }),
@@ -81,7 +82,7 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
   return [
     clusterAlarm(input.entry, {
       kind: 'backupMissing',
-      id: `backupMissing ${input.entry.id} ${id}`,
+      id: alarmIdOf('backupMissing', input.entry.id, id),
       tone: 'warn',
       icon: 'archive',
       subject: messages.job({ job: nameText(id) }),

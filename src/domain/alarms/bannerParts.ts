@@ -69,7 +69,7 @@ export function banner(
 export function connectionButton(
   label: string,
   connection: ModelConnection,
-  verb: 'test' | 'edit' | 'reviewCertificate' | 'enableHttps',
+  command: 'test' | 'edit' | 'reviewCertificate' | 'enableHttps',
   /** The `host:port`, if the action applies to one address. */
   endpoint?: string,
 ): ActionButton {
@@ -78,7 +78,7 @@ export function connectionButton(
     action: {
       kind: 'connection',
       connectionId: connection.id,
-      verb,
+      command,
       ...(endpoint === undefined ? {} : { endpoint }),
     },
   };

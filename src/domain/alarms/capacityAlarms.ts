@@ -27,7 +27,7 @@ export function storageAlarms(input: AlarmContext): Alarm[] {
     if (storage === undefined) return [];
     return [
       ...(full === null ? [] : [storageAlarm(input, id, storage, 'storageFull', full)]),
-      ...(unavailable === null ? [] : [storageAlarm(input, id, storage, 'storageAway', unavailable)]),
+      ...(unavailable === null ? [] : [storageAlarm(input, id, storage, 'storageUnavailable', unavailable)]),
     ];
   });
 }
@@ -36,11 +36,11 @@ function storageAlarm(
   input: AlarmContext,
   id: string,
   storage: ClusterStorage,
-  kind: 'storageFull' | 'storageAway',
+  kind: 'storageFull' | 'storageUnavailable',
   state: StateView,
 ): Alarm {
   const isFull = kind === 'storageFull';
-  const nodes = isFull ? storage.nodes : storage.silentNodes;
+  const nodes = isFull ? storage.nodes : storage.unresponsiveNodes;
   const affectsGuests = mayHoldDisks(storage) && !(isFull && isPreallocated(storage));
   const { guests, unknownCount } = runningGuestsOn(input, affectsGuests ? nodes : [], [storage.name]);
   return clusterAlarm(input.entry, {

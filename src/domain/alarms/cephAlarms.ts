@@ -29,6 +29,7 @@ import {
   labelMessage,
 } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
@@ -63,7 +64,7 @@ function cephAlarm(
 ): Alarm {
   return clusterAlarm(entry, {
     ...fieldsFromState(state),
-    ...(topic === null ? {} : { id: `${kind} ${entry.id} ${topic}` }),
+    ...(topic === null ? {} : { id: alarmIdOf(kind, entry.id, topic) }),
     kind,
     subject: messages.subject(),
     condition: labelMessage(state),
@@ -145,7 +146,7 @@ function noRedundancyAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   if (nodes.length === 0 || degradedState(ceph, []) !== null) return [];
   const blocks = internalCephStorages(ceph).flatMap((storage) => {
     const verdict = nodes.map((name) => io.afterFailure(storage, new Set([name]))).find(isBlockExpected);
-    return verdict === undefined ? [] : { storage, reason: verdict.why };
+    return verdict === undefined ? [] : { storage, reason: verdict.reason };
   });
   const risk = guestsAtRiskDetails(
     input,
@@ -234,7 +235,7 @@ function guestsOn(
     const guest = source.guest(id);
     if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
     if (source.isOffline(entry.id, guest.node)) continue;
-    if (guest.ties === null) unknownCount += 1;
+    if (guest.localResources === null) unknownCount += 1;
     else if (diskStorages(guest).some((name) => names.has(name))) ids.push(id);
   }
   return { guests: toAlarmGuests(source, ids), unknownCount };

@@ -69,12 +69,12 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   return [...dropRedundantToleranceAlarm(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
 }
 
-/** Drops the `noSpare` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
+/** Drops the `noFailureTolerance` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
 function dropRedundantToleranceAlarm(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
   const isRepeated =
     alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&
     source.failureTolerance(clusterId)?.cause === 'ceph';
-  return isRepeated ? alarms.filter(({ kind }) => kind !== 'noSpare') : alarms;
+  return isRepeated ? alarms.filter(({ kind }) => kind !== 'noFailureTolerance') : alarms;
 }
 
 /** Evaluates only the rules about unreachable clusters and servers, and reports this client's evaluation errors. */

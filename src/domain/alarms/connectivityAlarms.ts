@@ -12,6 +12,7 @@ import { explainFleetError } from '../text/errorText.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, type AlarmDetails, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { haSummaryRoute } from './bannerParts.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
@@ -174,7 +175,7 @@ function failedSinceMs({ source, entry }: AlarmContext): number | null {
 function testButton({ id }: ModelConnection): ActionButton {
   return {
     label: alarmMessages.testConnection(),
-    action: { kind: 'connection', connectionId: id, verb: 'test' },
+    action: { kind: 'connection', connectionId: id, command: 'test' },
   };
 }
 
@@ -191,7 +192,7 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
   const { state } = connection.connection;
   const id = `connection:${connection.id}`;
   const common = {
-    id: `connection ${id}`,
+    id: alarmIdOf('connection', id),
     recordId: id,
     connectionId: connection.id,
     clusterId: null,

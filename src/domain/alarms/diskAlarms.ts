@@ -7,6 +7,7 @@ import { metadataState, zfsPoolState } from '../states/poolStates.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
 import { diskAlarmMessages as messages } from './diskAlarmMessages.ts';
@@ -50,7 +51,7 @@ function poolAlarms(
   return [
     clusterAlarm(input.entry, {
       kind: 'zfsPoolUnhealthy',
-      id: `zfsPoolUnhealthy ${nodeId} ${name}${hasFailed ? ' critical' : ''}`,
+      id: alarmIdOf('zfsPoolUnhealthy', nodeId, hasFailed ? `${name} critical` : name),
       ...fieldsFromState(state),
       ...affected,
       ...(hasFailed && count > 0 ? { impact: messages.guestsBlocked.message({ count }) } : {}),
@@ -110,7 +111,7 @@ function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, d
       : messages.smartFailedExplanation({ result: plainText(smartFailure, 120) });
   return clusterAlarm(entry, {
     kind,
-    id: `${kind} ${nodeId} ${path}`,
+    id: alarmIdOf(kind, nodeId, path),
     tone: 'warn',
     icon: 'database',
     recordId: nodeId,

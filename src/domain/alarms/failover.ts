@@ -51,13 +51,14 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   const resources = [...model.index(entry.id).resourcesOn(node.name)].filter((id) => {
     const resource = model.resource(id);
     // There is no countdown for a guest that no other node can take.
-    const outcome = outcomes?.get(resource?.sid ?? '')?.fate;
+    const outcome = outcomes?.get(resource?.sid ?? '')?.outcome;
     return resource !== undefined && isRecoverable(resource) && outcome !== 'stuck' && outcome !== 'fails';
   }).length;
   const outage = model.outageOf(nodeId);
   if (resources === 0 || outage === undefined) return null;
-  const { lostSinceMs } = node;
-  const sinceMs = lostSinceMs === null ? outage.seenMs : model.toLocalTime(entry.connection.id, lostSinceMs);
+  const { offlineSinceMs } = node;
+  const sinceMs =
+    offlineSinceMs === null ? outage.seenMs : model.toLocalTime(entry.connection.id, offlineSinceMs);
   const isStartKnown = isOutageStartKnown(node);
   const certainty = isStartKnown ? 'approximate' : 'atMost';
   const common = { nodeId, node: node.name, sinceMs, isStartKnown, resources };

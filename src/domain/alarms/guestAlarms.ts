@@ -9,6 +9,7 @@ import { requestedStateOf, shouldBeRunning } from '../states/haResourceStates.ts
 import { operationButton, recoverButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
@@ -46,21 +47,21 @@ const noEligibleNode: GuestProblem = {
   impact: 'down',
 };
 const notRunning: GuestProblem = {
-  kind: 'guestOff',
+  kind: 'guestStopped',
   key: 'not running',
   tone: 'fail',
   condition: messages.notRunning,
   impact: messages.notRunningImpact,
 };
 const notStartedByHa: GuestProblem = {
-  kind: 'guestOff',
+  kind: 'guestStopped',
   key: 'not started by HA',
   tone: 'fail',
   condition: messages.notStartedByHa,
   impact: 'down',
 };
 const stoppedUnexpectedly: GuestProblem = {
-  kind: 'guestOff',
+  kind: 'guestStopped',
   key: 'stopped by itself',
   tone: 'fail',
   condition: messages.stoppedUnexpectedly,
@@ -68,7 +69,7 @@ const stoppedUnexpectedly: GuestProblem = {
   impact: 'down',
 };
 const notStarted: GuestProblem = {
-  kind: 'guestOff',
+  kind: 'guestStopped',
   key: 'did not start with its node',
   tone: 'fail',
   condition: messages.notStartedAtBoot,
@@ -177,7 +178,7 @@ function toAffectedGuest(
       state,
     };
   const guest = source.guest(id);
-  const stop = entry.record.unaskedStops.find(({ vmid }) => vmid === guest?.vmid);
+  const stop = entry.record.unexpectedStops.find(({ vmid }) => vmid === guest?.vmid);
   const sinceMs = stop === undefined ? null : source.toLocalTime(entry.connection.id, stop.sinceMs);
   return guest === undefined
     ? null
@@ -233,7 +234,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     kind: problem.kind,
     tone: problem.tone,
     icon: first?.state.icon ?? 'error',
-    id: `${problem.kind} ${entry.id} ${problem.key}`,
+    id: alarmIdOf(problem.kind, entry.id, problem.key),
     recordId: isSingleGuest ? (first?.id ?? entry.id) : entry.id,
     subject: formatNameList(
       affected.map(({ name }) => name),

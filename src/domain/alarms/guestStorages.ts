@@ -5,8 +5,8 @@ import { storageLabel } from '../text/labels.ts';
 import type { AlarmContext } from './alarmContext.ts';
 
 /** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
-export function diskStorages({ ties }: Guest): string[] {
-  return (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
+export function diskStorages({ localResources }: Guest): string[] {
+  return (localResources?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
 }
 
 /**

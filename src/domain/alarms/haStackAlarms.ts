@@ -43,7 +43,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(fencing),
-        kind: 'haOff',
+        kind: 'haInactive',
         ...(isDisarmed(entry) ? { explanation: haAlarmMessages.disarmedExplanation() } : {}),
         ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
@@ -59,7 +59,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(master),
-        kind: master.tone === 'fail' ? 'managerSilent' : 'nodeTrouble',
+        kind: master.tone === 'fail' ? 'masterUnresponsive' : 'nodeWarning',
         condition:
           master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
         sinceMs: master.sinceMs,
@@ -98,7 +98,7 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
     if (node === undefined || state === undefined || isNodeOffline(node) === true) return [];
     if (!isProblemTone(state.tone) && state.tone !== 'unknown') return [];
     const kind =
-      state.tone === 'fail' ? 'nodeFailing' : state.tone === 'unknown' ? 'nodeSilent' : 'nodeTrouble';
+      state.tone === 'fail' ? 'nodeFailing' : state.tone === 'unknown' ? 'nodeUnresponsive' : 'nodeWarning';
     const guests = expectedGuests({ source, entry }, [node.name]);
     return [
       clusterAlarm(entry, {
@@ -109,14 +109,14 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
         condition: nodeCondition(state),
         sinceMs: state.sinceMs,
         impact:
-          kind === 'nodeTrouble' || guests.length === 0
+          kind === 'nodeWarning' || guests.length === 0
             ? null
             : alarmMessages.guestsAffected.message({ count: guests.length }),
         guests,
         ...(kind === 'nodeFailing' && source.nodeShutdown(id) !== undefined
           ? { delayMs: slowShutdownMs }
           : {}),
-        ...(isRejoiningHa(node) && node.lrm?.state !== 'silent' ? { delayMs: membershipLagMs } : {}),
+        ...(isRejoiningHa(node) && node.lrm?.state !== 'unresponsive' ? { delayMs: membershipLagMs } : {}),
         actions: [
           { label: alarmMessages.revealNode(), action: { kind: 'reveal', id } },
           // A drain migrates or shuts down the guests that HA cannot move.

@@ -56,7 +56,7 @@ function haStatusAlarm(input: AlarmContext): Alarm | null {
     return vmid !== null && isAffected ? source.guestId(entry.id, vmid) : [];
   });
   return clusterAlarm(entry, {
-    kind: 'partUnread',
+    kind: 'haStatusIncomplete',
     tone: 'unknown',
     icon: 'question',
     condition: messages.haIncomplete,

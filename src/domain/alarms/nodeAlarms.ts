@@ -52,7 +52,9 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   const affected = offlineNodeGuests(input, [node.name]);
   const { down, moved, frozen } = affected;
   const sinceMs =
-    node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs);
+    node.offlineSinceMs === null
+      ? outage.seenMs
+      : source.toLocalTime(entry.connection.id, node.offlineSinceMs);
   const isOverdue = outage.plannedUntilMs !== null;
   const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceTimeSeconds * 1000;
   const mayBeRunning = !isOverdue && isBeforeFencing && isLikelyLinkFailure(input, id, node);
@@ -96,7 +98,7 @@ function offlineCondition(
   isOverdue: boolean,
 ): Pick<AlarmDetails, 'condition' | 'timedCondition' | 'mayHaveStartedEarlier'> {
   const condition = isOverdue ? messages.notReturned : messages.offline;
-  if (node.lostSinceMs !== null && !isOutageStartKnown(node))
+  if (node.offlineSinceMs !== null && !isOutageStartKnown(node))
     return {
       condition,
       mayHaveStartedEarlier: true,

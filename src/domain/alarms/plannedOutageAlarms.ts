@@ -130,7 +130,8 @@ function offlineDetails(
   const affected = offlineNodeGuests(input, [node.name]);
   const { down, unknown, outcomes, moved } = affected;
   const { icon, nextStep } = plannedOfflineState(mode, null);
-  const hasUnrecoverableGuest = outcomes?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
+  const hasUnrecoverableGuest =
+    outcomes?.some(({ outcome }) => outcome === 'stuck' || outcome === 'fails') === true;
   const isFrozen = down.length > 0 && mode === 'freeze' && !affected.isWaiting && moved.all === 0;
   return {
     tone: hasUnrecoverableGuest ? 'fail' : 'warn',

@@ -51,7 +51,7 @@ function splitAlarm(input: AlarmContext): Alarm {
     context.staleReason === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
   const common = {
     ...fieldsFromState(context.quorum),
-    kind: 'splitView',
+    kind: 'partitioned',
     condition: messages.partitioned,
     guests,
     ...(isJoining ? { delayMs: joinGraceMs } : {}),
@@ -114,7 +114,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       ? messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })
       : messages.unreachableGuests({ nodes: nodesText(offline), count: unreachableGuestCount });
   const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
-  const node = quorum.answeringNode;
+  const node = quorum.respondingNode;
   const rejected = describeRejectedNodes(quorum);
   const others = rejected === null ? possibleMajority(input, offline, online) : [];
   const majority = others.length === 0 ? null : { nodes: nodesText(others), count: others.length };
@@ -212,12 +212,15 @@ function fencingPhase(
   name: string,
 ): 'pending' | 'overdue' | 'booted' {
   const node = source.node(source.nodeId(entry.id, name));
-  if (node?.lrm?.timestampS == null) return 'pending';
-  const reportMs = node.lrm.timestampS * 1000;
-  if (node.uptimeS && (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeS * 1000 > reportMs)
+  if (node?.lrm?.timestampSeconds == null) return 'pending';
+  const reportMs = node.lrm.timestampSeconds * 1000;
+  if (
+    node.uptimeSeconds &&
+    (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeSeconds * 1000 > reportMs
+  )
     return 'booted';
   const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeSeconds * 1000;
-  return isOverdue && node.lrm.state === 'silent' ? 'overdue' : 'pending';
+  return isOverdue && node.lrm.state === 'unresponsive' ? 'overdue' : 'pending';
 }
 
 /** Returns the guests that are down because their node has restarted without quorum. */
@@ -311,7 +314,7 @@ export function voteAlarms({ entry, context, hasOfflineNodes }: AlarmContext): A
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(device),
-        kind: 'deviceLost',
+        kind: 'quorumDeviceLost',
         condition: messages.deviceDisconnected,
         impact: marginMessage(margin),
       }),
@@ -321,7 +324,7 @@ export function voteAlarms({ entry, context, hasOfflineNodes }: AlarmContext): A
     alarms.push(
       clusterAlarm(entry, {
         ...fieldsFromState(quorum),
-        kind: 'marginGone',
+        kind: 'noVoteMargin',
         condition: messages.noMargin,
         impact:
           votes === null || expectedVotes === null

@@ -35,7 +35,7 @@ const maxNames = 3;
  */
 export function describeRecovery(status: RecoveryStatus, nowMs: number): string {
   const blocked = (status.outcomes ?? []).filter(
-    ({ fate: outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'takenOver',
+    ({ outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'reassigned',
   );
   const sentences = [
     ...describeOtherGuests(status),
@@ -64,7 +64,7 @@ function describeHaGuests(
   const { outcomes, managed } = status;
   if (managed.size === 0) return [];
   if (outcomes === null) return [messages.calculating({ count: managed.size })];
-  const recovering = outcomes.filter(({ fate: outcome }) => outcome === 'recovers');
+  const recovering = outcomes.filter(({ outcome }) => outcome === 'recovers');
   const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
   const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
     predicted.has(sid) ? [] : [detailedName],
@@ -97,7 +97,7 @@ function describeRestarts(
 function describeBlockedGuests(blocked: readonly ResourceOutcome[]): string[] {
   const byReason = new Map<string, [ResourceOutcome, ...ResourceOutcome[]]>();
   for (const outcome of blocked) {
-    const key = `${outcome.fate} ${outcome.why}`;
+    const key = `${outcome.outcome} ${outcome.reason}`;
     if (byReason.get(key)?.push(outcome) === undefined) byReason.set(key, [outcome]);
   }
   const groups = [...byReason.values()];
@@ -109,7 +109,7 @@ function describeBlockedGuests(blocked: readonly ResourceOutcome[]): string[] {
 }
 
 function describeBlockedGroup(group: readonly [ResourceOutcome, ...ResourceOutcome[]]): string {
-  const [{ name, sid, fate: outcome, why: reason }, ...others] = group;
+  const [{ name, sid, outcome, reason }, ...others] = group;
   const format =
     outcome === 'unknown'
       ? messages.uncertain

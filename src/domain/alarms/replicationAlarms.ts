@@ -5,6 +5,7 @@ import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 import { guestsWithVmids } from './guestNames.ts';
@@ -104,7 +105,7 @@ function alarmsByTarget<T extends Job>(
       const { kind, condition, risk, cause, nextStep } = describe(jobs);
       return clusterAlarm(entry, {
         kind,
-        id: `${kind} ${entry.id} ${target}`,
+        id: alarmIdOf(kind, entry.id, target),
         tone: 'warn',
         icon: 'sync-ignored',
         recordId: source.nodeId(entry.id, target),

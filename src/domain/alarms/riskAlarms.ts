@@ -7,6 +7,7 @@ import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { shouldReportFailureTolerance } from './failedNodes.ts';
 import { resourceNames } from './guestNames.ts';
@@ -30,9 +31,9 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
     return [
       clusterAlarm(entry, {
         ...fieldsFromState(state),
-        kind: isRejected(rule) ? 'ruleIgnored' : 'ruleBroken',
-        // Both kinds use the `ruleBroken` prefix, so that stored acknowledgements still match.
-        id: `ruleBroken ${id}`,
+        kind: isRejected(rule) ? 'ruleIgnored' : 'ruleViolated',
+        // Both kinds use the `ruleViolated` prefix, so that stored acknowledgements still match.
+        id: alarmIdOf('ruleViolated', id),
         tone: 'warn',
         recordId: id,
         subject: haAlarmMessages.rule({ name: nameText(rule.name) }),
@@ -67,7 +68,7 @@ function guestOf({ source, entry }: Pick<AlarmContext, 'source' | 'entry'>, sid:
 
 /** Findings that other alarms already cover. */
 const coveredByOtherAlarms: ReadonlySet<FindingCode> = new Set([
-  'disarmed-long',
+  'disarmed-too-long',
   'unknown-guest',
   'not-checked',
 ]);
@@ -85,7 +86,7 @@ function findingAlarms({ source, entry }: AlarmContext): Alarm[] {
     .map((finding) =>
       clusterAlarm(entry, {
         kind: 'finding',
-        id: `finding ${entry.id} ${finding.id}`,
+        id: alarmIdOf('finding', entry.id, finding.id),
         tone: finding.severity === 'error' ? 'fail' : 'warn',
         icon: 'warning',
         condition: { code: finding.code, params: finding.params, text: finding.title },
@@ -124,8 +125,8 @@ function fixButtons(
 
 /** Findings that can be fixed by migrating one of their guests. */
 const placementFindings: ReadonlySet<FindingCode> = new Set([
-  'apart-together',
-  'together-split',
+  'negative-affinity-violated',
+  'positive-affinity-violated',
   'not-on-best-node',
 ]);
 
@@ -141,7 +142,7 @@ function failureToleranceAlarms({ source, entry }: AlarmContext): Alarm[] {
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
   return [
     clusterAlarm(entry, {
-      kind: 'noSpare',
+      kind: 'noFailureTolerance',
       // Resources stay frozen for a few HA rounds after a node has rebooted or HA was armed.
       ...(source.index(entry.id).tallies.ha.count('held') > 0 ? { delayMs: 60_000 } : {}),
       tone: 'warn',

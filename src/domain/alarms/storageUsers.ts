@@ -20,7 +20,7 @@ export function runningGuestsOn(
     for (const id of source.index(entry.id).guestsOn(node)) {
       const guest = source.guest(id);
       if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
-      if (guest.ties === null) unknownCount += 1;
+      if (guest.localResources === null) unknownCount += 1;
       else if (diskStorages(guest).some((name) => storages.includes(name)))
         guests.push({ id, ...namesOf(guest) });
     }

@@ -84,8 +84,8 @@ function staleReasonOf(cluster: Cluster, connection: ConnectionStatus, nowMs: nu
 }
 
 function isConnectedPartitionQuorate(cluster: Cluster): boolean {
-  const { answeringNode, views } = cluster.quorum;
-  return views.some((view) => view.quorate === true && view.node === answeringNode);
+  const { respondingNode, views } = cluster.quorum;
+  return views.some((view) => view.quorate === true && view.node === respondingNode);
 }
 
 /** Returns a string that changes whenever the context changes the text of the cluster's rows. */
@@ -96,7 +96,7 @@ export function contextSignature(context: ClusterContext): string {
     context.cluster.master.node,
     context.cluster.placementModel,
     context.isHaInUse,
-    JSON.stringify(context.cluster.missingRights),
+    JSON.stringify(context.cluster.missingReadPrivileges),
     JSON.stringify(context.cluster.thresholds),
     JSON.stringify(blockedStorageNames(context.cluster)),
     ...sectionNames.filter((name) => context.cluster.sections[name].state === 'failed'),

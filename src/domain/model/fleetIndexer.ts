@@ -266,9 +266,9 @@ export class FleetIndexer {
 
   /** The cluster's record lists the unexpectedly stopped guests, so guests that are or were listed must be reevaluated. */
   #updateStoppedGuests(clusterId: string, affected: AffectedRecords): void {
-    const { unaskedStops = [], missedStarts = [] } = this.#model.cluster(clusterId) ?? {};
+    const { unexpectedStops = [], missedStarts = [] } = this.#model.cluster(clusterId) ?? {};
     const previous = this.#stoppedGuests.get(clusterId) ?? [];
-    const current = [...unaskedStops.map(({ vmid }) => vmid), ...missedStarts];
+    const current = [...unexpectedStops.map(({ vmid }) => vmid), ...missedStarts];
     if (previous.length === 0 && current.length === 0) return;
     this.#stoppedGuests.set(clusterId, current);
     for (const vmid of new Set([...previous, ...current]))

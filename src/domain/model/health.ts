@@ -176,7 +176,7 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
   return {
     state,
     category: storageCategory(isNearlyFull(storage, context.thresholds), state),
-    isTimeDependent: storage.silentNodes.length > 0,
+    isTimeDependent: storage.unresponsiveNodes.length > 0,
     ...(isProblemTone(state.tone) && { storageProblems: storageProblems(storage, context) }),
   };
 }

@@ -49,7 +49,10 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
  * much faster than a deep comparison.
  */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
-  return isSameForIndex(before, after) && deepEqual((before as Guest).ties, (after as Guest).ties);
+  return (
+    isSameForIndex(before, after) &&
+    deepEqual((before as Guest).localResources, (after as Guest).localResources)
+  );
 }
 
 /** Whether a record is a guest and only its load or local resources have changed. No index uses those fields. */

@@ -43,13 +43,14 @@ export function isStorageIntentionallyOff(
   storage: ClusterStorage,
 ): boolean {
   if (intentionallyOffMarkOf(model.cluster(clusterId), 'storage', storage.name) === undefined) return false;
-  return !storage.silentNodes
+  return !storage.unresponsiveNodes
     .filter((node) => !model.isOffline(clusterId, node))
     .flatMap((node) => [...model.index(clusterId).guestsOn(node)].flatMap((id) => model.guest(id) ?? []))
     .some(
       (guest) =>
         !guest.template &&
         inactiveStatusOf(guest) !== 'stopped' &&
-        guest.ties?.storages.some(({ name, use }) => use === 'disk' && name === storage.name) === true,
+        guest.localResources?.storages.some(({ name, use }) => use === 'disk' && name === storage.name) ===
+          true,
     );
 }

@@ -51,7 +51,7 @@ type WithArrays<T> = {
 export interface SavedOutageState {
   readonly outage: WithArrays<NodeOutage> | null;
   readonly shutdown: NodeShutdown | null;
-  readonly returned: (WithArrays<NodeRejoin> & { readonly lrmReportS: number | null }) | null;
+  readonly returned: (WithArrays<NodeRejoin> & { readonly lrmReportSeconds: number | null }) | null;
 }
 
 /** One observation of a node. */
@@ -84,11 +84,11 @@ const roundToleranceMs = 2_000;
 export class NodeOutageTracker {
   readonly #outages = new Map<string, TrackedOutage>();
   readonly #shutdowns = new Map<string, NodeShutdown>();
-  readonly #rejoins = new Map<string, NodeRejoin & { readonly lrmReportS: number | null }>();
+  readonly #rejoins = new Map<string, NodeRejoin & { readonly lrmReportSeconds: number | null }>();
   /** The last reported uptime of each online node in seconds, and the start of its shutdown at that time. */
   readonly #lastSeen = new Map<
     string,
-    { readonly uptimeS: number; readonly shutdownStartMs: number | null }
+    { readonly uptimeSeconds: number; readonly shutdownStartMs: number | null }
   >();
 
   get(id: string): NodeOutage | undefined {
@@ -170,17 +170,18 @@ export class NodeOutageTracker {
     const outage = this.#outages.get(id);
     // A reboot is not seen as an outage if the node is the only configured address, or was faster than a poll.
     const before = this.#lastSeen.get(id);
-    const { uptimeS } = node;
+    const { uptimeSeconds } = node;
     const hasRebooted =
-      uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, rejoinRetentionMs / 1000);
-    if (uptimeS !== null)
-      this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
+      uptimeSeconds !== null &&
+      uptimeSeconds < Math.min(before?.uptimeSeconds ?? 0, rejoinRetentionMs / 1000);
+    if (uptimeSeconds !== null)
+      this.#lastSeen.set(id, { uptimeSeconds, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.recentRejoin(id, nowMs), nowMs))) return;
     const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
     this.#rejoins.set(id, {
       atMs: nowMs,
       affectedGuests: runningGuests,
-      lrmReportS: node.lrm?.timestampS ?? null,
+      lrmReportSeconds: node.lrm?.timestampSeconds ?? null,
     });
     this.#outages.delete(id);
     this.#shutdowns.delete(id);
@@ -229,11 +230,15 @@ export class NodeOutageTracker {
     if (outage !== undefined)
       return isOutagePlanned(outage, nowMs) ? (announced ?? previous ?? 'freeze') : null;
     // After a fast reboot, Proxmox still shows the LRM's last report from before it.
-    if (node.lrm?.timestampS != null && node.lrm.timestampS === this.#rejoins.get(id)?.lrmReportS)
+    if (
+      node.lrm?.timestampSeconds != null &&
+      node.lrm.timestampSeconds === this.#rejoins.get(id)?.lrmReportSeconds
+    )
       return null;
     // In a slow shutdown, the LRM's last report expires while the node is still online. The LRM also reports `restart`
     // during package updates, so that mode is kept only if a shutdown task was seen.
-    const isSlow = node.lrm?.state === 'silent' && (previous === 'failover' || node.shutdownSinceMs !== null);
+    const isSlow =
+      node.lrm?.state === 'unresponsive' && (previous === 'failover' || node.shutdownSinceMs !== null);
     return announced ?? (isSlow ? previous : null);
   }
 }
@@ -251,9 +256,12 @@ function announcedMode({ lrm }: ClusterNode): ShutdownMode | null {
 
 /** Returns when a node went offline. If the server did not see that, the last report of its LRM is the best estimate. */
 function offlineSinceMs({ node, nowMs, clockOffsetMs }: NodeObservation): number {
-  if (node.lostSinceMs === null) return nowMs;
-  const reportS = isOutageStartKnown(node) ? null : (node.lrm?.timestampS ?? null);
-  const sinceMs = Math.min(node.lostSinceMs, reportS === null ? node.lostSinceMs : reportS * 1000);
+  if (node.offlineSinceMs === null) return nowMs;
+  const reportSeconds = isOutageStartKnown(node) ? null : (node.lrm?.timestampSeconds ?? null);
+  const sinceMs = Math.min(
+    node.offlineSinceMs,
+    reportSeconds === null ? node.offlineSinceMs : reportSeconds * 1000,
+  );
   return Math.min(nowMs, sinceMs + clockOffsetMs);
 }
 
@@ -286,8 +294,8 @@ export function captureNodeState(
   const managed = resources
     .filter(shouldBeRunning)
     .flatMap(({ vmid }) => (vmid === null ? [] : model.guestId(clusterId, vmid)));
-  const { unaskedStops = [], missedStarts = [], unexplainedStops = [] } = model.cluster(clusterId) ?? {};
-  const alreadyDown = [...unaskedStops.map(({ vmid }) => vmid), ...missedStarts, ...unexplainedStops]
+  const { unexpectedStops = [], missedStarts = [], unexplainedStops = [] } = model.cluster(clusterId) ?? {};
+  const alreadyDown = [...unexpectedStops.map(({ vmid }) => vmid), ...missedStarts, ...unexplainedStops]
     .map((vmid) => model.guestId(clusterId, vmid))
     .filter((id) => model.guest(id)?.node === node);
   const unmanaged = [...guestsStoppedSince(model, clusterId, node, stoppedSinceMs), ...alreadyDown];

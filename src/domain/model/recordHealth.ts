@@ -51,9 +51,9 @@ export function nodeHealth(
         ? 0
         : model.index(clusterId).unmanagedGuestsOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
-    latestReportS: latestReportS(model, clusterId, node),
+    latestReportSeconds: latestReportSeconds(model, clusterId, node),
     isHaInUse: cluster?.master.state !== 'never',
-    isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
+    isLrmReported: cluster?.sections.haStatus.state !== 'unsupported',
   });
 }
 
@@ -62,7 +62,7 @@ export function nodeHealth(
  * drift. It is computed only for a node in maintenance mode, because Proxmox itself flags outdated reports of other
  * nodes.
  */
-export function latestReportS(
+export function latestReportSeconds(
   model: RelatedRecordLookup,
   clusterId: string,
   { lrm }: ClusterNode,
@@ -70,7 +70,7 @@ export function latestReportS(
   if (lrm?.state !== 'maintenance') return null;
   const reports = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id)?.lrm ?? []);
   const times = [...reports, model.cluster(clusterId)?.master].flatMap((report) =>
-    report === undefined || report.state === 'clockDrift' ? [] : (report.timestampS ?? []),
+    report === undefined || report.state === 'clockDrift' ? [] : (report.timestampSeconds ?? []),
   );
   return times.length === 0 ? null : times.reduce((newest, time) => Math.max(newest, time));
 }
@@ -100,7 +100,7 @@ export function recordHealth(
       nodeShutdown: model.shutdownMode(clusterId, resource.node),
       inactiveStatus: inactiveStatusOf(model.guestOf(id)),
       wasDown: isDownState(model.index(clusterId).health(id)?.state),
-      noNodeReason: outcome?.fate === 'stuck' ? outcome.why : null,
+      noNodeReason: outcome?.outcome === 'stuck' ? outcome.reason : null,
     });
   }
   if (id.startsWith('guest:')) {
@@ -119,7 +119,9 @@ export function recordHealth(
       offlineNodes: nodesWhere(
         (node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown',
       ),
-      startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceSeconds),
+      startingNodes: nodesWhere(
+        (node) => node?.uptimeSeconds == null || node.uptimeSeconds < storageGraceSeconds,
+      ),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
       isBlocked: blockedStorageNames(model.cluster(clusterId) ?? { ceph: null }).includes(storage.name),
       isIntentionallyOff: isStorageIntentionallyOff(model, clusterId, storage),

@@ -54,7 +54,7 @@ export class ClusterTransitions {
       }
       const transition = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
       // Quorum in one partition does not count as regained.
-      if (transition === 'quorumRegained' && this.active('splitView').length > 0) continue;
+      if (transition === 'quorumRegained' && this.active('partitioned').length > 0) continue;
       const settledMs = state.changedMs + transitionRule(transition ?? name).settleMs;
       const reportedMs = transition === null ? undefined : this.#reportedMs.get(transition);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + cooldownMs);

@@ -22,14 +22,14 @@ export function notifiableConditions(
     const transition = alarm.kind;
     if (!causesNotification(transition) || alarm.acknowledged !== null) return [];
     // The loss of the last spare vote is informational, but has a notification setting of its own.
-    if (severityOf(alarm) === 'info' && transition !== 'marginGone') return [];
+    if (severityOf(alarm) === 'info' && transition !== 'noVoteMargin') return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (transition === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
     const started =
       alarmKind(transition).scope === 'guests'
         ? alarm.guests.map(({ id }) => ({ transition, subject: id, alarm }))
         : [{ transition, subject: alarm.id, alarm }];
-    const isReminderDue = transition === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
+    const isReminderDue = transition === 'haInactive' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...started,
       ...(alarm.isRecoveryFinished ? [{ transition: 'nodeFenced', subject: alarm.id, alarm } as const] : []),

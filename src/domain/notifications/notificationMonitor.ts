@@ -134,7 +134,7 @@ export class NotificationMonitor implements Disposable {
   #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
-    const [split] = cluster.listUnreported('splitView');
+    const [split] = cluster.listUnreported('partitioned');
     const offline = cluster.active('nodeLost');
     // `impact` is `null` if the partitions are unknown. That alarm cannot stand in for the node notifications.
     if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
@@ -146,14 +146,14 @@ export class NotificationMonitor implements Disposable {
     }
     const isDue = cluster
       .due(elapsedMs)
-      .transitions.some(({ transition }) => transition === 'splitView' || transition === 'nodeLost');
+      .transitions.some(({ transition }) => transition === 'partitioned' || transition === 'nodeLost');
     if (!isDue || !this.#shouldNotify(clusterId, cluster, split, elapsedMs)) return;
     for (const node of unreported) this.#recordReport(clusterId, node, elapsedMs);
     for (const { transition, state } of [split, ...unreported]) {
       state.accept();
       cluster.markReported(transition, elapsedMs);
     }
-    this.#notify('splitView', { model, entries: [entry], transitions: [split] }, unreported);
+    this.#notify('partitioned', { model, entries: [entry], transitions: [split] }, unreported);
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */

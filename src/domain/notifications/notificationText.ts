@@ -160,7 +160,7 @@ function toNotificationButtons(label: string, action: PageAction): NotificationB
     return [{ label, command: 'proxbox.cluster.capacity', argument: action.id }];
   const task = action.kind === 'taskLog' ? toTaskReference(action.id, action.upid) : null;
   if (task !== null) return [{ label, command: 'proxbox.intent.openTaskLog', argument: task }];
-  if (action.kind === 'connection' && action.verb === 'test')
+  if (action.kind === 'connection' && action.command === 'test')
     return [{ label, command: 'proxbox.connection.test', argument: action.connectionId }];
   return [];
 }

@@ -36,7 +36,7 @@ export function scheduleStartupSummary({
   notify,
 }: StartupSummaryOptions): Disposable {
   return clock.setTimeout(() => {
-    if (!settings.isEnabled('start')) return;
+    if (!settings.isEnabled('startup')) return;
     const alarms = model.alarms
       .all()
       .filter(
@@ -58,7 +58,7 @@ export function scheduleStartupSummary({
       ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : []),
     ].join('; ');
     notify({
-      kind: 'start',
+      kind: 'startup',
       transition: 'start',
       severity: 'critical',
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),

@@ -28,5 +28,5 @@ export function predictFailure(
     down.has(guest.vmid) && offline.includes(guest.node ?? '') ? { ...guest, status: 'running' } : guest,
   );
   const prediction = whatIf({ ...snapshot, guests }, [...failedNodes, ...offline]);
-  return { ...prediction, lost: [...new Set(failedNodes)] };
+  return { ...prediction, failedNodes: [...new Set(failedNodes)] };
 }

@@ -27,7 +27,7 @@ function clusterFields(cluster: Cluster): unknown[] {
   return [
     mode,
     [quorum.state, quorum.votes, quorum.neededVotes],
-    quorum.state === 'split' ? [quorum.answeringNode, quorum.views.map(({ quorate }) => quorate)] : null,
+    quorum.state === 'split' ? [quorum.respondingNode, quorum.views.map(({ quorate }) => quorate)] : null,
     [master.node, master.state, master.scheduler],
     fencing.state,
     Object.values(sections).map(({ state, droppedRows }) => [state, droppedRows]),

@@ -18,12 +18,12 @@ export function relevantFields(record: FleetRecord): unknown {
 }
 
 /** Returns the local resources of a guest without the time at which they were loaded. */
-export function localResourceFields({ ties }: Pick<Guest, 'ties'>): unknown {
-  return ties === null ? null : { ...ties, readAtMs: null };
+export function localResourceFields({ localResources }: Pick<Guest, 'localResources'>): unknown {
+  return localResources === null ? null : { ...localResources, readAtMs: null };
 }
 
 function clusterFields(cluster: Cluster): unknown[] {
-  const { name, mode, quorum, fencing, sections, placementModel, missingRights } = cluster;
+  const { name, mode, quorum, fencing, sections, placementModel, missingReadPrivileges } = cluster;
   return [
     name,
     mode,
@@ -33,7 +33,7 @@ function clusterFields(cluster: Cluster): unknown[] {
     fencing.state,
     fencing.sinceMs,
     placementModel,
-    missingRights,
+    missingReadPrivileges,
     Object.entries(sections).map(([list, { state, droppedRows }]) => [list, state, droppedRows]),
   ];
 }

@@ -39,7 +39,7 @@ export function blockedState(
   if (blocked.length === 0) return null;
   const names = blocked.flatMap(({ storage }) => (storage === hiddenStorage ? [] : storage.name));
   const explanation = joinSentences(
-    ...[...new Set(blocked.map(({ why }) => why))].slice(0, 3),
+    ...[...new Set(blocked.map(({ reason }) => reason))].slice(0, 3),
     names.length === 0
       ? null
       : messages.blockedStorages({ count: names.length, storages: formatNames(names) }),

@@ -117,7 +117,7 @@ const failures: Readonly<Record<FleetErrorCode, FailureDefinition>> = {
     explanation: messages.lockedOutExplanation,
     nextStep: messages.waitForLockout,
   },
-  notOffered: {
+  unsupported: {
     label: messages.serverTooOld,
     tone: 'warn',
     icon: 'circle-slash',

@@ -82,13 +82,14 @@ export function evaluateFailureTolerance(
 ): FailureTolerance {
   if (predictions.length === 0) return unknownTolerance(messages.noNodeOnline());
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
-    const node = plainText(prediction.lost[0] ?? '', 40);
-    if (prediction.quorum.holds === false) return [{ node, downCount: null, failedCount: 0, details: [] }];
+    const node = plainText(prediction.failedNodes[0] ?? '', 40);
+    if (prediction.quorum.remainsQuorate === false)
+      return [{ node, downCount: null, failedCount: 0, details: [] }];
     const failedCount = prediction.resources.filter(
-      ({ fate: outcome }) => outcome === 'fails' || outcome === 'down',
+      ({ outcome }) => outcome === 'fails' || outcome === 'down',
     ).length;
     const down = prediction.resources.filter(
-      ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
+      ({ outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
     const { ceph, frozen } = prediction;
     const reasons = expectedBlockReasons(ceph);
@@ -116,7 +117,7 @@ export function evaluateFailureTolerance(
   // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = predictions.some(
     ({ quorum, resources }) =>
-      quorum.holds === true && resources.some(({ fate: outcome }) => outcome === 'waits'),
+      quorum.remainsQuorate === true && resources.some(({ outcome }) => outcome === 'waits'),
   );
   if (isDisarmed && worst?.downCount !== null) return disarmed;
   if (worst !== undefined) {
@@ -133,9 +134,9 @@ export function evaluateFailureTolerance(
   }
   const unreported = predictions.find(
     ({ quorum, resources, ceph }) =>
-      quorum.holds === null ||
+      quorum.remainsQuorate === null ||
       (ceph !== null && ceph.io !== 'continues') ||
-      resources.some(({ fate: outcome }) => outcome === 'unknown'),
+      resources.some(({ outcome }) => outcome === 'unknown'),
   );
   if (unreported !== undefined && progress !== undefined) return loadingTolerance(progress);
   if (unreported !== undefined || missingInputs.length > 0) {
@@ -143,11 +144,11 @@ export function evaluateFailureTolerance(
       missingInputs[0] ??
       reasonsFor(unreported?.ceph ?? null, 'unsafe', 'unknown')[0] ??
       describeUncertainStarts(predictions) ??
-      unreported?.unknowns[0] ??
+      unreported?.missingInputs[0] ??
       messages.missingInput();
     return unknownTolerance(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
-  const lowMemory = predictions.flatMap(({ lost, targets }) =>
+  const lowMemory = predictions.flatMap(({ failedNodes: lost, targets }) =>
     targets.filter(hasMemoryShortage).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
   );
   if (lowMemory.length > 0) return lowMemoryState(lowMemory);
@@ -160,7 +161,7 @@ export function evaluateFailureTolerance(
       shortBadge: messages.toleratedShortBadge(),
     };
   const explanation = messages.probablyToleratedExplanation({
-    caveat: plainText(predictions[0]?.unknowns[0] ?? '', 200),
+    caveat: plainText(predictions[0]?.missingInputs[0] ?? '', 200),
   });
   return {
     ...withBadge(
@@ -196,7 +197,7 @@ function lowMemoryState(
 }
 
 /** Names a resource that would stay down, followed by the reason. */
-function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
+function describeResource({ sid, name, reason }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
@@ -234,11 +235,11 @@ function impactBadge(
 /** Describes the guests that may not be able to start on another node; `null` if there are none. */
 function describeUncertainStarts(predictions: readonly WhatIf[]): string | null {
   const uncertain = predictions.flatMap(({ resources }) =>
-    resources.filter(({ fate: outcome, to }) => outcome === 'unknown' && to !== null),
+    resources.filter(({ outcome, to }) => outcome === 'unknown' && to !== null),
   );
   const [first] = uncertain;
   if (first === undefined) return null;
-  return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.why ?? '' });
+  return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.reason ?? '' });
 }
 
 /** Returns the result for a cluster whose guests are still being read. */

@@ -266,7 +266,7 @@ export function sectionStateView(section: Section, requirement: string): StateVi
         'pass',
         freshnessStateMessages.sectionLoadedExplanation(),
       );
-    case 'notOffered':
+    case 'unsupported':
       return stateView(
         freshnessStateMessages.sectionUnsupported,
         'off',

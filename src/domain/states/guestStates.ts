@@ -139,10 +139,10 @@ function reportedState(status: string, stopReason: GuestContext['stopReason']): 
  */
 export function unexpectedStopReason(
   { vmid, status, haManaged }: Pick<Guest, 'vmid' | 'status' | 'haManaged'>,
-  { unaskedStops, missedStarts }: Pick<Cluster, 'unaskedStops' | 'missedStarts'>,
+  { unexpectedStops, missedStarts }: Pick<Cluster, 'unexpectedStops' | 'missedStarts'>,
 ): keyof typeof unexpectedStopStates | null {
   if (status !== 'stopped' || haManaged === 'managed') return null;
-  if (unaskedStops.some((stop) => stop.vmid === vmid)) return 'stoppedUnexpectedly';
+  if (unexpectedStops.some((stop) => stop.vmid === vmid)) return 'stoppedUnexpectedly';
   return missedStarts.includes(vmid) ? 'notStarted' : null;
 }
 

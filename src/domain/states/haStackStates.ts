@@ -22,7 +22,7 @@ export function masterState(master: HaMaster, clockOffsetMs = 0): StateView {
       return stateView(messages.masterIdle, 'off', 'circle-large-outline', messages.masterIdleExplanation());
     case 'never':
       return stateView(messages.neverUsed, 'off', 'circle-large-outline', messages.neverUsedExplanation());
-    case 'silent':
+    case 'unresponsive':
       return {
         ...stateView(
           messages.masterUnresponsive,
@@ -32,7 +32,7 @@ export function masterState(master: HaMaster, clockOffsetMs = 0): StateView {
             ? messages.unnamedMasterUnresponsiveExplanation()
             : messages.masterUnresponsiveExplanation({ node }),
           messages.masterUnresponsiveNextStep(),
-          reportMs(master.timestampS, clockOffsetMs),
+          reportMs(master.timestampSeconds, clockOffsetMs),
         ),
         timedLabel: timedText((age) => messages.masterUnresponsiveWithAge({ age })),
       };
@@ -94,7 +94,7 @@ export function fencingState(fencing: HaFencing, context: StackContext): StateVi
       return disarmingState(fencing, sinceMs);
     case 'disarmed':
       return disarmedState(fencing, sinceMs, seenMs !== null && context.nowMs - seenMs > disarmReminderMs);
-    case 'notOffered':
+    case 'unsupported':
       return stateView(
         messages.armStateUnsupported,
         'off',
@@ -148,7 +148,7 @@ export interface LrmContext {
    * The newest report in the same response, in epoch seconds; `null` if there is none. It stands in for the cluster's
    * current time, because the clocks of the nodes and the client may differ.
    */
-  readonly latestReportS: number | null;
+  readonly latestReportSeconds: number | null;
   readonly clockOffsetMs: number;
   /** The number of HA resources on this node that a drain is still waiting for; `null` if unknown. */
   readonly pendingResources: number | null;
@@ -211,7 +211,7 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
         messages.watchdogReleasedExplanation(),
         stateMessages.armHa(),
       );
-    case 'silent':
+    case 'unresponsive':
       return {
         ...stateView(
           messages.lrmUnresponsive,
@@ -219,7 +219,7 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
           'debug-disconnect',
           messages.lrmUnresponsiveExplanation(),
           messages.lrmUnresponsiveNextStep(),
-          reportMs(lrm.timestampS, context.clockOffsetMs),
+          reportMs(lrm.timestampSeconds, context.clockOffsetMs),
         ),
         timedLabel: timedText((age) => messages.lrmUnresponsiveWithAge({ age })),
       };
@@ -260,7 +260,7 @@ function unresponsiveInMaintenance(
   lrm: Lrm,
   { pendingResources, isOnline, clockOffsetMs }: LrmContext,
 ): StateView {
-  const sinceMs = reportMs(lrm.timestampS, clockOffsetMs);
+  const sinceMs = reportMs(lrm.timestampSeconds, clockOffsetMs);
   if (isOnline === true)
     return stateView(
       messages.lrmUnresponsiveInMaintenance,
@@ -294,9 +294,9 @@ export function maintenancePoweredOff(): StateView {
 
 function isReportOutdated(lrm: Lrm, context: LrmContext): boolean {
   return (
-    lrm.timestampS !== null &&
-    context.latestReportS !== null &&
-    (context.latestReportS - lrm.timestampS) * 1000 > reportLimitMs
+    lrm.timestampSeconds !== null &&
+    context.latestReportSeconds !== null &&
+    (context.latestReportSeconds - lrm.timestampSeconds) * 1000 > reportLimitMs
   );
 }
 
@@ -322,6 +322,6 @@ export function watchdogState(watchdog: Lrm['watchdog'] | undefined): StateView 
   }
 }
 
-function reportMs(timestampS: number | null, clockOffsetMs: number): number | null {
-  return timestampS === null ? null : timestampS * 1000 + clockOffsetMs;
+function reportMs(timestampSeconds: number | null, clockOffsetMs: number): number | null {
+  return timestampSeconds === null ? null : timestampSeconds * 1000 + clockOffsetMs;
 }

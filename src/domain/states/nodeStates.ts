@@ -69,15 +69,15 @@ export function isMaintenanceRequested(node: ClusterNode): boolean {
 
 /** Whether the server observed the node going offline. If not, the node was already offline when the server started. */
 export function isOutageStartKnown({
-  lostSinceMs,
+  offlineSinceMs,
   lastOnlineMs,
-}: Pick<ClusterNode, 'lostSinceMs' | 'lastOnlineMs'>): boolean {
-  return isChangeTimeKnown(lostSinceMs, lastOnlineMs);
+}: Pick<ClusterNode, 'offlineSinceMs' | 'lastOnlineMs'>): boolean {
+  return isChangeTimeKnown(offlineSinceMs, lastOnlineMs);
 }
 
 /** Returns the state of a node, combining its cluster membership and its HA status. */
 export function nodeState(node: ClusterNode, context: NodeContext): StateView {
-  const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + context.clockOffsetMs;
+  const sinceMs = node.offlineSinceMs === null ? null : node.offlineSinceMs + context.clockOffsetMs;
   if (context.isIntentionallyOff === true)
     return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
   if (node.haState === 'fence') {
@@ -222,7 +222,7 @@ function maintenanceState(pendingResources: number | null, drain: DrainProgress 
   if (pendingResources === null)
     return stateView(messages.maintenance, 'held', 'tools', messages.maintenanceExplanation());
   const state =
-    pendingResources === 0 ? drainedState(drain?.moved ?? 0) : drainingState(pendingResources, drain);
+    pendingResources === 0 ? drainedState(drain?.movedCount ?? 0) : drainingState(pendingResources, drain);
   return { ...state, shortLabel: messages.maintenance() };
 }
 
@@ -237,8 +237,8 @@ function drainedState(moved: number): StateView {
 }
 
 function drainingState(count: number, drain: DrainProgress | null): StateView {
-  const moved = drain?.moved ?? null;
-  const blocked = Math.min(drain?.stuck ?? 0, count);
+  const moved = drain?.movedCount ?? null;
+  const blocked = Math.min(drain?.stuckCount ?? 0, count);
   const progress = moved === null ? [] : [messages.drainProgress({ moved, total: moved + count })];
   return blocked === 0
     ? stateView(

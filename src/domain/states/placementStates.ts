@@ -40,7 +40,7 @@ export function ruleState(rule: HaRule, violations: readonly string[] = []): Sta
       messages.unknownTypeExplanation(),
       stateMessages.checkInProxmox(),
     );
-  if (rule.conflictsTold === false)
+  if (rule.reportsConflicts === false)
     return stateView(
       messages.statusUnknown,
       'unknown',

@@ -55,7 +55,7 @@ export function quorumState(quorum: Quorum, { freshness }: ClusterWithFreshness)
       };
     }
     case 'notQuorate': {
-      const node = quorum.answeringNode;
+      const node = quorum.respondingNode;
       const explanation =
         node === null ? messages.noQuorumUnnamedExplanation() : messages.noQuorumExplanation({ node });
       return withVotes(

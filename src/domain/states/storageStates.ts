@@ -38,7 +38,7 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
     areNodesIntentionallyOff = false,
     isBlocked = false,
   } = context;
-  const { nodes, silentNodes, usedRatio } = storage;
+  const { nodes, unresponsiveNodes, usedRatio } = storage;
   if (areNodesIntentionallyOff)
     return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
@@ -46,7 +46,7 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
   const full = fullState(storage, thresholds);
   if (full !== null && !isPreallocated(storage)) return full;
   if (isBlocked) return blockedStorageState;
-  const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
+  const unreported = unresponsiveNodes.filter((node) => !offlineNodes.has(node));
   if (isIntentionallyOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
@@ -99,7 +99,9 @@ function unavailableState(
   storage: ClusterStorage,
   { offlineNodes, startingNodes }: StorageContext,
 ): StateView | null {
-  const nodes = storage.silentNodes.filter((node) => !offlineNodes.has(node) && !startingNodes.has(node));
+  const nodes = storage.unresponsiveNodes.filter(
+    (node) => !offlineNodes.has(node) && !startingNodes.has(node),
+  );
   if (nodes.length === 0) return null;
   return stateView(
     // The label of a local storage already includes its node.

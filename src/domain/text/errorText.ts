@@ -46,13 +46,13 @@ export interface ErrorText {
   readonly buttons: readonly ActionButton[];
 }
 
-type ConnectionAction = Extract<PageAction, { readonly kind: 'connection' }>['verb'];
+type ConnectionAction = Extract<PageAction, { readonly kind: 'connection' }>['command'];
 
 interface ErrorTemplate {
   readonly summary: string;
   readonly cause: string | null;
   readonly nextStep: string;
-  readonly actions: readonly (readonly [label: string, verb: ConnectionAction])[];
+  readonly actions: readonly (readonly [label: string, command: ConnectionAction])[];
   /** Whether `source` includes the endpoint. */
   readonly includesEndpoint?: boolean;
 }
@@ -70,13 +70,13 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   const buttons: ActionButton[] =
     connectionId === undefined
       ? []
-      : template.actions.map(([label, verb]) => ({
+      : template.actions.map(([label, command]) => ({
           label,
           action: {
             kind: 'connection',
             connectionId,
-            verb,
-            ...(appliesToEndpoint(verb) && error.endpoint !== null ? { endpoint: error.endpoint } : {}),
+            command,
+            ...(appliesToEndpoint(command) && error.endpoint !== null ? { endpoint: error.endpoint } : {}),
           },
         }));
   if (buttons.length < 2) buttons.push({ label: messages.detailsButton(), action: { kind: 'openLog' } });
@@ -90,8 +90,8 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
 }
 
 /** Certificate actions apply to the endpoint that presented the certificate. */
-function appliesToEndpoint(verb: ConnectionAction): boolean {
-  return verb === 'disableVerify' || verb === 'reviewCertificate';
+function appliesToEndpoint(command: ConnectionAction): boolean {
+  return command === 'disableVerify' || command === 'reviewCertificate';
 }
 
 /** Describes an error in one paragraph: "prod-api: The server rejected the key. … Enter a valid key." */
@@ -254,7 +254,7 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     nextStep: messages.lockedOutNextStep(),
     actions: [updateKeyAction],
   }),
-  notOffered: (_error, { requiredRoute, serverVersion, hasFleetApi }) =>
+  unsupported: (_error, { requiredRoute, serverVersion, hasFleetApi }) =>
     requiredRoute === undefined
       ? { ...describeMissingData(hasFleetApi), cause: null, actions: [] }
       : {
@@ -366,12 +366,12 @@ function describeDataAge({ dataLoadedAtMs, nowMs }: ErrorContext): string[] {
 
 function describeRetry(
   format: MessageFormat<'duration'>,
-  { retryAfterS }: FleetError,
+  { retryAfterSeconds }: FleetError,
   { retryAtMs, nowMs }: ErrorContext,
 ): string | null {
   if (retryAtMs != null && nowMs !== undefined)
     return format({ duration: formatDuration(retryAtMs - nowMs) });
-  return retryAfterS === null ? null : format({ duration: formatDuration(retryAfterS * 1000) });
+  return retryAfterSeconds === null ? null : format({ duration: formatDuration(retryAfterSeconds * 1000) });
 }
 
 /**

@@ -12,14 +12,14 @@ const immediateOperations: readonly OperationName[] = ['start', 'resume', 'wake_
  * options or confirmation.
  */
 export function operationButton(
-  verb: OperationName,
+  operation: OperationName,
   ids: readonly string[],
   disabledReason: string | null = null,
 ): ActionButton {
-  const { title } = operationLabels[verb];
+  const { title } = operationLabels[operation];
   return {
-    label: immediateOperations.includes(verb) ? title : `${title}…`,
-    action: { kind: 'operate', verb, ids: [...ids] },
+    label: immediateOperations.includes(operation) ? title : `${title}…`,
+    action: { kind: 'operate', operation, ids: [...ids] },
     disabledReason,
   };
 }

@@ -32,7 +32,7 @@ export class RequestComparisons {
     const texts = comparisonTexts(request, comparison);
     // Give each comparison its own URI, so that an older diff never shows newer text.
     const timestamp = systemClock.now().toString(36);
-    const uri = (side: 'requested' | 'now'): vscode.Uri => {
+    const uri = (side: 'requested' | 'current'): vscode.Uri => {
       const path = `/${connectionId}/${requestId}/${timestamp}/${request.vmid} ${side}.conf`;
       this.#texts.set(path, texts[side]);
       return vscode.Uri.from({ scheme: requestComparisonScheme, path });
@@ -40,7 +40,7 @@ export class RequestComparisons {
     await vscode.commands.executeCommand(
       'vscode.diff',
       uri('requested'),
-      uri('now'),
+      uri('current'),
       virtualDocumentMessages.requestComparisonTitle({ id: requestId }),
       { preview: true },
     );

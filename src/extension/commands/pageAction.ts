@@ -30,7 +30,7 @@ export async function runPageAction(
       await openTaskLog(action);
       return;
     case 'operate':
-      await run(operationLabels[action.verb].command, action.ids[0], action.ids);
+      await run(operationLabels[action.operation].command, action.ids[0], action.ids);
       return;
     case 'editGuest':
       await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
@@ -74,15 +74,15 @@ async function openTaskLog({ id, upid }: Extract<PageAction, { kind: 'taskLog' }
 
 async function runConnectionAction(
   services: Services,
-  { connectionId, verb, endpoint }: Extract<PageAction, { kind: 'connection' }>,
+  { connectionId, command, endpoint }: Extract<PageAction, { kind: 'connection' }>,
 ): Promise<void> {
   const setting = services.registry.find(connectionId);
   if (setting === undefined) return;
-  switch (verb) {
+  switch (command) {
     case 'test':
     case 'edit':
     case 'updateKey':
-      await vscode.commands.executeCommand(`proxbox.connection.${verb}`, connectionId);
+      await vscode.commands.executeCommand(`proxbox.connection.${command}`, connectionId);
       return;
     case 'reviewCertificate':
       await vscode.commands.executeCommand('proxbox.connection.reviewCertificate', {

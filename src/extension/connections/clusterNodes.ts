@@ -41,7 +41,7 @@ export function nodesOfCluster(
 }
 
 /** Returns whether the cluster's CA signed the certificate of at least one node. */
-export function hasCaSignedNodes({ nodes, authority }: ClusterAddresses): boolean {
+export function hasCaSignedNodes({ nodes, ca: authority }: ClusterAddresses): boolean {
   return authority !== null && nodes.some(({ signedByCluster }) => signedByCluster === true);
 }
 

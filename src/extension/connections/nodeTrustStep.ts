@@ -41,9 +41,8 @@ export async function nodeTrustStep(
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value === 'typed') return 'next';
     if (answer.value === 'authority') {
-      if (addresses.authority === null || !(await confirmAuthority(addresses.authority, cluster.name)))
-        continue;
-      trustAuthority(draft, nodes, addresses.authority.pem);
+      if (addresses.ca === null || !(await confirmAuthority(addresses.ca, cluster.name))) continue;
+      trustAuthority(draft, nodes, addresses.ca.pem);
     } else {
       if (!(await confirmFingerprints(cluster.name, nodes.map(fingerprintRow)))) continue;
       trustEachNode(draft, nodes);
@@ -71,7 +70,7 @@ function choicesFor(
   addresses: ClusterAddresses,
   nodes: readonly ClusterNode[],
 ): PickItem<Choice>[] {
-  const { authority } = addresses;
+  const { ca: authority } = addresses;
   const hasUnlistedNodes = nodes.some(({ isUserEntered }) => !isUserEntered);
   const isPinned = draft.nodes.some(({ fingerprint }) => fingerprint !== undefined);
   const items: PickItem<Choice>[] = [];

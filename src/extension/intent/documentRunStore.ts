@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
+import { fromWire, toWire, wireName } from '../../contract/wireNames.ts';
 import type { RunLocation } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
 import type { IntentDocument } from './intentDocument.ts';
@@ -12,11 +13,15 @@ const maxRuns = 50;
 
 const storedRunsSchema = z.record(
   z.string(),
-  z.object({ connectionId: z.string(), runUuid: z.string(), isGoing: z.boolean().default(false) }),
+  z.object({
+    connectionId: z.string(),
+    runUuid: z.string(),
+    isInProgress: wireName('isGoing', z.boolean().default(false)),
+  }),
 );
 
-/** `isGoing` means "in progress" and is a stored key. It is `true` until a window has seen the run finish. */
-type StoredRun = RunLocation & { readonly isGoing: boolean };
+/** `isInProgress` is `true` until a window has seen the run finish. */
+type StoredRun = RunLocation & { readonly isInProgress: boolean };
 type Runs = Readonly<Record<string, StoredRun>>;
 
 /**
@@ -41,14 +46,14 @@ export class DocumentRunStore {
     if (stored === undefined) return false;
     this.#recorded.set(uri.toString(), stored);
     const { registry, logger } = this.#services;
-    const { isGoing, ...location } = stored;
+    const { isInProgress, ...location } = stored;
     try {
       await registry.ready;
       await session.resume(location);
     } catch (error) {
       logger.warn('Failed to resume a previous run', { error });
     }
-    return isGoing && session.runLocation?.runUuid === location.runUuid;
+    return isInProgress && session.runLocation?.runUuid === location.runUuid;
   }
 
   /** Records a document's run, or removes it when a new plan replaces it. */
@@ -59,10 +64,10 @@ export class DocumentRunStore {
     const run =
       runLocation === null
         ? null
-        : { ...runLocation, isGoing: follower?.uuid !== runLocation.runUuid || !follower.isFinished };
+        : { ...runLocation, isInProgress: follower?.uuid !== runLocation.runUuid || !follower.isFinished };
     // A finished run must not be marked as in progress again while it is being reloaded.
     const isUnchanged =
-      recorded?.runUuid === run?.runUuid && (recorded?.isGoing !== true || run?.isGoing === true);
+      recorded?.runUuid === run?.runUuid && (recorded?.isInProgress !== true || run?.isInProgress === true);
     if (isUnchanged || (run === null && plan === null)) return;
     this.#store(documentKey, run);
   }
@@ -82,7 +87,9 @@ export class DocumentRunStore {
 
   #read(): Runs {
     try {
-      return storedRunsSchema.parse(JSON.parse(readFileSync(this.#services.runsFile, 'utf8')));
+      return storedRunsSchema.parse(
+        fromWire(storedRunsSchema, JSON.parse(readFileSync(this.#services.runsFile, 'utf8'))),
+      );
     } catch {
       // The file is missing or corrupt. Runs can still be found in the Activity view.
       return {};
@@ -93,7 +100,7 @@ export class DocumentRunStore {
     const { runsFile, logger } = this.#services;
     try {
       mkdirSync(path.dirname(runsFile), { recursive: true });
-      writeFileSync(`${runsFile}.${process.pid}`, JSON.stringify(runs));
+      writeFileSync(`${runsFile}.${process.pid}`, JSON.stringify(toWire(storedRunsSchema, runs)));
       renameSync(`${runsFile}.${process.pid}`, runsFile);
     } catch (error) {
       logger.warn('Failed to store the run of a document', { error });

@@ -1,3 +1,4 @@
+import { notificationSettingOf } from './notificationSettingOf.ts';
 import type { NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { disarmedLimitMs } from '../settings/disarmedSetting.ts';
 import { getUserSetting } from '../settings/userSettings.ts';
@@ -6,7 +7,7 @@ const minuteMs = 60_000;
 
 /** The notification settings, read on each access. Invalid values fall back to the default. */
 export const notificationSettings: NotificationSettings = {
-  isEnabled: (kind) => getUserSetting(`notifications.${kind}`) !== false,
+  isEnabled: (kind) => getUserSetting(notificationSettingOf(kind)) !== false,
   get stuckAfterMs() {
     return minutes('stuckAfterMinutes', 3) * minuteMs;
   },

@@ -6,6 +6,7 @@ import type { Notification } from '../../domain/notifications/notificationTypes.
 import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { showNotificationUntil } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
+import { notificationSettingOf } from './notificationSettingOf.ts';
 
 /**
  * Shows a notification until its condition ends or the user dismisses it. It uses a progress notification,
@@ -14,13 +15,13 @@ import { extensionMessages } from '../extensionMessages.ts';
  */
 export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
   const { transition, kind, severity, text, buttons } = notification;
-  logger.info('Notification', { edge: transition, text });
+  logger.info('Notification', { transition, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
     editorCommandLink(
       extensionMessages.settings(),
       'workbench.action.openSettings',
-      `proxbox.notifications.${kind}`,
+      `proxbox.${notificationSettingOf(kind)}`,
     ),
   ];
   try {

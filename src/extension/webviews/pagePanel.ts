@@ -5,6 +5,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import { pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
+import { parseWire, wireName } from '../../contract/wireNames.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { PageDiffer } from '../../ui/pages/pageDiffer.ts';
 import { watchPage } from '../../ui/pages/pageUpdates.ts';
@@ -18,11 +19,11 @@ import { tabIcon } from './tabIcon.ts';
 /** Connects a page to the webview panel that displays it. */
 
 /** The state that a webview saves. `about` is the page key. */
-const savedStateSchema = z.object({ about: z.string().max(2_000) });
+const savedStateSchema = z.object({ pageKey: wireName('about', z.string().max(2_000)) });
 
 /** Returns the page key from a restored webview's state, or an empty string if the state is invalid. */
 export function restoredPageKey(state: unknown): string {
-  return savedStateSchema.safeParse(state).data?.about ?? '';
+  return parseWire(savedStateSchema, state).data?.pageKey ?? '';
 }
 
 /**

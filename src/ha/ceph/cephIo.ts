@@ -83,7 +83,7 @@ export class CephIo {
 
   /** Like {@link afterFailure}, but ignores health checks that this version cannot interpret. */
   redundancyAfterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
-    if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
+    if (storage.isExternal === true) return { io: 'continues', reason: externalCaveat(storage) };
     const bestCase = this.#verdictAfterLoss(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
     const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>

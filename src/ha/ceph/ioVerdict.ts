@@ -4,19 +4,19 @@ import { cephMessages } from './cephMessages.ts';
 /** The result of predicting whether I/O on a Ceph storage continues, and helpers to build it. */
 
 /**
- * Whether I/O continues. `why` explains a result other than `continues`. For `continues`, it is an optional caveat.
+ * Whether I/O continues. `reason` explains a result other than `continues`. For `continues`, it is an optional caveat.
  */
 export interface IoVerdict {
   readonly io: CephPrediction['io'];
-  readonly why: string | null;
+  readonly reason: string | null;
   /** For `unsafe`: the chance that I/O blocks, if that depends on where the placement groups are stored. */
   readonly blockChance?: number | undefined;
 }
 
-export const ioContinues: IoVerdict = { io: 'continues', why: null };
+export const ioContinues: IoVerdict = { io: 'continues', reason: null };
 
 export function blockingVerdict(reason: string): IoVerdict {
-  return { io: 'blocks', why: reason };
+  return { io: 'blocks', reason };
 }
 
 /** I/O is treated as certain to block if the probability that no placement group is affected is below this. */
@@ -38,7 +38,7 @@ export function verdictForBlockChance(
   if (chanceOfNone < negligibleChance) return blockingVerdict(certainBlockReason);
   const blockChance = Math.round((1 - chanceOfNone) * 1_000) / 1_000;
   const format = isLikely(blockChance) ? cephMessages.probablyBlocks : cephMessages.mayBlock;
-  return { io: 'unsafe', why: format({ pool }), blockChance };
+  return { io: 'unsafe', reason: format({ pool }), blockChance };
 }
 
 function isLikely(chance: number | undefined): boolean {
@@ -47,7 +47,9 @@ function isLikely(chance: number | undefined): boolean {
 
 /** Returns the distinct reasons of the storages with one of these results. */
 export function reasonsFor(ceph: CephPrediction | null, ...results: IoVerdict['io'][]): string[] {
-  return [...new Set(ceph?.storages.flatMap(({ io, why }) => (results.includes(io) ? (why ?? []) : [])))];
+  return [
+    ...new Set(ceph?.storages.flatMap(({ io, reason }) => (results.includes(io) ? (reason ?? []) : []))),
+  ];
 }
 
 /** Whether I/O will block or will probably block. */
@@ -62,7 +64,7 @@ export function expectedBlockReasons(ceph: CephPrediction | null): string[] {
 }
 
 export function unknownVerdict(reason: string): IoVerdict {
-  return { io: 'unknown', why: reason };
+  return { io: 'unknown', reason };
 }
 
 /** Returns an `unknown` verdict for Ceph data that is missing. Appends the error if its request failed. */

@@ -130,7 +130,7 @@ export class PoolIo {
     if (pgs.recovering === 0 && expectedDegraded >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };
     // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
-    const recovering: IoVerdict = { io: 'unsafe', why: cephMessages.recoveryUnfinished(params) };
+    const recovering: IoVerdict = { io: 'unsafe', reason: cephMessages.recoveryUnfinished(params) };
     if (pgs.undersizedRecovering === 0) return recovering;
     // Ceph counts these groups for the whole cluster, so the pool is assumed to have its share of them.
     const count = (pgs.undersizedRecovering * (pool.pgCount ?? 1)) / pgs.total;

@@ -3,7 +3,7 @@ import { nodeChoice } from '../placement.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { affinityBlockers, availableNodes, nodesBySid } from './affinityBlockers.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titleFields } from './finding.ts';
+import { type Finding, findingId, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel } from './ruleAnalysis.ts';
@@ -37,8 +37,8 @@ export function findAffinityViolations(
         .map(([node, sids]) => {
           const reason = explainBlockedFix(sids, snapshot, analysis, nodeBySid);
           return {
-            id: `apart-together/${rule.id}/${node}`,
-            code: 'apart-together',
+            id: findingId('negative-affinity-violated', rule.id, node),
+            code: 'negative-affinity-violated',
             severity: 'warning',
             ...titleFields(
               checkMessages.separationViolatedTitle.message({
@@ -73,8 +73,8 @@ export function findAffinityViolations(
         : checkMessages.colocationViolated({ placements });
     return [
       {
-        id: `together-split/${rule.id}`,
-        code: 'together-split',
+        id: findingId('positive-affinity-violated', rule.id),
+        code: 'positive-affinity-violated',
         severity: 'warning',
         ...titleFields(checkMessages.colocationViolatedTitle.message({ rule: label, count: byNode.size })),
         explanation: joinSentences(summary, reason),

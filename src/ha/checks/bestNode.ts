@@ -31,11 +31,11 @@ export function findMisplacedResources(
   const isStable =
     stableSinceMs !== null && nowMs - stableSinceMs >= minStableMs && moving.size === 0 && settled.length > 0;
   const isDisarmed = cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming';
-  if (!isStable || isDisarmed || compiled.nodes.size === 0) return { findings: [], unknowns: [] };
+  if (!isStable || isDisarmed || compiled.nodes.size === 0) return { findings: [], missingInputs: [] };
   if (nodes.some(({ online, haState }) => online === true && haState === null))
     return {
       findings: [],
-      unknowns: [missingDataMessages.bestNodeNotChecked()],
+      missingInputs: [missingDataMessages.bestNodeNotChecked()],
     };
 
   const usableNodes = nodes
@@ -82,6 +82,7 @@ export function findMisplacedResources(
       },
     ];
   });
-  const unknowns = unreportedCount === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreportedCount })];
-  return { findings, unknowns };
+  const missingInputs =
+    unreportedCount === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreportedCount })];
+  return { findings, missingInputs };
 }

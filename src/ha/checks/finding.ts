@@ -3,17 +3,14 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 
 /** Types and helpers for the findings of the HA configuration checks. */
 
-/**
- * The kinds of problem that the HA configuration checks report. `apart-together` is a violated negative affinity
- * rule, `together-split` a violated positive one, and `disarmed-long` means that HA has been disarmed for too long.
- */
+/** The kinds of problem that the HA configuration checks report. */
 export const findingCodes = [
   'outside-strict-nodes',
-  'apart-together',
-  'together-split',
+  'negative-affinity-violated',
+  'positive-affinity-violated',
   'not-on-best-node',
   'rule-infeasible',
-  'rule-refused',
+  'rule-rejected',
   'single-node-strict',
   'unknown-node',
   'unknown-guest',
@@ -21,7 +18,7 @@ export const findingCodes = [
   'not-an-ha-resource',
   'unmanaged-guests',
   'two-votes',
-  'disarmed-long',
+  'disarmed-too-long',
   'not-checked',
 ] as const;
 export type FindingCode = (typeof findingCodes)[number];
@@ -74,7 +71,7 @@ export interface FindingsInput {
 /** The findings of one group of checks, and the reasons (as sentences) why some could not run. */
 export interface CheckResult {
   readonly findings: readonly Finding[];
-  readonly unknowns: readonly string[];
+  readonly missingInputs: readonly string[];
 }
 
 /** Returns subjects in which the omitted kinds are empty. */
@@ -85,4 +82,17 @@ export function subjectsOf(subjects: Partial<FindingSubjects>): FindingSubjects 
 /** Returns a finding's title together with its parameters. */
 export function titleFields({ text, params }: Message): Pick<Finding, 'title' | 'params'> {
   return { title: text, params };
+}
+
+/** Acknowledgments store the IDs of findings, so these keep the code that they had in version 0.2.0. */
+const releasedIdPrefixes: { readonly [Code in FindingCode]?: string } = {
+  'negative-affinity-violated': 'apart-together',
+  'positive-affinity-violated': 'together-split',
+  'disarmed-too-long': 'disarmed-long',
+  'rule-rejected': 'rule-refused',
+};
+
+/** Returns the ID of a finding about these objects. */
+export function findingId(code: FindingCode, ...names: readonly string[]): string {
+  return [releasedIdPrefixes[code] ?? code, ...names].join('/');
 }

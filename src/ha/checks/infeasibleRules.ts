@@ -3,7 +3,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { type ClusterSnapshot, isRejected } from '../prediction/clusterSnapshot.ts';
 import type { RuleCheck } from '../rules/checkRules.ts';
 import { checkMessages } from './checkMessages.ts';
-import { type Finding, subjectsOf, titleFields } from './finding.ts';
+import { type Finding, findingId, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import { type RuleAnalysis, ruleSubject } from './ruleAnalysis.ts';
 
@@ -68,8 +68,8 @@ export function reportInfeasibleRules(snapshot: ClusterSnapshot, { conflicts }: 
     ...conflictFindings,
     ...others.map(
       ([name, text]): Finding => ({
-        id: `rule-refused/${name}`,
-        code: 'rule-refused',
+        id: findingId('rule-rejected', name),
+        code: 'rule-rejected',
         severity: 'warning',
         ...titleFields(checkMessages.ruleRejectedTitle.message({ rule: sanitizeName(name) })),
         explanation: joinSentences(checkMessages.rulesIgnored({ count: 1 }), quoteProxmoxError(text)),

@@ -32,10 +32,10 @@ export function describeMissingPrivilege(missing: MissingPrivilege): string {
 
 /** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */
 export function missingPrivilegeFor(
-  { missingRights }: Pick<Cluster, 'missingRights'>,
+  { missingReadPrivileges }: Pick<Cluster, 'missingReadPrivileges'>,
   part: HiddenDataKind,
 ): MissingPrivilege | null {
-  return missingRights?.find((missing) => missing.part === part) ?? null;
+  return missingReadPrivileges?.find((missing) => missing.part === part) ?? null;
 }
 
 /**
@@ -43,7 +43,7 @@ export function missingPrivilegeFor(
  * hidden.
  */
 export function explainHiddenData(
-  cluster: Pick<Cluster, 'missingRights'>,
+  cluster: Pick<Cluster, 'missingReadPrivileges'>,
   part: HiddenDataKind,
 ): string | null {
   const missing = missingPrivilegeFor(cluster, part);

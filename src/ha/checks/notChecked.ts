@@ -25,7 +25,7 @@ export function explainMissingSection(name: SectionName, { state, droppedRows }:
       return droppedRows === 0 ? null : dataGapMessages.sectionHasInvalidRows({ section });
     case 'movedToRules':
       return null;
-    case 'notOffered':
+    case 'unsupported':
       // Older Proxmox versions have no rules, and newer ones have no groups.
       return name === 'haRules' || name === 'haGroups'
         ? null

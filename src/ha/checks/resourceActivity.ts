@@ -16,7 +16,7 @@ export interface SettledResource {
 export interface ResourceActivity {
   readonly settled: readonly SettledResource[];
   readonly moving: ReadonlySet<string>;
-  readonly unknowns: CheckResult['unknowns'];
+  readonly missingInputs: CheckResult['missingInputs'];
 }
 
 /** Resource states in which the HA manager has no pending action. */
@@ -76,7 +76,7 @@ export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
   return {
     settled,
     moving,
-    unknowns: [
+    missingInputs: [
       ...(unreportedCount === 0
         ? []
         : [missingDataMessages.resourceStateOrNodeMissing({ count: unreportedCount })]),

@@ -22,7 +22,7 @@ export interface RuleAnalysis {
   /** Resources whose placement cannot be checked, because a rule that affects them is not understood. */
   readonly unpredictableSids: ReadonlySet<string>;
   /** Sentences that describe the rules that are not understood. */
-  readonly unknowns: readonly string[];
+  readonly missingInputs: readonly string[];
 }
 
 /** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
@@ -61,7 +61,7 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
       snapshot.nodes.map(({ name }) => name),
     ),
     unpredictableSids,
-    unknowns: uninterpretable.flatMap(({ reasons }) => reasons),
+    missingInputs: uninterpretable.flatMap(({ reasons }) => reasons),
   };
 }
 

@@ -45,8 +45,8 @@ export function runChecks(input: FindingsInput): readonly Finding[] {
       ...requiredSections.flatMap((name) => explainMissingSection(name, sections[name]) ?? []),
       ...requiredVisibleData.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
     ];
-    const result = missing.length === 0 ? find() : { findings: [], unknowns: missing };
-    for (const reason of result.unknowns) reasons.add(reason);
+    const result = missing.length === 0 ? find() : { findings: [], missingInputs: missing };
+    for (const reason of result.missingInputs) reasons.add(reason);
     findings.push(...result.findings);
   }
   if (reasons.size > 0) findings.push(notCheckedFinding('some', [...reasons]));
@@ -55,7 +55,7 @@ export function runChecks(input: FindingsInput): readonly Finding[] {
 
 function checkGroups(input: FindingsInput): CheckGroup[] {
   const { snapshot } = input;
-  const toCheckResult = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
+  const toCheckResult = (findings: readonly Finding[]): CheckResult => ({ findings, missingInputs: [] });
   return [
     { requiredSections: ['haStatus'], find: () => checkDisarmedTooLong(input) },
     {
@@ -72,7 +72,11 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
             ...bestNodeResult.findings,
             ...findSingleNodeRestrictions(snapshot, analysis),
           ],
-          unknowns: [...analysis.unknowns, ...activity.unknowns, ...bestNodeResult.unknowns],
+          missingInputs: [
+            ...analysis.missingInputs,
+            ...activity.missingInputs,
+            ...bestNodeResult.missingInputs,
+          ],
         };
       },
     },

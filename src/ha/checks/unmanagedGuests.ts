@@ -7,19 +7,19 @@ import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
 export function findUnmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
-  const emptyResult: CheckResult = { findings: [], unknowns: [] };
+  const emptyResult: CheckResult = { findings: [], missingInputs: [] };
   const usesHa = snapshot.resources.some(
     ({ configured, requestState }) => configured !== false && requestState !== 'ignored',
   );
   if (!usesHa) return emptyResult;
   const running = snapshot.guests.filter(({ status, template }) => status === 'running' && !template);
   const unreportedCount = running.filter(({ haManaged }) => haManaged === 'unknown').length;
-  const unknowns =
+  const missingInputs =
     unreportedCount === 0 ? [] : [missingDataMessages.runningHaMembershipMissing({ count: unreportedCount })];
   const guests = running
     .filter(({ haManaged }) => haManaged === 'notManaged')
     .sort((a, b) => a.vmid - b.vmid);
-  if (guests.length === 0) return { ...emptyResult, unknowns };
+  if (guests.length === 0) return { ...emptyResult, missingInputs };
   const sids = guests.map(sidOf);
   const count = guests.length;
   return {
@@ -41,6 +41,6 @@ export function findUnmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
         }),
       },
     ],
-    unknowns,
+    missingInputs,
   };
 }

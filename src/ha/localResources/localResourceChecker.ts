@@ -38,7 +38,7 @@ export class LocalResourceChecker {
     this.#nodes = nodes.map((node) => toPlacementNode(node, storages));
     this.#nodeByName = new Map(this.#nodes.map((node) => [node.name, node]));
     const nowMs = cluster?.freshness.lastSuccessMs ?? null;
-    this.#failedAtMs = new Map(nodes.map((node) => [node.name, node.lostSinceMs ?? nowMs]));
+    this.#failedAtMs = new Map(nodes.map((node) => [node.name, node.offlineSinceMs ?? nowMs]));
   }
 
   /** Returns the guest of an HA resource. */
@@ -46,7 +46,7 @@ export class LocalResourceChecker {
 
   /** Returns whether a guest's configuration has been loaded. */
   isConfigLoaded(sid: string): boolean {
-    return (this.#guests.get(sid)?.ties ?? null) !== null;
+    return (this.#guests.get(sid)?.localResources ?? null) !== null;
   }
 
   /** Checks whether a guest could start on a node after its current node has failed. */
@@ -80,7 +80,7 @@ export class LocalResourceChecker {
         kind: guest?.kind ?? 'unknown',
         isTemplate: guest?.template ?? false,
         memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
-        requirements: guest?.ties == null ? null : toGuestRequirements(guest.ties),
+        requirements: guest?.localResources == null ? null : toGuestRequirements(guest.localResources),
       },
       source: this.#nodeByName.get(guest?.node ?? null) ?? null,
       target: this.#nodeByName.get(node) ?? { name: node, storages: null },

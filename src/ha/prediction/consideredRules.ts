@@ -65,7 +65,7 @@ export function consideredRules(
               : restricted === null
                 ? { effect: 'unknown', text: explanationMessages.ruleStrictnessMissing(params) }
                 : {
-                    effect: restrictsNodes(group.nodes, restricted, round) ? 'decides' : 'holds',
+                    effect: restrictsNodes(group.nodes, restricted, round) ? 'restricts' : 'satisfied',
                     text: joinSentences(
                       (restricted ? explanationMessages.ruleAllowsOnly : explanationMessages.rulePrefers)(
                         params,
@@ -91,7 +91,7 @@ function effectOf(
   const uncertainty = explainUnpredictable(rule);
   if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
   return {
-    effect: affectsPlacement(rule, round) ? 'decides' : 'holds',
+    effect: affectsPlacement(rule, round) ? 'restricts' : 'satisfied',
     text: ruleText(rule, sid, matchedSids),
   };
 }

@@ -56,18 +56,18 @@ export class DrainMigrations {
    * @param selected the node that HA selects, if there is one.
    */
   withAlternativeTargets(
-    outcome: ResourceOutcome,
+    resource: ResourceOutcome,
     round: SimulatedRound,
     selected?: string,
   ): ResourceOutcome {
-    const { sid, fate, why: reason } = outcome;
+    const { sid, outcome, reason } = resource;
     const others = round.usableNodes.filter(
       (node) => node !== selected && this.#canMigrate(sid, node, round),
     );
-    if (others.length === 0) return outcome;
-    if (fate === 'stuck') this.redirectableSids.add(sid);
+    if (others.length === 0) return resource;
+    if (outcome === 'stuck') this.redirectableSids.add(sid);
     const hint = readinessMessages.otherNodesPossible({ nodes: others.join(', ') });
-    return { ...outcome, why: joinSentences(reason, hint) };
+    return { ...resource, reason: joinSentences(reason, hint) };
   }
 
   /** Returns whether no other node meets the requirements of a guest, so that a drain shuts it down. */

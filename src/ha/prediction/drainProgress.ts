@@ -23,7 +23,7 @@ export function isManagerStatusCurrent({ sections }: Pick<Cluster, 'sections'>):
 
 /** Returns the drain progress of a node in maintenance. Counts that were not reported are `null`. */
 export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainProgress {
-  const unknownCounts = { left: null, underway: null, stuck: null, moved: null };
+  const unknownCounts = { remainingCount: null, migratingCount: null, stuckCount: null, movedCount: null };
   const node = snapshot.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return { state: 'unknown', ...unknownCounts };
   const inMaintenance = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
@@ -35,10 +35,10 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   );
   const remaining = resourcesOnNode.filter((resource) => isActive(resource) === true);
   const counts = {
-    left: isReported ? remaining.length : null,
-    underway: remaining.filter(isMigrating).length,
-    stuck: node.online === true && remaining.length > 0 ? countStuck(snapshot, name, remaining) : 0,
-    moved: isManagerStatusCurrent(snapshot.cluster)
+    remainingCount: isReported ? remaining.length : null,
+    migratingCount: remaining.filter(isMigrating).length,
+    stuckCount: node.online === true && remaining.length > 0 ? countStuck(snapshot, name, remaining) : 0,
+    movedCount: isManagerStatusCurrent(snapshot.cluster)
       ? snapshot.resources.filter(
           ({ maintenanceNode, node: currentNode }) =>
             maintenanceNode === name && currentNode !== null && currentNode !== name,
@@ -47,7 +47,7 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   };
   if (node.online === null) return { state: 'unknown', ...counts };
   if (!node.online)
-    return { state: remaining.length > 0 ? 'lost' : isReported ? 'poweredOff' : 'unknown', ...counts };
+    return { state: remaining.length > 0 ? 'failed' : isReported ? 'poweredOff' : 'unknown', ...counts };
   return { state: remaining.length > 0 ? 'draining' : isReported ? 'drained' : 'unknown', ...counts };
 }
 

@@ -57,23 +57,23 @@ export function evaluateNodes(
   });
 }
 
-type NodeVerdict = Pick<EvaluatedNode, 'verdict' | 'why'>;
+type NodeVerdict = Pick<EvaluatedNode, 'verdict' | 'reason'>;
 
 function explainUnavailable(node: ClusterNode): NodeVerdict | null {
   const inMaintenance = isInMaintenance(node);
-  if (node.online === null) return { verdict: 'unknown', why: explanationMessages.onlineStateMissing() };
+  if (node.online === null) return { verdict: 'unknown', reason: explanationMessages.onlineStateMissing() };
   if (!node.online)
     return {
       verdict: 'excluded',
-      why:
+      reason:
         inMaintenance === true
           ? explanationMessages.nodeOffForMaintenance()
           : explanationMessages.nodeOffline(),
     };
   if (node.haState === 'maintenance')
-    return { verdict: 'excluded', why: explanationMessages.nodeInMaintenance() };
+    return { verdict: 'excluded', reason: explanationMessages.nodeInMaintenance() };
   if (node.haState !== null && node.haState !== 'online')
-    return { verdict: 'excluded', why: explanationMessages.nodeInHaState({ state: node.haState }) };
+    return { verdict: 'excluded', reason: explanationMessages.nodeInHaState({ state: node.haState }) };
   return null;
 }
 
@@ -88,14 +88,14 @@ function evaluateNode(
     const source = findNodeAffinitySource(sources);
     return {
       verdict: 'excluded',
-      why: source === undefined ? explanationMessages.excludedByRules() : source.entry.text,
+      reason: source === undefined ? explanationMessages.excludedByRules() : source.entry.text,
     };
   }
   if (affinity.separate.has(node)) {
     const others = [...(round.rules.apart.get(sid) ?? [])].filter((other) => usesNode(round, other, node));
     return {
       verdict: 'excluded',
-      why: explanationMessages.excludedBySeparation({
+      reason: explanationMessages.excludedBySeparation({
         others: others.join(', '),
         count: others.length,
         rule: separationRuleLabel(sources),
@@ -109,7 +109,7 @@ function evaluateNode(
     const preferredNodes = choice.preferred.join(', ');
     return {
       verdict: 'lower',
-      why:
+      reason:
         ownPriority === null || ownPriority < 0
           ? explanationMessages.otherNodesPreferred({ rule, nodes: preferredNodes })
           : explanationMessages.lowerPriority({ rule, priority: ownPriority, nodes: preferredNodes }),
@@ -122,10 +122,10 @@ function evaluateNode(
     );
     return {
       verdict: 'lower',
-      why: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),
+      reason: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),
     };
   }
-  return { verdict: 'candidate', why: explanationMessages.eligible() };
+  return { verdict: 'candidate', reason: explanationMessages.eligible() };
 }
 
 /** Returns the node affinity rule or group that applies to a resource. */

@@ -10,7 +10,7 @@ import { readinessMessages } from './readinessMessages.ts';
 import { powerOffConcerns } from './storageOutage.ts';
 import { lowMemoryWarning } from './targetLoads.ts';
 
-type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
+type ReadinessFacts = Omit<MaintenanceReadiness, 'verdict' | 'reasons'>;
 
 /**
  * Decides whether a node is ready for maintenance and lists the problems, most severe first. Missing data never
@@ -23,15 +23,15 @@ export function evaluateReadiness(
   { cluster, guests, resources: haResources }: ClusterSnapshot,
   isComplete: boolean,
   { risks, redirectableSids }: Pick<DrainMigrations, 'risks' | 'redirectableSids'>,
-): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
-  const { node, quorum, resources, staying, targets, drain } = facts;
+): Pick<MaintenanceReadiness, 'verdict' | 'reasons'> {
+  const { node, quorum, resources, remainingGuests: staying, targets, drain } = facts;
   const blockers: string[] = [];
   const uncertainties: string[] = [];
   const warnings: string[] = [];
-  const withOutcome = (outcome: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
-    resources.filter((resource) => resource.fate === outcome);
+  const withOutcome = (outcome: ResourceOutcome['outcome']): readonly ResourceOutcome[] =>
+    resources.filter((resource) => resource.outcome === outcome);
 
-  if (quorum.holds === false)
+  if (quorum.remainsQuorate === false)
     blockers.push(
       cluster.mode === 'standalone'
         ? readinessMessages.standalone({ node })
@@ -46,7 +46,7 @@ export function evaluateReadiness(
   const storage = powerOffConcerns({ cluster }, node, facts);
   blockers.push(...storage.blockers);
   uncertainties.push(...storage.uncertainties);
-  for (const { sid, why: reason } of withOutcome('stuck')) {
+  for (const { sid, reason } of withOutcome('stuck')) {
     // Once the node is in maintenance mode, HA keeps retrying its own target.
     if (redirectableSids.has(sid) && drain.state === 'inUse')
       warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
@@ -56,17 +56,19 @@ export function evaluateReadiness(
   const waiting = withOutcome('waits');
   if (waiting.length > 0)
     blockers.push(
-      readinessMessages.resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.why ?? '' }).trim(),
+      readinessMessages
+        .resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.reason ?? '' })
+        .trim(),
     );
   else if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming')
     blockers.push(readinessMessages.disarmed());
-  if (drain.state === 'lost') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
+  if (drain.state === 'failed') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
 
-  if (quorum.holds === null) uncertainties.push(failoverStepMessages.quorumUnknown());
+  if (quorum.remainsQuorate === null) uncertainties.push(failoverStepMessages.quorumUnknown());
   const unknown = withOutcome('unknown');
   if (unknown.length > 0)
     uncertainties.push(
-      readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.why ?? '' }).trim(),
+      readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.reason ?? '' }).trim(),
     );
 
   if (staying.length > 0) warnings.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
@@ -77,13 +79,13 @@ export function evaluateReadiness(
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
       warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
   for (const target of targets) if (hasMemoryShortage(target)) warnings.push(lowMemoryWarning(target.node));
-  if (quorum.holds === true && quorum.marginAfter === 0)
+  if (quorum.remainsQuorate === true && quorum.marginAfter === 0)
     warnings.push(readinessMessages.noSpareVotes({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')
     warnings.push(readinessMessages.isMaster({ node }));
 
   return {
-    answer:
+    verdict:
       blockers.length > 0
         ? 'blocked'
         : uncertainties.length > 0 || !isComplete

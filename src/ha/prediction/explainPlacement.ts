@@ -35,7 +35,7 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   };
   const { cluster } = snapshot;
   const inputCaveats = missingOrStaleInputs(snapshot);
-  const unknowns = [...inputCaveats, ...nodeChoiceCaveats(snapshot)];
+  const missingInputs = [...inputCaveats, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
   const nodeCandidates = findCandidates(round, sid);
@@ -53,14 +53,14 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   if (resource !== undefined && isIgnored(resource))
     return {
       ...base,
-      answer: explanationMessages.ignored({ sid }),
+      summary: explanationMessages.ignored({ sid }),
       movement: 'stays',
-      outlook: [],
-      best: null,
+      moveConditions: [],
+      bestNode: null,
       rules: sources.map(({ entry }) => entry),
       nodes: [],
-      isExact: unknowns.length === 0,
-      unknowns,
+      isExact: missingInputs.length === 0,
+      missingInputs,
     };
   if (resource === undefined || nodeCandidates === null || isUnpredictable || areRulesMissing) {
     const reason =
@@ -73,36 +73,36 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
             : explanationMessages.stateMissing({ sid });
     return {
       ...base,
-      answer: reason,
+      summary: reason,
       movement: 'unknown',
-      outlook: [],
-      best: null,
+      moveConditions: [],
+      bestNode: null,
       rules: sources.map(({ entry }) => entry),
       nodes: [],
       isExact: false,
-      unknowns,
+      missingInputs,
     };
   }
   const facts: PlacementFacts = { snapshot, round, resource, nodeCandidates, sources };
   const best = bestNode(facts);
   if (best.isUnknown)
-    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: nodeCandidates.candidates.join(', ') }));
-  const { answer, movement, outlook } = predictMovement(facts);
+    missingInputs.push(explanationMessages.bestNodeUnknown({ nodes: nodeCandidates.candidates.join(', ') }));
+  const { summary, movement, moveConditions } = predictMovement(facts);
   return {
     ...base,
     // Missing data could prevent or require a move, so the movement is unknown.
     ...(inputCaveats.length > 0
       ? {
-          answer: explanationMessages.basedOnPartialData({ explanation: answer }),
+          summary: explanationMessages.basedOnPartialData({ explanation: summary }),
           movement: 'unknown',
-          outlook: [],
+          moveConditions: [],
         }
-      : { answer, movement, outlook }),
-    best: best.node,
+      : { summary, movement, moveConditions }),
+    bestNode: best.node,
     rules: sources.map(({ entry }) => entry),
     nodes: evaluateNodes(snapshot, round, sid, nodeCandidates, sources),
-    isExact: unknowns.length === 0,
-    unknowns,
+    isExact: missingInputs.length === 0,
+    missingInputs,
   };
 }
 
@@ -133,25 +133,25 @@ function bestNode({ snapshot, round, resource: { sid }, nodeCandidates }: Placem
   return { node, isUnknown: false };
 }
 
-type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
+type Movement = Pick<PlacementExplanation, 'summary' | 'movement' | 'moveConditions'>;
 
 function predictMovement(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
   const params = { sid, node: node ?? '' };
-  const staysInPlace = (answer: string, ...outlook: string[]): Movement => ({
-    answer,
+  const staysInPlace = (summary: string, ...moveConditions: string[]): Movement => ({
+    summary,
     movement: 'stays',
-    outlook,
+    moveConditions,
   });
   if (isMigrating(resource))
     return {
-      answer:
+      summary:
         resource.target === null
           ? explanationMessages.migratingToUnknownNode(params)
           : explanationMessages.migrating({ ...params, target: resource.target }),
       movement: 'moves',
-      outlook: [],
+      moveConditions: [],
     };
   switch (crmState) {
     case 'error':
@@ -163,9 +163,9 @@ function predictMovement(facts: PlacementFacts): Movement {
       return staysInPlace(explanationMessages.stopped(params), describeStoppedResource(resource));
     case 'fence':
       return {
-        answer: explanationMessages.awaitingFence(params),
+        summary: explanationMessages.awaitingFence(params),
         movement: 'later',
-        outlook: [],
+        moveConditions: [],
       };
     case 'recovery':
       return recoveryMovement(facts);
@@ -173,25 +173,26 @@ function predictMovement(facts: PlacementFacts): Movement {
   }
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
     return resource.requestState === null
-      ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
+      ? { summary: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', moveConditions: [] }
       : staysInPlace(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = explainCurrentNode(facts);
   const blocker = movementBlocker(snapshot);
-  if (blocker !== null) return { answer: reason, movement: blocker.movement, outlook: [blocker.text] };
+  if (blocker !== null)
+    return { summary: reason, movement: blocker.movement, moveConditions: [blocker.text] };
   const { round: stableRound } = simulateUntilStable(snapshot);
   const target = stableRound.records[sid]?.node ?? null;
-  const outlook = target === node ? futureMoves(facts) : [];
-  if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
-    return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
+  const moveConditions = target === node ? futureMoves(facts) : [];
+  if ((target !== node || moveConditions.length > 0) && dependsOnFailback(facts))
+    return { summary: reason, movement: 'unknown', moveConditions: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
     const { isPossible, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
     if (isPossible === false)
       return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: moveReason }));
     const nodes = loadDependentTargets(facts, stableRound);
     return {
-      answer: reason,
+      summary: reason,
       movement: 'moves',
-      outlook: [
+      moveConditions: [
         nodes === null
           ? explanationMessages.movesSoon({ node: target })
           : explanationMessages.movesSoonToCandidate({ nodes }),
@@ -199,7 +200,7 @@ function predictMovement(facts: PlacementFacts): Movement {
       ],
     };
   }
-  return { answer: reason, movement: outlook.length > 0 ? 'later' : 'stays', outlook };
+  return { summary: reason, movement: moveConditions.length > 0 ? 'later' : 'stays', moveConditions };
 }
 
 /** Describes how HA treats a stopped resource. A disabled one is not even recovered (ha-manager, option `state`). */
@@ -240,17 +241,17 @@ function recoveryMovement({
 }: PlacementFacts): Movement {
   return nodeCandidates.candidates.length === 0
     ? {
-        answer: explanationMessages.noEligibleNode({
+        summary: explanationMessages.noEligibleNode({
           sid,
           reason: explainNoEligibleNode(snapshot, sid, round),
         }),
         movement: 'later',
-        outlook: [explanationMessages.retryOutlook()],
+        moveConditions: [explanationMessages.retryOutlook()],
       }
     : {
-        answer: explanationMessages.recovering({ sid, node: node ?? '' }),
+        summary: explanationMessages.recovering({ sid, node: node ?? '' }),
         movement: 'moves',
-        outlook: [],
+        moveConditions: [],
       };
 }
 
@@ -318,12 +319,12 @@ function explainCurrentNode({ snapshot, round, resource, nodeCandidates, sources
 function futureMoves(facts: PlacementFacts): string[] {
   const { snapshot, round, resource, nodeCandidates } = facts;
   const { sid, node: currentNode } = resource;
-  const outlook: string[] = [];
+  const moveConditions: string[] = [];
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
     if (round.usableNodes.includes(node.name) || node.name === currentNode) continue;
     const { round: after } = simulateUntilStable(withNodeOnline(snapshot, node.name));
     if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
-    outlook.push(
+    moveConditions.push(
       isInMaintenance(node) === true
         ? explanationMessages.movesAfterMaintenance({ node: node.name })
         : explanationMessages.movesWhenOnline({ node: node.name }),
@@ -334,8 +335,8 @@ function futureMoves(facts: PlacementFacts): string[] {
     reportedFailback(resource, snapshot.groups) === false &&
     !nodeCandidates.candidates.includes(currentNode)
   )
-    outlook.push(explanationMessages.movesOnlyManually());
-  return outlook;
+    moveConditions.push(explanationMessages.movesOnlyManually());
+  return moveConditions;
 }
 
 /** Returns the snapshot with the given node back in service. */

@@ -6,10 +6,10 @@ export const failingOutcomes = [
   'fails',
   'down',
   'waits',
-] as const satisfies ResourceOutcome['fate'][];
+] as const satisfies ResourceOutcome['outcome'][];
 export type FailingOutcome = (typeof failingOutcomes)[number];
 
 /** Whether an HA resource with this outcome stays down. An unknown outcome is neither failing nor safe. */
-export function isFailingOutcome(outcome: ResourceOutcome['fate']): outcome is FailingOutcome {
+export function isFailingOutcome(outcome: ResourceOutcome['outcome']): outcome is FailingOutcome {
   return failingOutcomes.some((failing) => failing === outcome);
 }

@@ -42,39 +42,39 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
   const { outcomes, isStable, ignoredRules } = predictOutcomes(snapshot, node, migrations);
   if (!isStable) inputCaveats.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
-  if (quorum.holds === null) inputCaveats.push(missingDataMessages.votesIncomplete());
+  if (quorum.remainsQuorate === null) inputCaveats.push(missingDataMessages.votesIncomplete());
   const remainingGuests = findRemainingGuests(snapshot, node, outcomes);
   // A drain also migrates the guests that HA leaves behind.
   const departingGuests = [
-    ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectableSids.has(sid)),
+    ...outcomes.filter(({ sid, outcome }) => outcome === 'moves' || migrations.redirectableSids.has(sid)),
     ...remainingGuests.filter(({ sid }) => !migrations.isImmovable(sid)),
   ];
   const migrated = new Set(
     drainBlocker(snapshot, node) === null ? departingGuests.map(({ sid }) => sid) : [],
   );
   const outage = createOutagePredictor(snapshot)([node], migrated);
-  const unknowns = [
+  const missingInputs = [
     ...inputCaveats,
     ...outage.caveats,
     ...nodeChoiceCaveats(snapshot),
     ...startCaveats(outcomes, localResources),
   ];
   if (migrations.risks.length > 0)
-    unknowns.push(readinessMessages.migrationsAtRisk({ count: migrations.risks.length }));
-  const affected = outcomes.filter(({ fate: outcome }) => outcome !== 'stays');
+    missingInputs.push(readinessMessages.migrationsAtRisk({ count: migrations.risks.length }));
+  const affected = outcomes.filter(({ outcome }) => outcome !== 'stays');
   const facts = {
     cluster: snapshot.cluster.key,
     node,
-    isExact: unknowns.length === 0,
-    unknowns,
+    isExact: missingInputs.length === 0,
+    missingInputs,
     drain: drainProgress(snapshot, node),
     quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
     resources: affected,
-    staying: remainingGuests,
+    remainingGuests,
     ceph: outage.ceph,
     frozen: outage.frozen,
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
-    brokenRules: affected.some(({ fate: outcome }) => outcome === 'waits' || outcome === 'unknown')
+    brokenRules: affected.some(({ outcome }) => outcome === 'waits' || outcome === 'unknown')
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
@@ -117,29 +117,29 @@ function predictOutcomes(
       const base = { sid, name, from, to: null };
       const isOnNode = from === node;
       const isBusy = isActive(resource);
-      if (from === null) return { ...base, fate: 'unknown', why: predictionMessages.nodeMissing() };
+      if (from === null) return { ...base, outcome: 'unknown', reason: predictionMessages.nodeMissing() };
       if (isBusy === null && isOnNode)
-        return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
+        return { ...base, outcome: 'unknown', reason: predictionMessages.stateMissing() };
       if (isMigrating(resource) && isOnNode && round.records[sid]?.node === node)
-        return { ...base, fate: 'moves', why: readinessMessages.alreadyMigrating() };
+        return { ...base, outcome: 'moves', reason: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
-        return { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
+        return { ...base, outcome: 'stays', reason: isOnNode ? explainNotMoved(resource) : null };
       if (unpredictableSids.has(sid) && isOnNode)
-        return { ...base, fate: 'unknown', why: predictionMessages.ruleNotSupported() };
+        return { ...base, outcome: 'unknown', reason: predictionMessages.ruleNotSupported() };
       if (isOnNode && resource.requestState === null)
-        return { ...base, fate: 'unknown', why: predictionMessages.requestStateMissing() };
+        return { ...base, outcome: 'unknown', reason: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isOnNode && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
           ? migrations.withAlternativeTargets(
-              { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) },
+              { ...base, outcome: 'stuck', reason: explainNoEligibleNode(snapshot, sid, round) },
               round,
             )
-          : { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
+          : { ...base, outcome: 'stays', reason: isOnNode ? explainNotMoved(resource) : null };
       if (!isOnNode && round.reported.sidsWithUnknownFailback.has(sid))
-        return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
+        return { ...base, outcome: 'unknown', reason: predictionMessages.failbackMissing() };
       const reason = isOnNode ? describeMigration(resource) : readinessMessages.movesToSatisfyRules();
-      const moving: ResourceOutcome = { ...base, fate: 'moves', to, why: reason };
+      const moving: ResourceOutcome = { ...base, outcome: 'moves', to, reason };
       return isMigrating(resource)
         ? moving
         : migrations.predict(moving, to, round, isOnNode ? 'stuck' : 'stays');
@@ -151,35 +151,37 @@ function predictOutcomes(
 function drainBlocker(
   snapshot: ClusterSnapshot,
   name: string,
-): { readonly fate: 'waits' | 'unknown'; readonly why: string } | null {
+): { readonly outcome: 'waits' | 'unknown'; readonly reason: string } | null {
   const { cluster, nodes } = snapshot;
   const { quorum, fencing } = cluster;
-  if (quorum.state === 'notQuorate') return { fate: 'waits', why: readinessMessages.noQuorumToMove() };
-  if (quorum.state !== 'quorate') return { fate: 'unknown', why: readinessMessages.quorumStateUnknown() };
+  if (quorum.state === 'notQuorate') return { outcome: 'waits', reason: readinessMessages.noQuorumToMove() };
+  if (quorum.state !== 'quorate')
+    return { outcome: 'unknown', reason: readinessMessages.quorumStateUnknown() };
   if (fencing.state === 'disarmed' || fencing.state === 'disarming')
     return {
-      fate: 'waits',
-      why: readinessMessages.disarmed(),
+      outcome: 'waits',
+      reason: readinessMessages.disarmed(),
     };
   const node = nodes.find((candidate) => candidate.name === name);
-  if (node === undefined) return { fate: 'unknown', why: missingDataMessages.nodeNotFound({ node: name }) };
+  if (node === undefined)
+    return { outcome: 'unknown', reason: missingDataMessages.nodeNotFound({ node: name }) };
   if (node.online === null)
-    return { fate: 'unknown', why: readinessMessages.onlineStateMissing({ node: name }) };
-  if (!node.online) return { fate: 'waits', why: readinessMessages.nodeOffline({ node: name }) };
+    return { outcome: 'unknown', reason: readinessMessages.onlineStateMissing({ node: name }) };
+  if (!node.online) return { outcome: 'waits', reason: readinessMessages.nodeOffline({ node: name }) };
   if (isPlacementConfigMissing(snapshot))
-    return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
+    return { outcome: 'unknown', reason: predictionMessages.rulesNotLoaded() };
   return null;
 }
 
 function blockedOutcome(
   resource: HaResource,
   node: string,
-  { fate: outcome, why: reason }: { readonly fate: 'waits' | 'unknown'; readonly why: string },
+  { outcome, reason }: { readonly outcome: 'waits' | 'unknown'; readonly reason: string },
 ): ResourceOutcome {
   const { sid, name, node: from } = resource;
   return (from === node || from === null) && isActive(resource) !== false
-    ? { sid, name, from, fate: outcome, to: null, why: reason }
-    : { sid, name, from, fate: 'stays', to: null, why: null };
+    ? { sid, name, from, outcome, to: null, reason }
+    : { sid, name, from, outcome: 'stays', to: null, reason: null };
 }
 
 function isRequestedToRun({ requestState }: HaResource): boolean {
@@ -229,9 +231,9 @@ function findRemainingGuests(
       const ownOutcome = outcomeBySid.get(sid);
       const base = { sid, name: guest.name };
       if (ownOutcome !== undefined)
-        return ownOutcome.fate === 'stays' ? [{ ...base, why: ownOutcome.why }] : [];
-      if (guest.haManaged === 'notManaged') return [{ ...base, why: readinessMessages.notManaged() }];
-      return [{ ...base, why: readinessMessages.managementUnknown() }];
+        return ownOutcome.outcome === 'stays' ? [{ ...base, reason: ownOutcome.reason }] : [];
+      if (guest.haManaged === 'notManaged') return [{ ...base, reason: readinessMessages.notManaged() }];
+      return [{ ...base, reason: readinessMessages.managementUnknown() }];
     })
     .sort((a, b) => compareCodeUnits(a.sid, b.sid));
 }

@@ -1,8 +1,12 @@
 import type { TargetNode } from '../../contract/model/whatIf.ts';
 
 /** Returns whether a node runs out of memory if every incoming VM uses its full allocation. */
-export function hasMemoryShortage({ arriving, afterBytes, maxBytes }: TargetNode): boolean {
+export function hasMemoryShortage({ incomingCount, afterBytes, maxBytes }: TargetNode): boolean {
   return (
-    arriving !== null && arriving > 0 && afterBytes !== null && maxBytes !== null && afterBytes > maxBytes
+    incomingCount !== null &&
+    incomingCount > 0 &&
+    afterBytes !== null &&
+    maxBytes !== null &&
+    afterBytes > maxBytes
   );
 }

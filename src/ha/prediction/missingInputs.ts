@@ -39,9 +39,9 @@ export function missingOrStaleInputs(snapshot: ClusterSnapshot): string[] {
 /** Lists the missing or inconsistent inputs, regardless of the snapshot's age. */
 export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
   const { cluster, nodes, resources } = snapshot;
-  const unknowns: string[] = [];
+  const missingInputs: string[] = [];
   const add = (isMissing: boolean, text: string): void => {
-    if (isMissing) unknowns.push(text);
+    if (isMissing) missingInputs.push(text);
   };
   for (const section of ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'] as const) {
     const reason = explainMissingSection(section, cluster.sections[section]);
@@ -66,10 +66,12 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
   );
   const isQuorate = cluster.quorum.state === 'quorate';
   add(
-    resources.length > 0 && isQuorate && cluster.master.state === 'silent',
+    resources.length > 0 && isQuorate && cluster.master.state === 'unresponsive',
     missingDataMessages.masterUnresponsive(),
   );
-  const unresponsiveNodes = nodes.filter(({ online, lrm }) => online === true && lrm?.state === 'silent');
+  const unresponsiveNodes = nodes.filter(
+    ({ online, lrm }) => online === true && lrm?.state === 'unresponsive',
+  );
   add(
     resources.length > 0 && isQuorate && unresponsiveNodes.length > 0,
     missingDataMessages.lrmUnresponsive({ nodes: unresponsiveNodes.map(({ name }) => name).join(', ') }),
@@ -85,12 +87,12 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
       nodes: unrecognized.map(({ name }) => sanitizeName(name)).join(', '),
     }),
   );
-  unknowns.push(...unknownNodeCaveats(snapshot));
+  missingInputs.push(...unknownNodeCaveats(snapshot));
   add(
-    snapshot.rules.some(({ disabled, conflictsTold }) => !disabled && conflictsTold === false),
+    snapshot.rules.some(({ disabled, reportsConflicts }) => !disabled && reportsConflicts === false),
     missingDataMessages.ruleConflictsMissing(),
   );
-  return [...unknowns, ...ruleCaveats(snapshot)];
+  return [...missingInputs, ...ruleCaveats(snapshot)];
 }
 
 /** The node states of the HA manager (`node_status`). */

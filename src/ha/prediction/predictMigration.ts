@@ -16,14 +16,18 @@ export function predictMigration(
   blockedOutcome: 'stays' | 'stuck',
 ): ResourceOutcome {
   if (isPossible === true)
-    return { ...outcome, to, why: appendNotes(outcome.why, [...warnings.map(({ text }) => text), ...notes]) };
+    return {
+      ...outcome,
+      to,
+      reason: appendNotes(outcome.reason, [...warnings.map(({ text }) => text), ...notes]),
+    };
   const reason = (isPossible === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: verdictReason,
   });
   return isPossible === null
-    ? { ...outcome, fate: 'unknown', to, why: reason }
-    : { ...outcome, fate: blockedOutcome, to: null, why: reason };
+    ? { ...outcome, outcome: 'unknown', to, reason }
+    : { ...outcome, outcome: blockedOutcome, to: null, reason };
 }
 
 /** Appends notes to a reason. Returns `null` if both are empty. */

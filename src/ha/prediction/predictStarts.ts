@@ -15,11 +15,11 @@ export function predictStarts(
   { outcomes, round }: Pick<RecoveryPlacement, 'outcomes' | 'round'>,
   localResources: LocalResourceChecker,
 ): ResourceOutcome[] {
-  return outcomes.map((outcome) => {
-    const { fate, to } = outcome;
-    if (to === null) return outcome;
-    if (fate === 'moves') return predictMigration(outcome, to, localResources.move(outcome.sid, to), 'stays');
-    return fate === 'recovers' ? predictStart(outcome, to, round, localResources) : outcome;
+  return outcomes.map((resource) => {
+    const { sid, outcome, to } = resource;
+    if (to === null) return resource;
+    if (outcome === 'moves') return predictMigration(resource, to, localResources.move(sid, to), 'stays');
+    return outcome === 'recovers' ? predictStart(resource, to, round, localResources) : resource;
   });
 }
 
@@ -48,8 +48,8 @@ function predictStart(
             .trimEnd();
     if (isPossible === true) {
       const lossMs = localResources.dataLossMs(sid, to);
-      const loss = lossMs === null ? {} : { dataLossS: lossMs / 1000 };
-      return { ...outcome, to, why: appendNotes(previousFailure, notes), ...loss };
+      const loss = lossMs === null ? {} : { dataLossSeconds: lossMs / 1000 };
+      return { ...outcome, to, reason: appendNotes(previousFailure, notes), ...loss };
     }
     const isUncertain = isPossible === null;
     const reason = joinSentences(
@@ -60,18 +60,18 @@ function predictStart(
       }),
     );
     const record = round.records[sid];
-    if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: reason };
+    if (isUncertain || record === undefined) return { ...outcome, to, outcome: 'unknown', reason };
     if (round.reported.sidsWithUnknownMaxRelocate.has(sid))
       return {
         ...outcome,
         to,
-        fate: 'unknown',
-        why: joinSentences(reason, predictionMessages.relocationLimitMissing()),
+        outcome: 'unknown',
+        reason: joinSentences(reason, predictionMessages.relocationLimitMissing()),
       };
     failedNodes.push(to);
     round.set(sid, { ...record, failed_nodes: [...failedNodes] });
     const next = failedNodes.length <= limit ? round.select(sid, 'try-next') : null;
-    if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
+    if (next === null || next === to) return { ...outcome, to, outcome: 'fails', reason };
     round.set(sid, { ...record, node: next, failed_nodes: [...failedNodes] });
     previous = { node: to, reason: verdictReason };
     to = next;
@@ -83,7 +83,7 @@ export function startCaveats(
   outcomes: readonly ResourceOutcome[],
   localResources: LocalResourceChecker,
 ): string[] {
-  const uncertain = outcomes.filter(({ fate: outcome, to }) => outcome === 'unknown' && to !== null);
+  const uncertain = outcomes.filter(({ outcome, to }) => outcome === 'unknown' && to !== null);
   const notLoadedCount = uncertain.filter(({ sid }) => !localResources.isConfigLoaded(sid)).length;
   return [
     ...(notLoadedCount === 0 ? [] : [predictionMessages.configsNotLoaded({ count: notLoadedCount })]),

@@ -9,16 +9,16 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<string>): WhatIf['quorum'] {
   const { quorum, mode } = snapshot.cluster;
   const { votes, neededVotes } = quorum;
-  const unknown = { votesBefore: votes, votesAfter: null, neededVotes, holds: null };
+  const unknown = { votesBefore: votes, votesAfter: null, neededVotes, remainsQuorate: null };
   if ([...offline].some((name) => snapshot.nodes.every((node) => node.name !== name))) return unknown;
   // A standalone node counts as a cluster with one vote.
   if (mode === 'standalone') {
     const votesAfter = offline.size === 0 ? 1 : 0;
-    return { votesBefore: 1, votesAfter, neededVotes: 1, holds: votesAfter === 1 };
+    return { votesBefore: 1, votesAfter, neededVotes: 1, remainsQuorate: votesAfter === 1 };
   }
   if (mode !== 'cluster') return unknown;
   if (quorum.state === 'notQuorate')
-    return { votesBefore: votes, votesAfter: null, neededVotes, holds: false };
+    return { votesBefore: votes, votesAfter: null, neededVotes, remainsQuorate: false };
   if (quorum.state !== 'quorate' || votes === null || neededVotes === null) return unknown;
   let lostVotes = 0;
   for (const node of snapshot.nodes) {
@@ -27,7 +27,7 @@ export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<stri
     if (node.online) lostVotes += node.votes ?? 0;
   }
   const after = votes - lostVotes;
-  return { votesBefore: votes, votesAfter: after, neededVotes, holds: after >= neededVotes };
+  return { votesBefore: votes, votesAfter: after, neededVotes, remainsQuorate: after >= neededVotes };
 }
 
 /**
@@ -36,13 +36,13 @@ export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<stri
  * Responses that share one address could come from either partition.
  */
 export function isQuoratePartition({ cluster: { quorum }, nodes }: ClusterSnapshot): boolean {
-  const { state, views, answeringNode } = quorum;
+  const { state, views, respondingNode } = quorum;
   const isListedOffline = (name: string | null): boolean =>
     nodes.some((node) => node.name === name && node.online === false);
   return (
     state === 'split' &&
     new Set(views.map(({ endpoint }) => endpoint)).size === views.length &&
-    views.some(({ node, quorate }) => quorate === true && node === answeringNode) &&
+    views.some(({ node, quorate }) => quorate === true && node === respondingNode) &&
     views.every(({ node, quorate }) => quorate !== false || isListedOffline(node))
   );
 }

@@ -63,7 +63,7 @@ export function violatedRules(
   const members = new Set(snapshot.rules.flatMap(({ resources }) => resources));
   const nodeBySid = new Map<string, string | null>();
   for (const { sid, node } of snapshot.resources) if (members.has(sid)) nodeBySid.set(sid, node);
-  for (const { sid, from, to, fate: outcome } of outcomes)
+  for (const { sid, from, to, outcome } of outcomes)
     nodeBySid.set(sid, outcome === 'stuck' || outcome === 'unknown' ? null : (to ?? from));
   return snapshot.rules.flatMap((rule) => {
     if (rule.disabled !== false || ignoredRules.has(rule.name)) return [];

@@ -109,32 +109,32 @@ function outcomeOf(
   const record = round.records[sid];
   if (record === undefined)
     return isIgnored(resource)
-      ? { ...base, fate: 'stays', why: null }
-      : { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
+      ? { ...base, outcome: 'stays', reason: null }
+      : { ...base, outcome: 'unknown', reason: predictionMessages.stateMissing() };
   const isOnFailedNode = node !== null && failedNodes.has(node);
   if (record.state === 'recovery') {
-    if (!isOnFailedNode) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
+    if (!isOnFailedNode) return { ...base, outcome: 'stays', reason: predictionMessages.alreadyInRecovery() };
     if (isExpectedToRun(resource) === false)
-      return { ...base, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
-    return { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
+      return { ...base, outcome: 'stays', reason: predictionMessages.stoppedNotReassigned() };
+    return { ...base, outcome: 'stuck', reason: explainNoEligibleNode(snapshot, sid, round) };
   }
   if (isRecovered) {
     const isStarted = round.configs[sid]?.state === 'started';
     const to = record.node ?? null;
     return isStarted
-      ? { ...base, fate: 'recovers', to, why: null }
-      : { ...base, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
+      ? { ...base, outcome: 'recovers', to, reason: null }
+      : { ...base, outcome: 'reassigned', to, reason: predictionMessages.reassignedStopped() };
   }
   if (isOnFailedNode)
-    return { ...base, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
-  if (record.node === node) return { ...base, fate: 'stays', why: null };
+    return { ...base, outcome: 'stays', reason: predictionMessages.notMovedInState({ state: record.state }) };
+  if (record.node === node) return { ...base, outcome: 'stays', reason: null };
   const isOnMaintenanceNode = snapshot.nodes.some(
     ({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance',
   );
   if (!isOnMaintenanceNode && round.reported.sidsWithUnknownFailback.has(sid))
-    return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
+    return { ...base, outcome: 'unknown', reason: predictionMessages.failbackMissing() };
   const reason = isOnMaintenanceNode
     ? predictionMessages.leavesMaintenanceNode()
     : predictionMessages.rulesPreferTarget();
-  return { ...base, fate: 'moves', to: record.node ?? null, why: reason };
+  return { ...base, outcome: 'moves', to: record.node ?? null, reason };
 }

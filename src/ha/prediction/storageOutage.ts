@@ -39,9 +39,9 @@ export function createOutagePredictor({
   // An HA guest counts even while it is down, because HA may be about to start it.
   const relevantGuests = guests.filter((guest) => isRunning(guest) || guest.haManaged === 'managed');
   const usedNames = new Set(
-    relevantGuests.flatMap(({ ties }) => ties?.storages.map(({ name }) => name) ?? []),
+    relevantGuests.flatMap(({ localResources }) => localResources?.storages.map(({ name }) => name) ?? []),
   );
-  const guestsWithoutConfig = relevantGuests.filter(({ ties }) => ties === null);
+  const guestsWithoutConfig = relevantGuests.filter(({ localResources }) => localResources === null);
   const usedStorages = ceph.storages.filter(
     ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && guestsWithoutConfig.length > 0),
   );
@@ -70,7 +70,7 @@ export function createOutagePredictor({
       },
       frozen: guestsFrozenBy(blockedStorages),
       caveats: [
-        ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
+        ...new Set(verdicts.flatMap(({ io, reason }) => (io === 'blocks' ? [] : (reason ?? [])))),
         ...describeFrozen(guestsFrozenBy(likelyBlockedStorages), storageOutageMessages.guestsProbablyFreeze),
         ...(uncertainCount === 0
           ? []
@@ -90,7 +90,7 @@ function frozenGuests(guests: readonly Guest[], blockedStorages: readonly CephSt
     .sort((a, b) => a.vmid - b.vmid)
     .flatMap((guest) => {
       // ISO images and cloud-init drives are needed to start a guest, but not to keep it running.
-      const disk = guest.ties?.storages.find(
+      const disk = guest.localResources?.storages.find(
         ({ name, use }) => names.has(name) && use !== 'file' && use !== 'cloudInit',
       );
       return disk === undefined
@@ -105,20 +105,21 @@ export function applyOutage(
   guest: Guest | undefined,
   { ceph }: StorageOutage,
 ): ResourceOutcome {
-  const isStarted = outcome.fate === 'recovers' || (outcome.fate === 'unknown' && outcome.to !== null);
+  const isStarted = outcome.outcome === 'recovers' || (outcome.outcome === 'unknown' && outcome.to !== null);
   if (ceph === null || ceph.io === 'continues' || !isStarted) return outcome;
   const guestStorages = ceph.storages.filter(({ name }) =>
-    guest?.ties?.storages.some((guestStorage) => guestStorage.name === name),
+    guest?.localResources?.storages.some((guestStorage) => guestStorage.name === name),
   );
   const worst = worstVerdict(guestStorages);
   const { io } = worst;
   const cause = guestStorages.find((storage) => storage === worst);
   if (cause === undefined || io === 'continues') return outcome;
-  const params = { storage: sanitizeName(cause.name), reason: cause.why ?? '' };
-  if (io === 'blocks') return { ...outcome, fate: 'fails', why: storageOutageMessages.storageBlocks(params) };
-  return outcome.fate === 'unknown'
+  const params = { storage: sanitizeName(cause.name), reason: cause.reason ?? '' };
+  if (io === 'blocks')
+    return { ...outcome, outcome: 'fails', reason: storageOutageMessages.storageBlocks(params) };
+  return outcome.outcome === 'unknown'
     ? outcome
-    : { ...outcome, fate: 'unknown', why: storageOutageMessages.storageUncertain(params) };
+    : { ...outcome, outcome: 'unknown', reason: storageOutageMessages.storageUncertain(params) };
 }
 
 /** Returns a sentence that lists the guests that will freeze, or an empty array if there are none. */

@@ -32,8 +32,8 @@ export function predictTargetLoads(
   outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
   const incomingLoads = new Map<string, IncomingLoad>();
-  for (const { sid, to, fate: outcome } of outcomes) {
-    if (to === null || outcome === 'fails' || outcome === 'takenOver') continue;
+  for (const { sid, to, outcome } of outcomes) {
+    if (to === null || outcome === 'fails' || outcome === 'reassigned') continue;
     const guest = guestOf(sid);
     const { count, memoryBytes, cores } = incomingLoads.get(to) ?? noIncomingLoad;
     incomingLoads.set(to, {
@@ -43,7 +43,7 @@ export function predictTargetLoads(
     });
   }
   // A resource without a known target could move to any node.
-  const hasUnknownTargets = outcomes.some(({ fate: outcome, to }) => outcome === 'unknown' && to === null);
+  const hasUnknownTargets = outcomes.some(({ outcome, to }) => outcome === 'unknown' && to === null);
   return nodes
     .filter(({ name, online }) => online === true && !offline.has(name))
     .sort((a, b) => compareNatural(a.name, b.name))
@@ -53,7 +53,7 @@ export function predictTargetLoads(
       const { count, ...added } = incomingLoads.get(name) ?? noIncomingLoad;
       const target: TargetNode = {
         node: name,
-        arriving: count,
+        incomingCount: count,
         beforeBytes: memoryBytes,
         afterBytes: finiteOrNull((memoryBytes ?? Number.NaN) + added.memoryBytes),
         maxBytes: maxMemoryBytes,
@@ -62,7 +62,7 @@ export function predictTargetLoads(
       };
       // A known memory shortage is still reported, because additional guests can only make it worse.
       return hasUnknownTargets && !hasMemoryShortage(target)
-        ? { ...target, arriving: null, afterBytes: null, cpuAfter: null }
+        ? { ...target, incomingCount: null, afterBytes: null, cpuAfter: null }
         : target;
     });
 }

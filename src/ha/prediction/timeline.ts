@@ -42,49 +42,53 @@ export function timelineOf({
   const initialEvents = [
     ...(alreadyOffline.length === 0
       ? []
-      : [{ atS: 0, text: failoverStepMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
+      : [{ atSeconds: 0, text: failoverStepMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
     ...(newlyFailedNodes.length === 0
       ? []
-      : [{ atS: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(newlyFailedNodes)) }]),
-    ...storageEvents.map((text) => ({ atS: 0, text })),
+      : [{ atSeconds: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(newlyFailedNodes)) }]),
+    ...storageEvents.map((text) => ({ atSeconds: 0, text })),
   ];
-  if (quorum.holds === null)
-    return [...initialEvents, { atS: 0, text: failoverStepMessages.quorumUnknown() }];
-  if (quorum.holds === false)
+  if (quorum.remainsQuorate === null)
+    return [...initialEvents, { atSeconds: 0, text: failoverStepMessages.quorumUnknown() }];
+  if (quorum.remainsQuorate === false)
     return [
       ...initialEvents,
-      { atS: 0, text: failoverStepMessages.timelineQuorumLost() },
+      { atSeconds: 0, text: failoverStepMessages.timelineQuorumLost() },
       ...(selfFencingNodes.length === 0
         ? []
         : [
             {
-              atS: fenceTimeSeconds,
+              atSeconds: fenceTimeSeconds,
               text: failoverStepMessages.timelineSelfFence(nodeParams(selfFencingNodes)),
             },
           ]),
     ];
-  if (isDisarmed) return [...initialEvents, { atS: 0, text: failoverStepMessages.timelineDisarmed() }];
+  if (isDisarmed) return [...initialEvents, { atSeconds: 0, text: failoverStepMessages.timelineDisarmed() }];
   const takeover = isMasterLost
-    ? [{ atS: takeoverTimeSeconds, text: failoverStepMessages.timelineNewMaster() }]
+    ? [{ atSeconds: takeoverTimeSeconds, text: failoverStepMessages.timelineNewMaster() }]
     : [];
   const outcomesOnFailedNodes = outcomes.filter(
-    ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && failedNodes.includes(from ?? ''),
+    ({ from, outcome }) => recoveryOutcomes.has(outcome) && failedNodes.includes(from ?? ''),
   );
   // HA fences only nodes that have resources to recover.
   const fencedNodes = failedNodes.filter((name) => outcomesOnFailedNodes.some(({ from }) => from === name));
   if (fencedNodes.length === 0)
-    return [...initialEvents, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
+    return [
+      ...initialEvents,
+      { atSeconds: 0, text: failoverStepMessages.timelineNothingToRecover() },
+      ...takeover,
+    ];
   const recoveryAtSeconds = isMasterLost ? recoveryTimeAfterTakeoverSeconds : recoveryTimeSeconds;
   return [
     ...initialEvents,
     ...takeover,
     {
-      atS: isMasterLost ? recoveryTimeAfterTakeoverSeconds : fenceTimeSeconds,
+      atSeconds: isMasterLost ? recoveryTimeAfterTakeoverSeconds : fenceTimeSeconds,
       text: failoverStepMessages.timelineFenced(nodeParams(fencedNodes)),
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {
       const count = outcomesOnFailedNodes.filter(applies).length;
-      return count === 0 ? [] : [{ atS: recoveryAtSeconds, text: format({ count }) }];
+      return count === 0 ? [] : [{ atSeconds: recoveryAtSeconds, text: format({ count }) }];
     }),
   ];
 }
@@ -93,9 +97,9 @@ function nodeParams(names: readonly string[]): { nodes: string; count: number } 
   return { nodes: names.join(', '), count: names.length };
 }
 /** The outcomes of resources that HA tries to recover from a failed node. */
-const recoveryOutcomes: ReadonlySet<ResourceOutcome['fate']> = new Set([
+const recoveryOutcomes: ReadonlySet<ResourceOutcome['outcome']> = new Set([
   'recovers',
-  'takenOver',
+  'reassigned',
   'fails',
   'stuck',
   'unknown',
@@ -108,27 +112,27 @@ interface OutcomeSummary {
 
 const outcomeSummaries: readonly OutcomeSummary[] = [
   {
-    applies: ({ fate: outcome }) => outcome === 'recovers',
+    applies: ({ outcome }) => outcome === 'recovers',
     format: failoverStepMessages.timelineRecovered,
   },
   {
-    applies: ({ fate: outcome }) => outcome === 'takenOver',
+    applies: ({ outcome }) => outcome === 'reassigned',
     format: failoverStepMessages.timelineReassigned,
   },
   {
-    applies: ({ fate: outcome }) => outcome === 'fails',
+    applies: ({ outcome }) => outcome === 'fails',
     format: failoverStepMessages.timelineStartFails,
   },
   {
-    applies: ({ fate: outcome, to }) => outcome === 'unknown' && to !== null,
+    applies: ({ outcome, to }) => outcome === 'unknown' && to !== null,
     format: failoverStepMessages.timelineStartUncertain,
   },
   {
-    applies: ({ fate: outcome, to }) => outcome === 'unknown' && to === null,
+    applies: ({ outcome, to }) => outcome === 'unknown' && to === null,
     format: failoverStepMessages.timelineUnpredictable,
   },
   {
-    applies: ({ fate: outcome }) => outcome === 'stuck',
+    applies: ({ outcome }) => outcome === 'stuck',
     format: failoverStepMessages.timelineNoEligibleNode,
   },
 ];

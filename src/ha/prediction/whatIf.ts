@@ -26,7 +26,7 @@ import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
  * Predicts the effect of node failures: whether the cluster keeps quorum, where HA recovers each resource, and which
  * guests stay down. Missing data is reported, never guessed.
  *
- * @param failedNodes node names. Names that are not in the cluster are reported in `unknowns`.
+ * @param failedNodes node names. Names that are not in the cluster are reported in `missingInputs`.
  */
 export function whatIf(reportedSnapshot: ClusterSnapshot, failedNodes: readonly string[]): WhatIf {
   return createFailurePredictor(reportedSnapshot)(failedNodes);
@@ -88,20 +88,20 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const failedNodes = [...offline];
   const alreadyOffline = offlineNodeNames(snapshot).filter((name) => offline.has(name));
   const unknownNodes = failedNodes.filter((name) => snapshot.nodes.every((node) => node.name !== name));
-  const unknowns = [
+  const missingInputs = [
     ...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })),
     ...inputCaveats,
   ];
   const quorum = quorumAfter(snapshot, offline);
-  if (quorum.holds === null && unknownNodes.length === 0)
-    unknowns.push(missingDataMessages.votesIncomplete());
+  if (quorum.remainsQuorate === null && unknownNodes.length === 0)
+    missingInputs.push(missingDataMessages.votesIncomplete());
   const { state: fencing } = snapshot.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
-  const loss = quorum.holds === false ? quorumLoss(snapshot, offline) : null;
+  const loss = quorum.remainsQuorate === false ? quorumLoss(snapshot, offline) : null;
   if (loss !== null && loss.uncertainNodes.size > 0)
-    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertainNodes].join(', ') }));
+    missingInputs.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertainNodes].join(', ') }));
   const recovery =
-    quorum.holds === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
+    quorum.remainsQuorate === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
   const downNodes = new Set([...offline, ...(loss?.selfFencingNodes ?? [])]);
   const outage = prepared.predictOutage(downNodes);
   const outcomes = (
@@ -113,33 +113,41 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
       : snapshot.resources.map((resource) =>
           loss !== null
             ? outcomeWithoutQuorum(resource, offline, loss)
-            : quorum.holds === null
+            : quorum.remainsQuorate === null
               ? unknownOutcome(resource)
               : outcomeWhileDisarmed(resource, offline),
         )
   )
     .map((outcome) => applyNodeFailure(outcome, downNodes, prepared))
-    .filter(({ fate }) => fate !== 'stays')
+    .filter(({ outcome }) => outcome !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
   const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
-  unknowns.push(...outage.caveats, ...(recovery?.caveats ?? []), ...startCaveats(outcomes, localResources));
+  missingInputs.push(
+    ...outage.caveats,
+    ...(recovery?.caveats ?? []),
+    ...startCaveats(outcomes, localResources),
+  );
   return {
     cluster: snapshot.cluster.key,
-    lost: failedNodes,
+    failedNodes,
     alreadyOffline,
-    isExact: unknowns.length === 0,
-    unknowns,
+    isExact: missingInputs.length === 0,
+    missingInputs,
     quorum,
-    resets: [...(loss?.selfFencingNodes ?? [])].map((node) => ({ node, atS: fenceTimeSeconds })),
+    watchdogResets: [...(loss?.selfFencingNodes ?? [])].map((node) => ({
+      node,
+      atSeconds: fenceTimeSeconds,
+    })),
     resources: outcomes,
-    staying: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
+    unaffectedCount: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
     ceph: outage.ceph,
     frozen: outage.frozen,
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && downNodes.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, downNodes, outcomes),
-    brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
+    brokenRules:
+      quorum.remainsQuorate === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
       failedNodes,
       alreadyOffline,
@@ -173,9 +181,9 @@ function explainUnpredictable(
  * warning.
  */
 function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot): ResourceOutcome {
-  if (outcome.fate === 'stays' || outcome.fate === 'stuck') return outcome;
+  if (outcome.outcome === 'stays' || outcome.outcome === 'stuck') return outcome;
   const reason = prepared.explainUnpredictable(outcome.sid);
-  return reason === null ? outcome : { ...outcome, fate: 'unknown', to: null, why: reason };
+  return reason === null ? outcome : { ...outcome, outcome: 'unknown', to: null, reason };
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
@@ -185,20 +193,27 @@ function applyNodeFailure(
   prepared: PreparedSnapshot,
 ): ResourceOutcome {
   const reason =
-    outcome.fate === 'stays' && downNodes.has(outcome.from ?? '')
+    outcome.outcome === 'stays' && downNodes.has(outcome.from ?? '')
       ? prepared.unrecoverable.get(outcome.sid)
       : undefined;
-  return reason === undefined ? outcome : { ...outcome, fate: 'down', why: reason };
+  return reason === undefined ? outcome : { ...outcome, outcome: 'down', reason };
 }
 
 function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
-  return { sid, name, from: node, fate: 'unknown', to: null, why: failoverStepMessages.quorumUnknown() };
+  return {
+    sid,
+    name,
+    from: node,
+    outcome: 'unknown',
+    to: null,
+    reason: failoverStepMessages.quorumUnknown(),
+  };
 }
 
 function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
   if (node === null || !offline.has(node) || isExpectedToRun(resource) === false)
-    return { sid, name, from: node, fate: 'stays', to: null, why: null };
+    return { sid, name, from: node, outcome: 'stays', to: null, reason: null };
   const reason = predictionMessages.disarmedNotRecovered();
-  return { sid, name, from: node, fate: 'waits', to: null, why: reason };
+  return { sid, name, from: node, outcome: 'waits', to: null, reason };
 }

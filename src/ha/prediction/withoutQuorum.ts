@@ -61,22 +61,22 @@ export function outcomeWithoutQuorum(
   const { sid, name, node } = resource;
   const base = { sid, name, from: node, to: null };
   const shouldRun = isExpectedToRun(resource);
-  if (shouldRun === false) return { ...base, fate: 'stays', why: null };
+  if (shouldRun === false) return { ...base, outcome: 'stays', reason: null };
   if (shouldRun === null || node === null)
-    return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
+    return { ...base, outcome: 'unknown', reason: predictionMessages.stateMissing() };
   if (failedNodes.has(node))
     return {
       ...base,
-      fate: 'waits',
-      why: predictionMessages.noQuorumNotRecovered(),
+      outcome: 'waits',
+      reason: predictionMessages.noQuorumNotRecovered(),
     };
   if (selfFencingNodes.has(node))
     return {
       ...base,
-      fate: 'waits',
-      why: predictionMessages.selfFencedNotRecovered(),
+      outcome: 'waits',
+      reason: predictionMessages.selfFencedNotRecovered(),
     };
   return uncertainNodes.has(node)
-    ? { ...base, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
-    : { ...base, fate: 'stays', why: null };
+    ? { ...base, outcome: 'unknown', reason: predictionMessages.selfFencingUnknown({ node }) }
+    : { ...base, outcome: 'stays', reason: null };
 }

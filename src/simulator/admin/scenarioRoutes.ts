@@ -1,13 +1,18 @@
 import * as z from 'zod';
 import { scenarioIds } from '../scenario/scenario.ts';
+import type { ScenarioRunner } from '../scenario/scenarioRunner.ts';
 import { scenarios } from '../scenario/scenarios.ts';
 import { WorldCommandError } from '../world/behavior.ts';
 import { AdminError, type AdminRoute, emptyBody, post, route } from './adminRoute.ts';
 
-/**
- * Admin routes that list, start and stop scenarios. `playing` in their responses is the current or most recent
- * scenario.
- */
+/** Returns the current or most recent scenario, with the field names of the admin API. */
+function scenarioFields(state: ScenarioRunner['state']): object {
+  if (state === null) return { playing: null };
+  const { id, cluster, messages, isFinished } = state;
+  return { playing: { id, cluster, said: messages, isOver: isFinished } };
+}
+
+/** Admin routes that list, start and stop scenarios. */
 export const scenarioRoutes: readonly AdminRoute[] = [
   route('GET', '/scenario', ({ scenario, world }) => ({
     scenarios: scenarios.map(({ id, title, description, isApplicable }) => ({
@@ -18,7 +23,7 @@ export const scenarioRoutes: readonly AdminRoute[] = [
         .filter((live) => isApplicable(live.world))
         .map((live) => live.world.name),
     })),
-    playing: scenario.state,
+    ...scenarioFields(scenario.state),
   })),
   post(
     '/scenario',
@@ -31,12 +36,12 @@ export const scenarioRoutes: readonly AdminRoute[] = [
         throw error;
       }
       await updateListeners();
-      return { ok: true, playing: scenario.state };
+      return { ok: true, ...scenarioFields(scenario.state) };
     },
   ),
   post('/scenario/stop', emptyBody, async ({ scenario, updateListeners }) => {
     scenario.stop();
     await updateListeners();
-    return { ok: true, playing: scenario.state };
+    return { ok: true, ...scenarioFields(scenario.state) };
   }),
 ];

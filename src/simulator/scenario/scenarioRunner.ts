@@ -12,9 +12,9 @@ export interface ScenarioState {
   readonly id: ScenarioId;
   readonly cluster: string;
   /** The progress messages so far, newest last. The key is part of the admin API. */
-  readonly said: readonly { readonly atMs: number; readonly text: string }[];
+  readonly messages: readonly { readonly atMs: number; readonly text: string }[];
   /** Whether the scenario has finished or was stopped. */
-  readonly isOver: boolean;
+  readonly isFinished: boolean;
 }
 
 interface ActiveScenario {
@@ -24,7 +24,7 @@ interface ActiveScenario {
   readonly messages: { atMs: number; text: string }[];
   wait: WaitCondition | null;
   waitSinceMs: number;
-  isOver: boolean;
+  isFinished: boolean;
 }
 
 /** Runs one scenario at a time, in step with the simulation. */
@@ -39,8 +39,8 @@ export class ScenarioRunner {
 
   get state(): ScenarioState | null {
     if (this.#active === null) return null;
-    const { id, cluster, messages: said, isOver } = this.#active;
-    return { id, cluster, said, isOver };
+    const { id, cluster, messages, isFinished } = this.#active;
+    return { id, cluster, messages, isFinished };
   }
 
   /**
@@ -49,7 +49,7 @@ export class ScenarioRunner {
    * @throws WorldCommandError if another scenario is running or no cluster is suitable
    */
   start(id: ScenarioId, clusterName?: string): void {
-    if (this.#active?.isOver === false)
+    if (this.#active?.isFinished === false)
       throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#active.id }));
     const scenario = scenarios.find((candidate) => candidate.id === id);
     if (scenario === undefined) throw new WorldCommandError(scenarioMessages.unknownScenario({ id }));
@@ -75,7 +75,7 @@ export class ScenarioRunner {
       messages,
       wait: null,
       waitSinceMs: this.#world.nowMs,
-      isOver: false,
+      isFinished: false,
     };
     this.step();
   }
@@ -83,8 +83,8 @@ export class ScenarioRunner {
   /** Stops the running scenario, which undoes its changes. */
   stop(): void {
     const active = this.#active;
-    if (active === null || active.isOver) return;
-    active.isOver = true;
+    if (active === null || active.isFinished) return;
+    active.isFinished = true;
     this.#isStepping = true;
     try {
       active.steps.return();
@@ -97,12 +97,12 @@ export class ScenarioRunner {
   step(): void {
     const active = this.#active;
     // A scenario's actions trigger the change listener, which calls this method again.
-    if (active === null || active.isOver || this.#isStepping) return;
+    if (active === null || active.isFinished || this.#isStepping) return;
     this.#isStepping = true;
     try {
-      while (!active.isOver && this.#isWaitOver(active)) {
+      while (!active.isFinished && this.#isWaitOver(active)) {
         const next = active.steps.next();
-        active.isOver = next.done === true;
+        active.isFinished = next.done === true;
         active.wait = next.done === true ? null : next.value;
         active.waitSinceMs = this.#world.nowMs;
       }

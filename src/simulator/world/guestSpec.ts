@@ -116,7 +116,7 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
   if (spec.protected === true) guest.config.set('protection', '1');
   for (const { name, description, hoursAgo } of spec.snapshots ?? []) {
     const takenAtSeconds = Math.floor((nowMs - hoursAgo * hourMs) / 1000);
-    createSnapshot(guest, name, { takenAtSeconds, description, withMemory: false });
+    createSnapshot(guest, name, { takenAtSeconds, description, includesMemory: false });
   }
   refreshDerivedFields(guest, cluster.nodes.get(spec.node)?.cores ?? 1);
   refreshGuest(guest, nowMs, startedAtMs === null ? 0 : nowMs - startedAtMs);

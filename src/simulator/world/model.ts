@@ -129,7 +129,7 @@ export interface SimNode {
 export interface SimSnapshot {
   readonly takenAtSeconds: number;
   readonly description: string;
-  readonly withMemory: boolean;
+  readonly includesMemory: boolean;
   /** The snapshot that was current when this one was taken. */
   parent: string | null;
   readonly config: ReadonlyMap<string, string>;

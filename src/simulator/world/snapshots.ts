@@ -21,7 +21,7 @@ export function canSnapshot({ volumes }: SimCluster, guest: SimGuest): boolean {
 export function createSnapshot(
   guest: SimGuest,
   name: string,
-  metadata: Pick<SimSnapshot, 'takenAtSeconds' | 'description' | 'withMemory'>,
+  metadata: Pick<SimSnapshot, 'takenAtSeconds' | 'description' | 'includesMemory'>,
 ): void {
   const config = new Map(guest.config);
   const parent = config.get('parent') ?? null;
@@ -40,7 +40,7 @@ export function snapshotRows(guest: SimGuest): Record<string, unknown>[] {
       name,
       description: snapshot.description,
       snaptime: snapshot.takenAtSeconds,
-      ...(guest.type === 'qemu' ? { vmstate: snapshot.withMemory ? 1 : 0 } : {}),
+      ...(guest.type === 'qemu' ? { vmstate: snapshot.includesMemory ? 1 : 0 } : {}),
       ...(snapshot.parent === null ? {} : { parent: snapshot.parent }),
     })),
     {

@@ -85,7 +85,7 @@ function takeSnapshot(context: WriteContext): string {
         createSnapshot(guest, name, {
           takenAtSeconds: Math.floor(nowMs / 1000),
           description: params.description ?? '',
-          withMemory: params.vmstate === '1' && guest.startedAtMs !== null,
+          includesMemory: params.vmstate === '1' && guest.startedAtMs !== null,
         });
         guest.lock = null;
       },
@@ -168,7 +168,7 @@ function rollBack(context: WriteContext): string {
     {
       fraction: 1,
       run(_task, nowMs) {
-        const { config, withMemory } = requireSnapshot(guest, name);
+        const { config, includesMemory } = requireSnapshot(guest, name);
         const retained = [...guest.config].filter(([key]) => !config.has(key) && isDiskKey(guest.type, key));
         const description = guest.config.get('description');
         guest.config.clear();
@@ -179,7 +179,7 @@ function rollBack(context: WriteContext): string {
         guest.config.set('parent', name);
         guest.lock = null;
         refreshDerivedFields(guest);
-        if (withMemory) startGuest(guest, nowMs, random);
+        if (includesMemory) startGuest(guest, nowMs, random);
         else if (params.start === '1')
           runPowerAction({ ...context, view: view.atTime(nowMs), params: {} }, 'start');
       },

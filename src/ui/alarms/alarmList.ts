@@ -176,7 +176,10 @@ function withAvailability(model: FleetModel, button: ActionButton): ActionButton
   const { action } = button;
   switch (action.kind) {
     case 'operate':
-      return { ...button, disabledReason: checkAvailability(model, action.verb, action.ids)?.text ?? null };
+      return {
+        ...button,
+        disabledReason: checkAvailability(model, action.operation, action.ids)?.text ?? null,
+      };
     case 'recover':
       return { ...button, disabledReason: checkAvailability(model, 'recover', action.ids)?.text ?? null };
     case 'drain':

@@ -191,12 +191,12 @@ function noticeBlocks({ connection, reply }: ServerHistory): PageBlock[] {
   const id = `notice ${connection.id}`;
   const name = nameText(connection.name);
   if ('alarms' in reply)
-    return reply.kept === 'memory'
+    return reply.persistence === 'memory'
       ? [{ id, ...text([{ muted: messages.historyInMemory({ connection: name }) }]) }]
       : [];
   const { summary } = explainFleetError(reply, { connectionName: connection.name });
   const notice =
-    reply.code === 'notOffered'
+    reply.code === 'unsupported'
       ? messages.historyUnsupported({ connection: name })
       : messages.historyFailed({ connection: name, error: summary });
   return [

@@ -57,7 +57,7 @@ function offlineNodeBanner(node: string): Banner {
 
 /** Returns a banner if a request cannot be approved because the server cannot read its guest. */
 function unreadableGuestBanners({ state }: ApprovalRequest, result: ComparisonResult): Banner[] {
-  if (state !== 'pending' || result.kind !== 'read' || result.comparison.live !== 'unknown') return [];
+  if (state !== 'pending' || result.kind !== 'read' || result.comparison.liveState !== 'unknown') return [];
   const { message } = result.comparison;
   const reason = message === null ? null : plainText(message, 300);
   return [banner('warn', 'question', requestPageMessages.guestUnreadable(), reason, null)];
@@ -97,7 +97,7 @@ function outcomeBanners(request: ApprovalRequest): Banner[] {
 /** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */
 function comparisonBanners(result: ComparisonResult): Banner[] {
   if (result.kind !== 'read') return [];
-  const { live, changes, material, message } = result.comparison;
+  const { liveState: live, changes, isSignificant, message } = result.comparison;
   switch (live) {
     case 'replaced':
       return [
@@ -117,7 +117,7 @@ function comparisonBanners(result: ComparisonResult): Banner[] {
           requestPageMessages.guestChanged(),
           changes
             .slice(0, 3)
-            .map(({ key, when_asked: requested, now }) =>
+            .map(({ key, requestedValue: requested, currentValue: now }) =>
               requestPageMessages.keyChanged({
                 key: plainText(key, 40),
                 before: formatValue(requested),
@@ -125,10 +125,12 @@ function comparisonBanners(result: ComparisonResult): Banner[] {
               }),
             )
             .join('; '),
-          material === false ? requestPageMessages.reviewChanges() : requestPageMessages.recreateRequest(),
+          isSignificant === false
+            ? requestPageMessages.reviewChanges()
+            : requestPageMessages.recreateRequest(),
         ),
       ];
-    case 'gone':
+    case 'deleted':
       return [
         banner(
           'warn',

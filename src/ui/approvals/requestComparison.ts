@@ -27,7 +27,7 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
     );
   if (result.kind === 'failed')
     return sectionWith(stateView(requestPageMessages.notCompared, 'unknown', 'question', result.message));
-  const { live, message, changes } = result.comparison;
+  const { liveState: live, message, changes } = result.comparison;
   const explanation = plainText(message ?? '', 300);
   const states: Readonly<Record<typeof live, StateView>> = {
     same: stateView(requestPageMessages.unchanged, 'ok', 'pass', explanation),
@@ -45,7 +45,7 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
       explanation,
       requestPageMessages.rejectRequest(),
     ),
-    gone: stateView(requestPageMessages.deleted, 'off', 'circle-slash', explanation),
+    deleted: stateView(requestPageMessages.deleted, 'off', 'circle-slash', explanation),
     unknown: notReportedState(explanation === '' ? approvalViewMessages.noClusterResponse() : explanation),
   };
   const isSameGuest = live === 'same' || live === 'changed';
@@ -71,8 +71,8 @@ function changesTable(changes: RequestComparison['changes']): Block {
       { title: requestPageMessages.atRequest(), isTitleRequired: true },
       { title: requestPageMessages.current(), isTitleRequired: true },
     ],
-    rows: changes.map(({ key, when_asked: requested, now }) => ({
-      cells: [plainText(key, 60), formatValue(requested), formatValue(now)],
+    rows: changes.map(({ key, requestedValue, currentValue }) => ({
+      cells: [plainText(key, 60), formatValue(requestedValue), formatValue(currentValue)],
     })),
   };
 }
@@ -81,11 +81,11 @@ function changesTable(changes: RequestComparison['changes']): Block {
 export function comparisonTexts(
   request: ApprovalRequest,
   comparison: RequestComparison,
-): { readonly requested: string; readonly now: string } {
+): { readonly requested: string; readonly current: string } {
   const config = request.metadata_snapshot?.config ?? {};
   const changed = new Map(comparison.changes.map((change) => [change.key, change]));
   const keys = [...new Set([...Object.keys(config), ...changed.keys()])].sort();
-  const configLines = (side: 'when_asked' | 'now'): string[] =>
+  const configLines = (side: 'requestedValue' | 'currentValue'): string[] =>
     keys.flatMap((key) => {
       const change = changed.get(key);
       const value = change === undefined ? (config[key] ?? null) : change[side];
@@ -93,13 +93,13 @@ export function comparisonTexts(
     });
   const header = `# ${requestGuestLabel(request)}`;
   const currentLines =
-    comparison.live === 'gone'
+    comparison.liveState === 'deleted'
       ? [`# ${requestPageMessages.guestDeleted()}`]
-      : comparison.live === 'unknown'
+      : comparison.liveState === 'unknown'
         ? [`# ${requestPageMessages.currentUnavailable()}`]
-        : configLines('now');
+        : configLines('currentValue');
   return {
-    requested: `${[header, `# ${requestPageMessages.atRequest()}`, ...configLines('when_asked')].join('\n')}\n`,
-    now: `${[header, `# ${requestPageMessages.current()}`, ...currentLines].join('\n')}\n`,
+    requested: `${[header, `# ${requestPageMessages.atRequest()}`, ...configLines('requestedValue')].join('\n')}\n`,
+    current: `${[header, `# ${requestPageMessages.current()}`, ...currentLines].join('\n')}\n`,
   };
 }

@@ -16,12 +16,12 @@ import { requestPageMessages } from './requestPageMessages.ts';
  */
 export function approvalBlocker(request: ApprovalRequest, comparison: RequestComparison): string | null {
   const guest = requestGuestLabel(request);
-  const { live, changes, material, message } = comparison;
+  const { liveState: live, changes, isSignificant, message } = comparison;
   switch (live) {
     case 'same':
       return null;
     case 'changed':
-      return material === false
+      return isSignificant === false
         ? null
         : approvalViewMessages.guestChanged({
             guest,
@@ -32,7 +32,7 @@ export function approvalBlocker(request: ApprovalRequest, comparison: RequestCom
         guest,
         details: plainText(message ?? requestPageMessages.rejectRequest(), 300),
       });
-    case 'gone':
+    case 'deleted':
       return approvalViewMessages.guestDeleted({ guest });
     default:
       return approvalViewMessages.comparisonFailed({

@@ -223,11 +223,11 @@ function decisionButtons(
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
 function approvalBlockedReason(result: ComparisonResult): string | null {
   if (result.kind !== 'read') return null;
-  const { live, material } = result.comparison;
+  const { liveState: live, isSignificant } = result.comparison;
   if (live === 'unknown') return requestPageMessages.guestUnreadable();
-  if (live === 'gone') return requestPageMessages.guestDeleted();
+  if (live === 'deleted') return requestPageMessages.guestDeleted();
   if (live === 'replaced') return requestPageMessages.vmidReused();
-  return live === 'changed' && material === true ? requestPageMessages.guestChanged() : null;
+  return live === 'changed' && isSignificant === true ? requestPageMessages.guestChanged() : null;
 }
 
 /** Returns the Back Up First button if the request is open and the guest has no backup. */

@@ -55,8 +55,8 @@ function snapshotLine(
 
 /** Lists the side effects of the request. */
 export function sideEffectLines(comparison: ComparisonResult): string[] {
-  if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
-  const { along: sideEffects } = comparison.comparison;
+  if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.liveState)) return [];
+  const { sideEffects } = comparison.comparison;
   return sideEffects === null
     ? [requestPageMessages.sideEffectsNotReported()]
     : sideEffects.map(({ message }) => plainText(message, 400));

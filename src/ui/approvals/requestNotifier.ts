@@ -33,7 +33,7 @@ export class RequestNotifier {
   /** Returns the notifications for everything that has changed since the previous check. */
   check(snapshots: readonly ChangesSnapshot[]): Notification[] {
     const notifications = snapshots.flatMap((snapshot) => this.#notificationsFor(snapshot));
-    return this.#settings.isEnabled('deletion') ? notifications : [];
+    return this.#settings.isEnabled('approval') ? notifications : [];
   }
 
   #notificationsFor({
@@ -51,7 +51,7 @@ export class RequestNotifier {
     });
     if (previous === undefined || previous.actor !== me.actor) return [];
     const toNotification = (text: string, request: ApprovalRequest): Notification => ({
-      kind: 'deletion',
+      kind: 'approval',
       transition: 'deletion',
       text: escapeLinks(text),
       buttons: [

@@ -32,7 +32,8 @@ export function verdictBanners(
     return hasBanner ? [] : [verdictBanner('verdict', state, state.label, state.explanation)];
   }
   // The request cannot be executed, and the header says why.
-  if (comparison.kind === 'read' && ['gone', 'replaced'].includes(comparison.comparison.live)) return [];
+  if (comparison.kind === 'read' && ['deleted', 'replaced'].includes(comparison.comparison.liveState))
+    return [];
   const action = withSnapshot(
     actionMessagesOf(request).command({ guest: requestGuestLabel(request) }),
     request,

@@ -22,16 +22,16 @@ export function snapshotChoices(
   snapshots: NonNullable<GuestDetail['snapshots']>,
   serverNowMs: number,
 ): SnapshotChoice[] {
-  return [...snapshots].reverse().map(({ name, takenS, description, withMemory }) => {
+  return [...snapshots].reverse().map(({ name, takenAtSeconds, description, includesMemory }) => {
     const age =
-      takenS === null
+      takenAtSeconds === null
         ? approvalViewMessages.snapshotAgeUnknown()
-        : approvalViewMessages.ago({ age: formatAge(serverNowMs - takenS * 1000) });
+        : approvalViewMessages.ago({ age: formatAge(serverNowMs - takenAtSeconds * 1000) });
     const note = plainText((description ?? '').trim(), 120);
     return {
       name,
       label: plainText(name, 40),
-      description: withMemory === true ? approvalViewMessages.snapshotIncludesRam({ age }) : age,
+      description: includesMemory === true ? approvalViewMessages.snapshotIncludesRam({ age }) : age,
       detail:
         note === '' ? approvalViewMessages.snapshotLoss() : `${note}. ${approvalViewMessages.snapshotLoss()}`,
     };

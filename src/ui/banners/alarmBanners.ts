@@ -43,7 +43,7 @@ export function alarmBanners(
   }
   const alarms = alarmsInScope(model, scope);
   // Having no spare quorum votes is only an informational alarm, but it still rules out the all-clear.
-  const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
+  const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'noVoteMargin');
   if (!isAllClear || !isFullyLoaded(model, scope))
     return alarmLine(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);

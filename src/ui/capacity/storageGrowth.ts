@@ -9,12 +9,12 @@ const secondsPerDay = 86_400;
 
 /** Returns a storage's growth in bytes per day by linear regression, or `null` with fewer than two data points. */
 export function growthPerDay(points: readonly StoragePoint[]): number | null {
-  const reported = points.flatMap(({ timeS, usedBytes }) =>
-    usedBytes === null ? [] : [{ timeS, usedBytes }],
+  const reported = points.flatMap(({ timeSeconds, usedBytes }) =>
+    usedBytes === null ? [] : [{ timeSeconds, usedBytes }],
   );
   const [first] = reported;
   if (first === undefined || reported.length < 2) return null;
-  const days = reported.map(({ timeS }) => (timeS - first.timeS) / secondsPerDay);
+  const days = reported.map(({ timeSeconds }) => (timeSeconds - first.timeSeconds) / secondsPerDay);
   const meanDay = days.reduce((sum, day) => sum + day, 0) / reported.length;
   const meanBytes = reported.reduce((sum, { usedBytes }) => sum + usedBytes, 0) / reported.length;
   let variance = 0;

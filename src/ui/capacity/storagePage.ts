@@ -55,7 +55,7 @@ class StoragePage extends BasePage implements PageController {
       new PagePoller({
         clock,
         intervalMs: (detail) =>
-          detail !== null && detail.guestsRead < detail.guestsAsked ? scanningIntervalMs : pollIntervalMs,
+          detail !== null && detail.loadedGuests < detail.totalGuests ? scanningIntervalMs : pollIntervalMs,
         onChange: () => this.changed.fire(),
         read: () => this.#read(),
       }),
@@ -162,11 +162,11 @@ class StoragePage extends BasePage implements PageController {
     ];
   }
 
-  #guestsBlock({ guests, guestsRead, guestsAsked }: StorageDetail): PageBlock {
+  #guestsBlock({ guests, loadedGuests, totalGuests }: StorageDetail): PageBlock {
     const { model } = this.#services;
     const clusterId = this.#entry?.id ?? '';
     const rows = [...guests].sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0));
-    const remaining = guestsAsked - guestsRead;
+    const remaining = totalGuests - loadedGuests;
     return section(
       'guests',
       capacityMessages.guestsWithDisksCount({ count: guests.length }),
@@ -265,7 +265,7 @@ function growthBlock(
       ? null
       : {
           kind: 'chart',
-          timesSeconds: points.map(({ timeS }) => timeS),
+          timesSeconds: points.map(({ timeSeconds }) => timeSeconds),
           series: [{ label: capacityMessages.used(), values: percent }],
         },
   );

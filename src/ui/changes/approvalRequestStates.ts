@@ -114,7 +114,7 @@ export function requestResultText(request: ApprovalRequest): string {
 
 /** Whether the current user may approve a pending request. Returns `false` if the server did not report it. */
 export function needsMyApproval(request: ApprovalRequest): boolean {
-  return request.state === 'pending' && request.may?.approve.allowed === true;
+  return request.state === 'pending' && request.allowedActions?.approve.allowed === true;
 }
 
 /**
@@ -128,7 +128,7 @@ export function permissionFor(
   const isRepeated =
     (action === 'approve' && request.state === 'approved') ||
     (action === 'reject' && request.state === 'rejected');
-  if (!isRepeated) return request.may?.[action];
+  if (!isRepeated) return request.allowedActions?.[action];
   const message =
     action === 'approve'
       ? requestStateMessages.alreadyApproved({ approver: actorName(request.authorizer) })

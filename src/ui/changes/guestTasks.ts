@@ -69,19 +69,19 @@ export function taskName(type: string): string {
 
 /** Returns the state of a task from its exit status. A task that ended without one has an unknown outcome. */
 export function taskState(
-  task: Pick<GuestTask, 'type' | 'status' | 'startS' | 'endS'>,
+  task: Pick<GuestTask, 'type' | 'status' | 'startSeconds' | 'endSeconds'>,
   clockOffsetMs = 0,
 ): StateView {
   const { status } = task;
   if (status === null || status === '') {
-    return task.endS === null
+    return task.endSeconds === null
       ? stateView(
           runStateMessages.running,
           'busy',
           'sync',
           runStateMessages.runningExplanation(),
           null,
-          task.startS === null ? null : task.startS * 1000 + clockOffsetMs,
+          task.startSeconds === null ? null : task.startSeconds * 1000 + clockOffsetMs,
         )
       : stateView(
           runStateMessages.outcomeUnknown,

@@ -8,7 +8,7 @@ import { readOnlyMessages } from './readOnlyMessages.ts';
 export function formatIntentError(error: unknown, connectionName: string): string {
   if (error instanceof ServerRejectionError) return `${plainText(connectionName, 60)}: ${error.message}`;
   const failure = toFleetError(error);
-  if (failure.code === 'notOffered')
+  if (failure.code === 'unsupported')
     return readOnlyMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });
   return formatFleetError(failure, { connectionName });
 }

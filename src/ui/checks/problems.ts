@@ -25,7 +25,7 @@ export interface Problem {
 }
 
 /** Alarms that are already reported as findings, on the lines of the affected rules. */
-const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleBroken', 'ruleIgnored']);
+const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleViolated', 'ruleIgnored']);
 
 const problemSeverities = { critical: 'error', warning: 'warning', info: 'information' } as const;
 
@@ -74,7 +74,7 @@ const perResourceCodes: ReadonlySet<FindingCode> = new Set([
 
 const dedicatedAnchors: Readonly<Partial<Record<FindingCode, Anchor>>> = {
   'two-votes': 'votes',
-  'disarmed-long': 'stack',
+  'disarmed-too-long': 'stack',
   'unmanaged-guests': 'unmanaged',
 };
 

@@ -137,7 +137,7 @@ function outageCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode):
 }
 
 function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
-  const { maxMemoryBytes: max, uptimeS } = node;
+  const { maxMemoryBytes: max, uptimeSeconds } = node;
   const used = allocatedMemoryBytes(model, entry.id, node.name);
   return {
     allocated:
@@ -146,9 +146,9 @@ function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode):
         : { ...allocationCell({ used, max }), text: formatPercent(used / max) },
     disk: diskCell(node, entry.record.thresholds.storage),
     uptime:
-      uptimeS === null
+      uptimeSeconds === null
         ? { text: commonMessages.unknown(), sort: -1 }
-        : { text: formatAge(uptimeS * 1000), sort: uptimeS },
+        : { text: formatAge(uptimeSeconds * 1000), sort: uptimeSeconds },
   };
 }
 

@@ -14,21 +14,21 @@ import type { ClusterView } from './clusterTabView.ts';
 
 /** The alarm kinds that belong to each tab. */
 const alarmKindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
-  nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
-  guests: ['guestHalted', 'guestOff'],
+  nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeUnresponsive', 'plannedOutage'],
+  guests: ['guestHalted', 'guestStopped'],
   ha: [
     'quorumLost',
-    'splitView',
-    'deviceLost',
+    'partitioned',
+    'quorumDeviceLost',
     'resourceError',
     'resourceStuck',
-    'haOff',
-    'managerSilent',
-    'ruleBroken',
+    'haInactive',
+    'masterUnresponsive',
+    'ruleViolated',
   ],
   storage: [
     'storageFull',
-    'storageAway',
+    'storageUnavailable',
     'thinMetadataFull',
     'zfsPoolUnhealthy',
     'diskFailing',

@@ -34,7 +34,7 @@ export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefin
   let vmid = 100;
   while (used.has(vmid)) vmid += 1;
   const storagesWithDisks = new Set(
-    guests.flatMap(({ ties: localResources }) =>
+    guests.flatMap(({ localResources }) =>
       (localResources?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
     ),
   );

@@ -24,8 +24,8 @@ export function buttonsFor(
 ): ActionButton[] {
   const all = actions === null ? [] : [...actions.operations, ...actions.ha];
   return operationNames
-    .flatMap((verb) =>
-      all.filter(({ action }) => (action.kind === 'operate' ? action.verb : action.kind) === verb),
+    .flatMap((name) =>
+      all.filter(({ action }) => (action.kind === 'operate' ? action.operation : action.kind) === name),
     )
     .map((button) => ({ ...button, isReasonShownElsewhere: true }));
 }

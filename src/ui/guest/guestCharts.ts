@@ -49,7 +49,7 @@ export function chartTiles({ guest, load }: Pick<GuestPageModel, 'guest' | 'load
     const series = metrics.map((metric) => ({ label: metric.label, values: points.map(metric.read) }));
     const headline = { label, value: guest.isStopped ? messages.notRunning() : value };
     if (series.every(({ values }) => values.every((each) => each === null))) return headline;
-    const timesSeconds = points.map(({ timeS }) => timeS);
+    const timesSeconds = points.map(({ timeSeconds }) => timeSeconds);
     return { ...headline, chart: { kind: 'chart', unit: unit ?? 'percent', timesSeconds, series } };
   };
   const rates = (metrics: readonly Metric[]): string => {
@@ -104,7 +104,7 @@ export function loadTable(points: readonly LoadPoint[]): PageBlock {
         ],
         rows: points
           .filter((_point, index) => index % step === 0)
-          .map((point) => ({ cells: [[{ atMs: point.timeS * 1000 }], ...cellsOf(point)] })),
+          .map((point) => ({ cells: [[{ atMs: point.timeSeconds * 1000 }], ...cellsOf(point)] })),
       },
     ],
   };

@@ -40,12 +40,12 @@ export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): 
       notice: empty.isLoading ? guestPageMessages.loadingTimeframe({ timeframe }) : loadingNotice(result),
     };
   const offsetSeconds = clockOffsetMs(input) / 1000;
-  const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetSeconds }));
+  const points = detail.load.map((point) => ({ ...point, timeSeconds: point.timeSeconds + offsetSeconds }));
   const latest = points.findLast(({ cpuRatio }) => cpuRatio !== null);
   const isCurrent =
     latest !== undefined &&
     cachedAt(result, 'load') === null &&
-    nowMs / 1000 - latest.timeS <= maxCurrentPointAgeSeconds;
+    nowMs / 1000 - latest.timeSeconds <= maxCurrentPointAgeSeconds;
   return {
     timeframe,
     points,
@@ -63,9 +63,10 @@ export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): 
 export function guestSnapshotsPart(input: GuestPageInput): GuestPageModel['snapshots'] {
   const snapshots = input.detail?.snapshots ?? null;
   const offsetSeconds = clockOffsetMs(input) / 1000;
-  const rows = [...(snapshots ?? [])]
-    .reverse()
-    .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetSeconds }));
+  const rows = [...(snapshots ?? [])].reverse().map((row) => ({
+    ...row,
+    takenAtSeconds: row.takenAtSeconds === null ? null : row.takenAtSeconds + offsetSeconds,
+  }));
   const emptyText =
     snapshots === null ? guestPageMessages.snapshotsNotReported() : guestPageMessages.noSnapshots();
   return {
@@ -85,12 +86,12 @@ function oldestSnapshot(
 ): Omit<Fact, 'label'> {
   if (rows === null)
     return { value: result.state === 'loading' ? guestPageMessages.loading() : commonMessages.notReported() };
-  const oldest = rows.findLast(({ takenS }) => takenS !== null) ?? rows.at(-1);
+  const oldest = rows.findLast(({ takenAtSeconds }) => takenAtSeconds !== null) ?? rows.at(-1);
   if (oldest === undefined) return { value: commonMessages.none() };
   const name = plainText(oldest.name, 40);
   const action = { kind: 'input', name: tabInput, value: 'snapshots' } as const;
-  if (oldest.takenS === null) return { value: name, action };
-  const ageMs = nowMs - oldest.takenS * 1000;
+  if (oldest.takenAtSeconds === null) return { value: name, action };
+  const ageMs = nowMs - oldest.takenAtSeconds * 1000;
   const label = guestPageMessages.snapshotWithAge.message({ name, age: formatAge(ageMs) });
   return ageMs > oldSnapshotDays * 86_400_000
     ? {
@@ -124,16 +125,16 @@ const maxRecentTasks = 5;
 function recentTasks(tasks: readonly GuestTask[], clusterId: string, serverNowMs: number): Fact[] {
   return tasks
     .filter(({ type }) => !/(proxy|shell)$/.test(type))
-    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+    .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0))
     .slice(0, maxRecentTasks)
     .map((task) => {
       const state = withHealthyTone(taskState(task));
       const value = guestPageMessages.taskByUser({ task: taskName(task.type), user: taskUserText(task) });
       return {
         label:
-          task.startS === null
+          task.startSeconds === null
             ? commonMessages.notReported()
-            : commonMessages.ago({ age: formatAge(serverNowMs - task.startS * 1000) }),
+            : commonMessages.ago({ age: formatAge(serverNowMs - task.startSeconds * 1000) }),
         value:
           state.tone === 'ok'
             ? value
@@ -155,7 +156,7 @@ export function guestConfigPart(input: GuestPageInput): GuestPageModel['config']
     notes: notes === '' ? null : { label: guestPageMessages.notes(), value: plainText(notes, 300) },
     options: config === null ? [] : optionFacts(config, kind),
     sections: config === null ? [] : configSections(config, kind),
-    pending: (detail?.pending ?? []).map(({ key, now, next }) => ({
+    pending: (detail?.pending ?? []).map(({ key, currentValue: now, next }) => ({
       key: plainText(key, 60),
       value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
     })),
@@ -185,7 +186,7 @@ function partNotice(
     return joinSentences(guestPageMessages.nodeOffline({ node: nameText(node) }), ageNotice(cachedAtMs));
   if (error !== null && context?.staleReason === 'stale')
     return joinSentences(guestPageMessages.clusterStale(), ageNotice(cachedAtMs));
-  if (error?.code === 'notOffered') return requestErrorText(error, entry?.connection);
+  if (error?.code === 'unsupported') return requestErrorText(error, entry?.connection);
   if (error !== null) return errorNotice(error, cachedAtMs);
   return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));
 }

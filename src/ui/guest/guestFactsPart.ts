@@ -39,8 +39,8 @@ export const emptyFactsResult: FactsResult = {
 /** Returns a guest's addresses, hostname, operating system and agent status. */
 export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
   if (value === null) return [unavailableFact(guestPageMessages.addresses(), error)];
-  const { nics, agent, hostName, osName, insideError } = value;
-  if (insideError !== null) return [unavailableFact(guestPageMessages.addresses(), insideError)];
+  const { nics, agent, hostName, osName, guestInfoError } = value;
+  if (guestInfoError !== null) return [unavailableFact(guestPageMessages.addresses(), guestInfoError)];
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
@@ -60,13 +60,13 @@ export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
 }
 
 const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>> = {
-  answering: stateView(
+  responding: stateView(
     guestPageMessages.agentRunning,
     'neutral',
     'pass',
     guestPageMessages.agentRunningExplanation(),
   ),
-  silent: stateView(
+  unresponsive: stateView(
     guestPageMessages.agentUnresponsive,
     'warn',
     'warning',
@@ -132,10 +132,10 @@ function backupFact(
       return { label, value: commonMessages.notReported(), hint };
     return { label, value: noBackup.label, state: noBackup };
   }
-  const { storage, takenS, sizeBytes, verification } = newest;
+  const { storage, takenAtSeconds, sizeBytes, verification } = newest;
   const parts = [
     guestPageMessages.backupAgeOnStorage({
-      age: takenS === null ? guestPageMessages.backupTimeUnknown() : formatAgo(takenS),
+      age: takenAtSeconds === null ? guestPageMessages.backupTimeUnknown() : formatAgo(takenAtSeconds),
       storage: nameText(storage),
     }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
@@ -158,7 +158,7 @@ export function backupsPart(
 ): GuestPageModel['backups'] {
   const rows = (value?.backups ?? []).map((row) => ({
     ...row,
-    takenS: row.takenS === null ? null : row.takenS + clockOffsetMs / 1000,
+    takenAtSeconds: row.takenAtSeconds === null ? null : row.takenAtSeconds + clockOffsetMs / 1000,
   }));
   if (value === null || error !== null)
     return {
@@ -228,9 +228,9 @@ function replicationFacts(
 }
 
 function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
-  const { isOff, lastSyncS, failures, error, problem } = job;
-  const lastSync = lastSyncS === null ? guestPageMessages.never() : formatAgo(lastSyncS);
-  if (isOff)
+  const { isDisabled, lastSyncSeconds, failures, error, problem } = job;
+  const lastSync = lastSyncSeconds === null ? guestPageMessages.never() : formatAgo(lastSyncSeconds);
+  if (isDisabled)
     return stateView(
       guestPageMessages.replicationDisabled.message({ lastSync }),
       'off',
@@ -255,7 +255,7 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       'warning',
       guestPageMessages.replicationStalledExplanation(),
     );
-  if (lastSyncS === null)
+  if (lastSyncSeconds === null)
     return stateView(
       guestPageMessages.neverSynced,
       'warn',
@@ -285,7 +285,7 @@ export function unavailableFact(label: string, error: FleetError | null): Fact {
 }
 
 function unavailableState(error: FleetError): StateView {
-  if (error.code === 'notOffered')
+  if (error.code === 'unsupported')
     return stateView(guestPageMessages.notSupportedByServer, 'unknown', 'question', requestErrorText(error));
   const { summary: reason } = explainFleetError(error, proxmoxErrorContext);
   return stateView(guestPageMessages.unavailable.message({ reason }), 'unknown', 'question', reason);

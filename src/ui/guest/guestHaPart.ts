@@ -279,7 +279,7 @@ function placementFacts(input: GuestPageInput, resource: HaResource): Fact[] {
   const emptyText =
     state === 'read'
       ? commonMessages.none()
-      : state === 'notOffered'
+      : state === 'unsupported'
         ? guestPageMessages.notSupported()
         : commonMessages.notReported();
   if (rules.length === 0) return [...list, { label: guestPageMessages.rules(), value: emptyText }];

@@ -73,7 +73,9 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
     isLastKnown,
     isStopped: guest.status === 'stopped' && !isLastKnown,
     uptime:
-      guest.status === 'running' && !isNodeOffline ? uptimeText(status?.uptimeS ?? null, cachedAtMs) : null,
+      guest.status === 'running' && !isNodeOffline
+        ? uptimeText(status?.uptimeSeconds ?? null, cachedAtMs)
+        : null,
     lock,
     tags: guest.tags.map(nameText),
     cpu: usageText(
@@ -108,9 +110,9 @@ function usageText(used: string | null, total: string | null, isLastKnown: boole
   return isLastKnown ? guestPageMessages.lastKnownUsage({ usage }) : usage;
 }
 
-function uptimeText(uptimeS: number | null, cachedAtMs: number | null): string | null {
-  if (!uptimeS) return null;
-  const uptime = formatAge(uptimeS * 1000);
+function uptimeText(uptimeSeconds: number | null, cachedAtMs: number | null): string | null {
+  if (!uptimeSeconds) return null;
+  const uptime = formatAge(uptimeSeconds * 1000);
   return cachedAtMs === null
     ? guestPageMessages.uptime({ uptime })
     : guestPageMessages.lastKnownUptime({ uptime, time: formatTime(cachedAtMs) });

@@ -35,8 +35,8 @@ function listBlocks(id: string, list: Omit<ListBlock, 'kind'> | null): PageBlock
   return list === null || list.rows.length === 0 ? [] : [{ id, kind: 'list', ...list }];
 }
 
-function timeCell(timeS: number | null): Line {
-  return timeS === null ? commonMessages.notReported() : [{ atMs: timeS * 1000 }];
+function timeCell(timeSeconds: number | null): Line {
+  return timeSeconds === null ? commonMessages.notReported() : [{ atMs: timeSeconds * 1000 }];
 }
 
 /** Lays out the pending changes, the devices, the options and the raw settings. */
@@ -131,11 +131,11 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
         { title: messages.description() },
         { title: messages.changes() },
       ],
-      rows: rows.map(({ name, takenS, withMemory, description }) => ({
+      rows: rows.map(({ name, takenAtSeconds, includesMemory, description }) => ({
         cells: [
           plainText(name, 40),
-          timeCell(takenS),
-          withMemory === true ? commonMessages.yes() : commonMessages.no(),
+          timeCell(takenAtSeconds),
+          includesMemory === true ? commonMessages.yes() : commonMessages.no(),
           plainText((description ?? '').trim(), 160),
           compareLink(name),
         ],
@@ -166,9 +166,9 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: messages.verificationColumn() },
         { title: messages.restoreColumn() },
       ],
-      rows: rows.map(({ takenS, storage, sizeBytes, verification }) => ({
+      rows: rows.map(({ takenAtSeconds, storage, sizeBytes, verification }) => ({
         cells: [
-          timeCell(takenS),
+          timeCell(takenAtSeconds),
           nameText(storage),
           sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
           [{ state: verificationState(verification) }],
@@ -177,8 +177,9 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             : [
                 {
                   link: messages.restore(),
-                  accessibleLabel: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
-                  action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
+                  accessibleLabel:
+                    takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
+                  action: { kind: 'input', name: 'restore', value: `${storage}/${takenAtSeconds}` },
                 },
               ],
         ],

@@ -109,7 +109,7 @@ export class ClusterPoller<T> implements Disposable {
         return {
           value: previous,
           error,
-          delayMs: error.code === 'notOffered' ? unsupportedRetryMs : retryMs,
+          delayMs: error.code === 'unsupported' ? unsupportedRetryMs : retryMs,
         };
       },
     );

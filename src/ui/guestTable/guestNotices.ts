@@ -68,7 +68,7 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
       failureMessage: typeof messages.backupsFailed,
     ): string[] => {
       if (error == null) return [];
-      return error.code === 'notOffered'
+      return error.code === 'unsupported'
         ? [unsupportedMessage({ connection: nameText(connection.name) })]
         : [failureMessage({ error: formatFleetError(error, { connectionName: connection.name }) })];
     };

@@ -77,7 +77,7 @@ export function cardSection(heading: string, cards: readonly ClusterCard[]): Sec
 /** Returns the card for a cluster's version and connection. */
 export function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
   const { record, connection } = entry;
-  const activeEndpoint = record.endpoints.find(({ state }) => state === 'answering');
+  const activeEndpoint = record.endpoints.find(({ state }) => state === 'responding');
   const source = activeEndpoint === undefined ? null : (activeEndpoint.node ?? activeEndpoint.url);
   const transport = connection.tls ?? activeEndpoint?.tls ?? null;
   return {
@@ -96,7 +96,7 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
         ? fact(clusterLabelMessages.tls(), null)
         : { label: clusterLabelMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
       // The node that reports quorum is already named on the quorum card.
-      ...(source === null || source === record.quorum.answeringNode
+      ...(source === null || source === record.quorum.respondingNode
         ? []
         : [fact(haStatusMessages.dataSource(), source)]),
       ...netboxFacts(model, entry.id),
@@ -145,7 +145,8 @@ function quorumCard(context: ClusterContext): ClusterCard {
       { label: clusterLabelMessages.quorumDevice(), value: context.device.label, state: context.device },
       {
         label: clusterLabelMessages.reportedBy(),
-        value: quorum.answeringNode === null ? commonMessages.notReported() : nameText(quorum.answeringNode),
+        value:
+          quorum.respondingNode === null ? commonMessages.notReported() : nameText(quorum.respondingNode),
       },
       ...quorum.views
         .filter(() => quorum.state === 'split')
@@ -205,7 +206,8 @@ export const schedulerLabels = {
 
 function managerCard(context: ClusterContext): ClusterCard {
   const { master } = context.cluster;
-  const isHaInUse = master.state === 'active' || master.state === 'silent' || master.state === 'clockDrift';
+  const isHaInUse =
+    master.state === 'active' || master.state === 'unresponsive' || master.state === 'clockDrift';
   return {
     id: 'manager',
     title: clusterLabelMessages.manager(),
@@ -222,7 +224,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
     const { state, droppedRows } = sections[section];
     const tally = displayedTally(model, entry.id, kind);
     const { total } = tally;
-    if (total === 0 && state === 'notOffered') return haStatusMessages.notSupported();
+    if (total === 0 && state === 'unsupported') return haStatusMessages.notSupported();
     if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.notReported();
     if (state === 'failed') return haStatusMessages.lastKnownCount({ count: total });
     const text = tallyText(tally, context);

@@ -4,7 +4,7 @@ import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMilestones, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { latestReportS } from '../../domain/model/recordHealth.ts';
+import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
 import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { describeRule, formatNodePriorities } from '../../domain/states/placementStates.ts';
@@ -62,7 +62,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   const failover = failoverOf(model, entry, id);
   const isLrmStale = isStale || entry.record.sections.haStatus.state === 'failed';
   const lrm = lrmState(node.lrm, {
-    latestReportS: latestReportS(model, entry.id, node),
+    latestReportSeconds: latestReportSeconds(model, entry.id, node),
     clockOffsetMs,
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
@@ -159,7 +159,7 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
     conflict: {
       text:
-        rule.conflictsTold === false ? commonMessages.notReported() : plainText(conflicts.join('; '), 300),
+        rule.reportsConflicts === false ? commonMessages.notReported() : plainText(conflicts.join('; '), 300),
     },
     comment: { text: rule.comment === null ? '' : plainText(rule.comment, 120) },
   };

@@ -29,7 +29,7 @@ export function emptyTableText(table: HaRecordTableId, entry: ClusterEntry | und
   if (state === 'never' || state === 'unknown') return stateMessages.notLoadedExplanation();
   if (count > 0) return haTableMessages.rowsDropped({ count, cluster });
   if (table === 'groups' && state === 'movedToRules') return haTableMessages.groupsMigrated();
-  if (state === 'notOffered') return haTableMessages.notSupported({ table: tableTitles[table] });
+  if (state === 'unsupported') return haTableMessages.notSupported({ table: tableTitles[table] });
   switch (table) {
     case 'nodes':
       return haTableMessages.noNodes({ cluster });

@@ -50,16 +50,16 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
   const keys = new Set([
     ...clusters,
     ...entries.map(({ cluster }) => cluster),
-    ...report.unreadClusters.map(({ cluster }) => cluster),
+    ...report.skippedClusters.map(({ cluster }) => cluster),
   ]);
   return [...keys].sort().map((cluster) => ({
     cluster,
     entries: entries.filter((entry) => entry.cluster === cluster),
-    possibleMatches: report.questions.filter(({ name }) => clusterOf(name) === cluster),
-    orphans: report.gone.filter((guest) => guest.cluster === cluster),
+    possibleMatches: report.possibleMatches.filter(({ name }) => clusterOf(name) === cluster),
+    orphans: report.orphans.filter((guest) => guest.cluster === cluster),
     failedCount: report.failed.filter((object) => object.cluster === cluster || object.cluster === null)
       .length,
-    skipReason: report.unreadClusters.find((skipped) => skipped.cluster === cluster)?.why ?? null,
+    skipReason: report.skippedClusters.find((skipped) => skipped.cluster === cluster)?.reason ?? null,
   }));
 }
 

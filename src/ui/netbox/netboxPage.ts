@@ -140,8 +140,8 @@ class NetBoxPage extends BasePage implements PageController {
   #isReportedUrl(url: string): boolean {
     const {
       changes = [],
-      questions: possibleMatches = [],
-      gone: orphans = [],
+      possibleMatches = [],
+      orphans = [],
     } = this.#poller.snapshot(this.pageKey)?.driftReport ?? {};
     return (
       /^https?:/i.test(url) &&
@@ -184,7 +184,7 @@ class NetBoxPage extends BasePage implements PageController {
               { title: '' },
             ],
             rows: possibleMatches.map((possibleMatch) => {
-              const { object, name: key, subject, url, origin, waiting } = possibleMatch;
+              const { object, name: key, subject, url, origin, blockedCount: waiting } = possibleMatch;
               const label = plainText(object, 80);
               return {
                 cells: [
@@ -263,7 +263,7 @@ class NetBoxPage extends BasePage implements PageController {
 }
 
 /** Returns the sections for orphans, failures, shared objects and notes. */
-function otherBlocks({ failed, gone: orphans, remarks, changes }: NetBoxReport): PageBlock[] {
+function otherBlocks({ failed, orphans, notes, changes }: NetBoxReport): PageBlock[] {
   const shared = changes.filter(({ subject }) => subject === null);
   const list = (id: string, title: string, items: readonly Line[]): PageBlock[] =>
     items.length === 0 ? [] : [section(id, title, lines(items.slice(0, maxRows)))];
@@ -271,15 +271,20 @@ function otherBlocks({ failed, gone: orphans, remarks, changes }: NetBoxReport):
     ...(orphans.length === 0
       ? []
       : [
-          section('gone', netboxViewMessages.orphansTitle(), text(netboxViewMessages.orphansExplanation()), {
-            kind: 'buttons',
-            buttons: [pageButton('sweep', netboxViewMessages.cleanUpOrphans())],
-          }),
+          section(
+            'orphans',
+            netboxViewMessages.orphansTitle(),
+            text(netboxViewMessages.orphansExplanation()),
+            {
+              kind: 'buttons',
+              buttons: [pageButton('sweep', netboxViewMessages.cleanUpOrphans())],
+            },
+          ),
         ]),
     ...list(
       'failed',
       netboxViewMessages.failedTitle(),
-      failed.map(({ object, why: reason }) => `${plainText(object, 120)}: ${plainText(reason, 400)}`),
+      failed.map(({ object, reason }) => `${plainText(object, 120)}: ${plainText(reason, 400)}`),
     ),
     ...list(
       'shared',
@@ -287,9 +292,9 @@ function otherBlocks({ failed, gone: orphans, remarks, changes }: NetBoxReport):
       shared.map(({ kind, object }) => `${kind} ${plainText(object, 120)}`),
     ),
     ...list(
-      'remarks',
+      'notes',
       netboxViewMessages.notesTitle(),
-      remarks.map((remark) => plainText(remark, 400)),
+      notes.map((remark) => plainText(remark, 400)),
     ),
   ];
 }

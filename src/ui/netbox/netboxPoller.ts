@@ -173,8 +173,8 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
 }
 
 /** Returns a value that changes whenever the server writes to NetBox. */
-function lastWriteMarker({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
-  return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
+function lastWriteMarker({ lastUpdate, lastPluginWriteMs }: NetBoxState): string {
+  return `${lastUpdate?.run} ${lastPluginWriteMs ?? null}`;
 }
 
 const emptySnapshot = {

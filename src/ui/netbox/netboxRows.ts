@@ -84,7 +84,7 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
       netboxViewMessages.unavailableNextStep(),
     );
   if (state.running !== null) {
-    const { done, of: total } = state.running;
+    const { done, total } = state.running;
     const label =
       total === null
         ? netboxViewMessages.updating
@@ -119,9 +119,9 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
       withTime(netboxViewMessages.differencesExplanation({ count })),
       netboxViewMessages.differencesNextStep(),
     );
-  if (driftReport.unreadClusters.length > 0)
+  if (driftReport.skippedClusters.length > 0)
     return stateView(
-      netboxViewMessages.clustersNotCompared.message({ count: driftReport.unreadClusters.length }),
+      netboxViewMessages.clustersNotCompared.message({ count: driftReport.skippedClusters.length }),
       'unknown',
       'question',
       withTime(netboxViewMessages.otherClustersInSync()),
@@ -131,7 +131,7 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
       netboxViewMessages.cannotSync.message({ count: driftReport.failed.length }),
       'warn',
       'warning',
-      withTime(plainText(driftReport.failed[0]?.why ?? '', 300)),
+      withTime(plainText(driftReport.failed[0]?.reason ?? '', 300)),
       netboxViewMessages.seePage(),
     );
   return stateView(

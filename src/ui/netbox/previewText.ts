@@ -27,11 +27,13 @@ function changeText({ action, kind, object, fields }: NetBoxChange): string {
 }
 
 /** Lists what NetBox deletes along with a VM, and which addresses stay. */
-export function deletionText({ deletes, keeps = [] }: NetBoxOrphan): string {
+export function deletionText({ deletes, retainedAddresses = [] }: NetBoxOrphan): string {
   if (deletes === undefined) return netboxViewMessages.deletesAllParts();
   const names = (list: readonly string[]): string => list.map((name) => plainText(name, 200)).join(', ');
   return [
     ...(deletes.length === 0 ? [] : [netboxViewMessages.deletesParts({ objects: names(deletes) })]),
-    ...(keeps.length === 0 ? [] : [netboxViewMessages.keepsAddresses({ addresses: names(keeps) })]),
+    ...(retainedAddresses.length === 0
+      ? []
+      : [netboxViewMessages.keepsAddresses({ addresses: names(retainedAddresses) })]),
   ].join(' ');
 }

@@ -13,9 +13,9 @@ type Values = readonly (number | null)[];
 /** Returns the node's CPU, memory and network tiles, each with its current value and its history. */
 export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: NodeContext): Tile[] {
   const { data, errorText, readAtMs } = partResult('load');
-  const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
-  const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
-  const timesSeconds = points.map(({ timeS }) => timeS + offsetS);
+  const points = (data ?? []).toSorted((a, b) => a.timeSeconds - b.timeSeconds);
+  const offsetSeconds = model.clockOffsetMs(entry.connection.id) / 1000;
+  const timesSeconds = points.map(({ timeSeconds }) => timeSeconds + offsetSeconds);
   const chart = (
     unit: NonNullable<ChartBlock['unit']>,
     ...series: [string, Values][]
@@ -39,7 +39,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
   // Network traffic is available only from the history. In a long time range, a point is an average over hours and
   // cannot be shown as the current value.
   const latest = points.findLast(({ netInBytesPerSecond }) => netInBytesPerSecond !== null);
-  const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetS - latest.timeS < 300;
+  const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetSeconds - latest.timeSeconds < 300;
   const hasTraffic = isRecent && !isLoadOutdated && errorText === null;
   const rates = (bytesIn: number | null, bytesOut: number | null) =>
     bytesIn === null || bytesOut === null

@@ -194,9 +194,10 @@ function appendProblemState({ model }: NodeContext, id: string, usage: Line): Li
 }
 
 function storageUsage({ entry, node, isOutdated }: NodeContext, storage: ClusterStorage): Line {
-  const { usedRatio, maxBytes, metadataRatio, silentNodes } = storage;
+  const { usedRatio, maxBytes, metadataRatio, unresponsiveNodes } = storage;
   if (isOutdated || entry.record.sections.resources.state !== 'read') return notReported;
-  if (silentNodes.includes(node.name)) return [{ coloredText: messages.storageUnavailable(), tone: 'warn' }];
+  if (unresponsiveNodes.includes(node.name))
+    return [{ coloredText: messages.storageUnavailable(), tone: 'warn' }];
   const usedBytes = usedRatio === null || maxBytes === null ? null : usedRatio * maxBytes;
   const usage = usageLine(usedBytes, maxBytes, entry.record.thresholds.storage);
   return metadataRatio === null

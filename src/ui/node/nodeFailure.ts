@@ -40,7 +40,7 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
     ...prediction.targets.filter(hasMemoryShortage).map((target) => lowMemoryWarning(nameText(target.node))),
   ];
   const offline = nodeListParams(prediction.alreadyOffline);
-  const [firstUnknown = null] = prediction.unknowns;
+  const [firstUnknown = null] = prediction.missingInputs;
   const caveat = joinSentences(messages.approximate(), firstUnknown && plainText(firstUnknown));
   return section(
     'failure',
@@ -55,12 +55,12 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
 
 function outcomeFacts(
   context: NodeContext,
-  { quorum, resets, resources, unmanaged, frozen }: WhatIf,
+  { quorum, watchdogResets: resets, resources, unmanaged, frozen }: WhatIf,
 ): LineFact[] {
   const { record } = context.entry;
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
-  const resourcesWithOutcome = (...expectedOutcomes: ResourceOutcome['fate'][]) =>
-    resources.filter(({ fate }) => expectedOutcomes.includes(fate));
+  const resourcesWithOutcome = (...expectedOutcomes: ResourceOutcome['outcome'][]) =>
+    resources.filter(({ outcome }) => expectedOutcomes.includes(outcome));
   const failingVmids = resourcesWithOutcome(...failingOutcomes).map(vmidOf);
   const notRestartedVmids = [...new Set([...failingVmids, ...unmanaged.map(({ vmid }) => vmid)])];
   // Show "None" only if the guest list and the HA status are complete.
@@ -98,7 +98,11 @@ function outcomeFacts(
   ];
 }
 
-function quorumLine({ holds, votesAfter: votes, neededVotes: needed }: WhatIf['quorum']): Line {
+function quorumLine({
+  remainsQuorate: holds,
+  votesAfter: votes,
+  neededVotes: needed,
+}: WhatIf['quorum']): Line {
   if (holds === null) return [{ muted: commonMessages.unknown() }];
   const verdict: Span = holds
     ? { coloredText: messages.quorumKept(), tone: 'ok' }

@@ -287,7 +287,7 @@ function stateDetails({ entry, node, isOutdated, isLoadOutdated }: NodeContext):
   const { master } = entry.record;
   const isMaster = !isOutdated && master.node === node.name && master.state === 'active';
   // Whole minutes, so that the header does not change with every poll.
-  const uptimeMs = Math.floor((node.uptimeS ?? 0) / 60) * 60_000;
+  const uptimeMs = Math.floor((node.uptimeSeconds ?? 0) / 60) * 60_000;
   return [
     ...(uptimeMs > 0 ? [{ muted: messages.uptime({ duration: formatDuration(uptimeMs) }) }] : []),
     ...(isMaster ? [{ badge: messages.haMaster(), tone: 'neutral' } as const] : []),

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
-import { latestReportS } from '../../domain/model/recordHealth.ts';
+import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -129,7 +129,7 @@ function roleFacts(context: NodeContext): LineFact[] {
   if (mode === 'standalone') return [guests];
   const index = model.index(entry.id);
   const lrm = lrmState(node.lrm, {
-    latestReportS: latestReportS(model, entry.id, node),
+    latestReportSeconds: latestReportSeconds(model, entry.id, node),
     clockOffsetMs: model.clockOffsetMs(entry.connection.id),
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,

@@ -16,8 +16,15 @@ export type NodeTab = (typeof nodeTabs)[number];
 
 /** The kinds of alarms that relate to each tab. */
 export const alarmKindsByTab: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
-  guests: ['guestHalted', 'guestOff', 'resourceError', 'resourceStuck'],
-  disks: ['zfsPoolUnhealthy', 'thinMetadataFull', 'storageFull', 'storageAway', 'diskFailing', 'diskWornOut'],
+  guests: ['guestHalted', 'guestStopped', 'resourceError', 'resourceStuck'],
+  disks: [
+    'zfsPoolUnhealthy',
+    'thinMetadataFull',
+    'storageFull',
+    'storageUnavailable',
+    'diskFailing',
+    'diskWornOut',
+  ],
 };
 
 /**

@@ -15,11 +15,11 @@ const maxListed = 10;
 
 /** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
 export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>): string[] {
-  const moved = steps.filter(({ verb }) => verb === 'migrate');
-  const shutDown = steps.filter(({ verb }) => verb === 'shutdown');
-  const haManagedCount = steps.filter(({ verb }) => verb === 'maintenance').length;
+  const moved = steps.filter(({ action }) => action === 'migrate');
+  const shutDown = steps.filter(({ action }) => action === 'shutdown');
+  const haManagedCount = steps.filter(({ action }) => action === 'maintenance').length;
   const undecided = undecidedSteps({ steps });
-  const migrating = steps.filter(({ verb }) => verb === 'migrating');
+  const migrating = steps.filter(({ action }) => action === 'migrating');
   const unchecked = moved.filter(({ reason }) => reason !== null);
   return [
     ...warnings.map((warning) => plainText(warning, 400)),
@@ -65,7 +65,7 @@ function listSteps(steps: readonly DrainStep[], describe: (step: DrainStep) => s
 
 /** Returns the steps for guests that the user must decide about. */
 export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[] {
-  return steps.filter(({ verb }) => verb === 'undecided');
+  return steps.filter(({ action }) => action === 'undecided');
 }
 
 /**
@@ -79,12 +79,13 @@ export function drainSteps(
   vmidsToShutDown: readonly number[] = [],
   vmidsToMigrate: readonly number[] = [],
 ): OperateStep[] {
-  return steps.flatMap(({ verb, vmid, name, target, possible_target: possibleTarget }): OperateStep[] => {
-    if (verb === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
-      return [{ verb: 'migrate', vmid, name, options: { target: possibleTarget } }];
-    if (verb === 'migrate' && target !== null) return [{ verb, vmid, name, options: { target } }];
-    return verb === 'shutdown' || (verb === 'undecided' && vmidsToShutDown.includes(vmid))
-      ? [{ verb: 'shutdown', vmid, name }]
+  return steps.flatMap(({ action, vmid, name, target, possible_target: possibleTarget }): OperateStep[] => {
+    if (action === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
+      return [{ operation: 'migrate', vmid, name, options: { target: possibleTarget } }];
+    if (action === 'migrate' && target !== null)
+      return [{ operation: action, vmid, name, options: { target } }];
+    return action === 'shutdown' || (action === 'undecided' && vmidsToShutDown.includes(vmid))
+      ? [{ operation: 'shutdown', vmid, name }]
       : [];
   });
 }
@@ -119,7 +120,7 @@ export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
         : (item.message ?? nodeImpactMessages.stepFailed());
     const step = plan.steps.find((item) => item.vmid === vmid);
     if (step === undefined) return nodeImpactMessages.notInPlan();
-    return step.verb === 'maintenance'
+    return step.action === 'maintenance'
       ? nodeImpactMessages.awaitingMaintenance()
       : (step.reason ?? nodeImpactMessages.leftRunning());
   };

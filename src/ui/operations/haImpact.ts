@@ -36,11 +36,11 @@ export function stateChangeDowntime(
  * containers.
  */
 export function migrationDowntime(
-  verb: 'migrate_with_ha' | 'relocate_with_ha',
+  operation: 'migrate_with_ha' | 'relocate_with_ha',
   guests: readonly Pick<Guest, 'status' | 'kind'>[],
 ): string | null {
   const stopped = guests.filter(
-    ({ status, kind }) => status !== 'stopped' && (verb === 'relocate_with_ha' || kind === 'lxc'),
+    ({ status, kind }) => status !== 'stopped' && (operation === 'relocate_with_ha' || kind === 'lxc'),
   );
   if (stopped.length === 0) return null;
   return guests.length === 1
@@ -114,25 +114,25 @@ export function haImpact(
   model: FleetModel,
   clusterId: string,
   request: {
-    readonly verb: HaResourceOperation;
+    readonly operation: HaResourceOperation;
     readonly guests: readonly Guest[];
     readonly options: Readonly<Record<string, unknown>>;
   },
   nowMs: number,
 ): { readonly downtime?: string | null; readonly sideEffects?: readonly string[] } {
-  const { verb, guests, options } = request;
+  const { operation, guests, options } = request;
   const requestState = haRequestedStates.find((item) => item === options.state);
-  if (verb === 'set_ha_state' && requestState !== undefined)
+  if (operation === 'set_ha_state' && requestState !== undefined)
     return { downtime: stateChangeDowntime(requestState, guests) };
-  if (verb === 'relocate_with_ha' || verb === 'migrate_with_ha')
-    return { downtime: migrationDowntime(verb, guests) };
+  if (operation === 'relocate_with_ha' || operation === 'migrate_with_ha')
+    return { downtime: migrationDowntime(operation, guests) };
   if (options.group !== undefined || options.failback !== undefined) {
     const resources = guests.map((guest) => withSettings(model, clusterId, guest, options));
     const { lines, hasNoImpact } = previewHaChange(model, clusterId, { resources }, nowMs);
     const [first = null, ...sideEffects] = lines;
     return hasNoImpact ? {} : { downtime: first, sideEffects };
   }
-  if (verb !== 'remove_from_ha') return {};
+  if (operation !== 'remove_from_ha') return {};
   const sids = guests.map(sidOf);
   const rules = new Set(sids.flatMap((sid) => model.rulesReferencing(clusterId, sid)));
   return { sideEffects: rulesAfterRemoval([...rules], sids) };

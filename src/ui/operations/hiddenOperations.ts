@@ -42,8 +42,8 @@ export function hiddenClusterOperations({
   const { state } = fencing;
   const isArmed = state === 'armed' || state === 'standby';
   return [
-    ...(isArmed || state === 'notOffered' ? ['arm_ha' as const] : []),
-    ...(state === 'disarmed' || state === 'disarming' || state === 'notOffered'
+    ...(isArmed || state === 'unsupported' ? ['arm_ha' as const] : []),
+    ...(state === 'disarmed' || state === 'disarming' || state === 'unsupported'
       ? ['disarm_ha' as const]
       : []),
     ...(placementModel === 'groups' ? ['create_ha_rule' as const] : []),

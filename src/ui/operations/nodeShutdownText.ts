@@ -12,7 +12,7 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 /** Describes the impact of rebooting or shutting down a node for the confirmation prompt. */
 
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
-const shutdownTimeoutS = 180;
+const shutdownTimeoutSeconds = 180;
 
 /** Returns the sentences that describe what a reboot or shutdown of a node does to its guests, to Ceph and to quorum. */
 export function nodeShutdownLines(
@@ -37,7 +37,7 @@ export function nodeShutdownLines(
   const cephWarnings = snapshot === null ? [] : powerOffWarnings(snapshot, node);
   const canFailOver =
     expectedBlockReasons(ceph).length === 0 &&
-    quorum?.holds !== false &&
+    quorum?.remainsQuorate !== false &&
     quorum !== null &&
     fencing !== 'disarmed' &&
     fencing !== 'disarming';
@@ -49,7 +49,7 @@ export function nodeShutdownLines(
     ...(managed === 0 ? [] : haLines(managed, operation, canFailOver)),
     ...(notManaged === 0
       ? []
-      : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
+      : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutSeconds })]),
     ...(unknown === 0 ? [] : [nodeImpactMessages.unknownHaGuestsStopped({ count: unknown })]),
     ...(quorum === null ? [] : [quorum.text]),
     ...(ceph !== null && cephWarnings.length === 0 && model.staleReason(clusterId) === null
@@ -74,25 +74,25 @@ function predictQuorum(
   model: FleetModel,
   clusterId: string,
   node: string,
-): { readonly holds: boolean | null; readonly text: string } | null {
+): { readonly remainsQuorate: boolean | null; readonly text: string } | null {
   const snapshot = clusterSnapshotOf(model, clusterId);
   if (snapshot?.cluster.mode === 'standalone') return null;
   if (snapshot?.cluster.quorum.state === 'notQuorate')
-    return { holds: false, text: nodeImpactMessages.noQuorumNow() };
+    return { remainsQuorate: false, text: nodeImpactMessages.noQuorumNow() };
   const offlineNodes = new Set([node]);
   const isCurrent = snapshot !== null && model.staleReason(clusterId) === null;
-  const { holds, votesAfter, neededVotes } = isCurrent
+  const { remainsQuorate, votesAfter, neededVotes } = isCurrent
     ? quorumAfter(snapshot, offlineNodes)
-    : { holds: null, votesAfter: null, neededVotes: null };
-  if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
-  if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
+    : { remainsQuorate: null, votesAfter: null, neededVotes: null };
+  if (remainsQuorate === null) return { remainsQuorate, text: nodeImpactMessages.quorumUnknown() };
+  if (remainsQuorate) return { remainsQuorate, text: nodeImpactMessages.keepsQuorum() };
   const selfFencingNames =
     snapshot === null
       ? []
       : [...quorumLoss(snapshot, offlineNodes).selfFencingNodes].map((name) => nameText(name));
   const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
   return {
-    holds,
+    remainsQuorate,
     text:
       selfFencingNames.length === 0
         ? loss

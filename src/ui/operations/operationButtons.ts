@@ -86,7 +86,7 @@ export function haStackButtons(
   if (mode !== 'cluster') return [];
   const rejection = checkHaAccess(key, record, snapshot);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
-  const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
+  const canArm = fencing.state !== 'unsupported' && fencing.state !== 'unknown';
   const operations = [
     ...(canArm ? ([isArmed ? 'disarm_ha' : 'arm_ha'] as const) : []),
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),

@@ -24,6 +24,6 @@ export function placeholderGuest({ cluster, kind, vmid, name }: HaResource): Gue
         memoryBytes: null,
         maxMemoryBytes: null,
         maxDiskBytes: null,
-        ties: null,
+        localResources: null,
       };
 }

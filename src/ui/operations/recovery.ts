@@ -21,7 +21,7 @@ const haRequestTaskTypes: ReadonlySet<string> = new Set(['hastart', 'hastop', 'h
 export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
   return (
     [...tasks]
-      .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+      .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0))
       .filter(({ type }) => !haRequestTaskTypes.has(type))
       .find(({ status }) => status !== null && status !== 'OK' && !status.startsWith('WARNINGS')) ?? null
   );
@@ -85,9 +85,9 @@ function failedLine({ label: guest, node, task }: FailedResource, offsetMs: numb
   if (task === null) return `${state} ${haImpactMessages.noFailedTask()}`;
   const failure = { task: plainText(task.type, 40), status: plainText(task.status ?? '', 200) };
   const cause =
-    task.startS === null
+    task.startSeconds === null
       ? haImpactMessages.taskFailed(failure)
-      : haImpactMessages.taskFailedAt({ ...failure, time: formatTime(task.startS * 1000 + offsetMs) });
+      : haImpactMessages.taskFailedAt({ ...failure, time: formatTime(task.startSeconds * 1000 + offsetMs) });
   return `${state} ${cause}`;
 }
 
@@ -106,7 +106,7 @@ export function recoverySteps(
 ): OperateStep[] {
   const state = requestState === 'stopped' ? 'stopped' : 'started';
   return [
-    { verb: 'set_ha_state', vmid, name, options: { state: 'disabled' } },
-    { verb: 'set_ha_state', vmid, name, options: { state } },
+    { operation: 'set_ha_state', vmid, name, options: { state: 'disabled' } },
+    { operation: 'set_ha_state', vmid, name, options: { state } },
   ];
 }

@@ -7,7 +7,7 @@ import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 /** The last polled state of a cluster's guests. */
 export interface PolledGuests {
   /** Server time of the poll. Steps that ended later may not be reflected yet. */
-  readonly asOfS: number;
+  readonly asOfSeconds: number;
   find(vmid: number): Pick<Guest, 'node' | 'status'> | undefined;
 }
 
@@ -36,7 +36,7 @@ export function returnSteps(
   guests: PolledGuests | null = null,
 ): OperateStep[] {
   const isStillOnOtherNode = ({ vmid, item }: MigratedGuest): boolean => {
-    if (guests === null || (item.ended_at ?? 0) > guests.asOfS) return true;
+    if (guests === null || (item.ended_at ?? 0) > guests.asOfSeconds) return true;
     const guest = guests.find(vmid);
     if (guest === undefined) return false;
     return item.op === 'migrate' ? guest.node !== node : guest.node === node && guest.status !== 'running';
@@ -50,8 +50,8 @@ export function returnSteps(
     .slice(Math.max(0, firstDrain))
     .map(({ vmid, item: { op, name } }) =>
       op === 'migrate'
-        ? { verb: 'migrate', vmid, name, options: { target: node } }
-        : { verb: 'start', vmid, name },
+        ? { operation: 'migrate', vmid, name, options: { target: node } }
+        : { operation: 'start', vmid, name },
     );
 }
 

@@ -17,8 +17,8 @@ const maxListed = 10;
  * @param colocatedGuests see {@link findColocatedGuests}
  */
 export function returnLines(steps: readonly OperateStep[], colocatedGuests: readonly Guest[] = []): string[] {
-  const namesOf = (verb: OperateStep['verb']): string[] =>
-    steps.filter((step) => step.verb === verb).map(stepLabel);
+  const namesOf = (operation: OperateStep['operation']): string[] =>
+    steps.filter((step) => step.operation === operation).map(stepLabel);
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
     if (names.length === 0) return [];
     const moreText =
@@ -52,7 +52,7 @@ export function findColocatedGuests(
   node: string,
   steps: readonly OperateStep[],
 ): Guest[] {
-  const moved = new Set(steps.filter(({ verb }) => verb === 'migrate').map(({ vmid }) => vmid));
+  const moved = new Set(steps.filter(({ operation }) => operation === 'migrate').map(({ vmid }) => vmid));
   const sids = new Set([...moved].flatMap((vmid) => [`vm:${vmid}`, `ct:${vmid}`]));
   // Affinity is transitive. The loop also visits the IDs that it adds to the set.
   for (const sid of sids)

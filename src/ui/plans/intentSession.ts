@@ -4,6 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { documentToDiffs, type IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { IntentApi } from '../changes/intentApi.ts';
@@ -263,7 +264,7 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
     const result = await submitApply(port, storedPlan.document.cluster, request);
     if (result.kind !== 'started') {
-      const hasStateChanged = result.kind === 'refused' && result.error.reason === 'plan_state_moved';
+      const hasStateChanged = result.kind === 'refused' && result.error.reason === reasonCodes.planOutdated;
       this.#storedPlan = hasStateChanged ? { ...storedPlan, stateChange: result.error.message } : storedPlan;
       this.#runLocation = null;
       this.#changed.fire();

@@ -175,8 +175,8 @@ function withPeriod(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
-function toLocalMs({ clockOffsetMs }: RunSnapshot, serverS: number | null): number | null {
-  return serverS === null ? null : serverS * 1000 + clockOffsetMs;
+function toLocalMs({ clockOffsetMs }: RunSnapshot, serverSeconds: number | null): number | null {
+  return serverSeconds === null ? null : serverSeconds * 1000 + clockOffsetMs;
 }
 
 /** Formats the whole run as Markdown. */

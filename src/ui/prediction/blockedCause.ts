@@ -25,7 +25,7 @@ export function blockedCause(
   snapshot: ClusterSnapshot,
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
 ): BlockedCause | null {
-  if (quorum.holds === false) return quorumCause(snapshot, quorum.votesAfter);
+  if (quorum.remainsQuorate === false) return quorumCause(snapshot, quorum.votesAfter);
   const [reason] = expectedBlockReasons(ceph);
   if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300), ceph?.io === 'blocks');
   const [risk] = reasonsFor(ceph, 'unsafe');
@@ -80,13 +80,13 @@ function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean
 }
 
 function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {
-  const failing = resources.filter(({ fate }) => isFailingOutcome(fate));
+  const failing = resources.filter(({ outcome }) => isFailingOutcome(outcome));
   const [first] = failing;
   if (first === undefined) return null;
   const guest = plainText(first.name ?? first.sid, 60);
   return {
     reason: joinSentences(
-      messages.guest({ guest, reason: plainText(first.why ?? '', 200) }),
+      messages.guest({ guest, reason: plainText(first.reason ?? '', 200) }),
       failing.length === 1 ? null : messages.moreGuests({ count: failing.length - 1 }),
     ),
     nextStep: messages.fixGuests({ count: failing.length }),

@@ -14,8 +14,8 @@ export function drainStatusText(drain: DrainProgress, node: string): string | nu
       return drainStatusMessages.drained({ node: name });
     case 'poweredOff':
       return drainStatusMessages.poweredOff({ node: name });
-    case 'lost':
-      return drainStatusMessages.lost({ node: name, count: drain.left ?? 0 });
+    case 'failed':
+      return drainStatusMessages.lost({ node: name, count: drain.remainingCount ?? 0 });
     case 'unknown':
       return drainStatusMessages.unknown({ node: name });
   }
@@ -23,10 +23,10 @@ export function drainStatusText(drain: DrainProgress, node: string): string | nu
 
 /** Formats the counts of a drain: "2 of 7 moved, 1 moving, 1 stuck". Counts that were not reported are omitted. */
 export function drainCountsText({
-  left: remaining,
-  moved,
-  underway: migrating,
-  stuck,
+  remainingCount: remaining,
+  movedCount: moved,
+  migratingCount: migrating,
+  stuckCount: stuck,
 }: DrainProgress): string {
   const first =
     remaining === null

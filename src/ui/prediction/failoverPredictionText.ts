@@ -46,22 +46,22 @@ export function failoverPredictionText(
   const prediction = predictFailure(snapshot, [node], downVmids(model, clusterId));
   const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
-  const reason = plainText(predicted?.why ?? '', 200);
+  const reason = plainText(predicted?.reason ?? '', 200);
   const isOffline = model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
-  if (predicted?.fate === 'recovers') {
+  if (predicted?.outcome === 'recovers') {
     const format = prediction.isExact ? formats.restart : formats.probableRestart;
     const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
     return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
   }
-  if (predicted !== undefined && isFailingOutcome(predicted.fate)) {
-    const format = predicted.fate === 'stuck' ? formats.stuck : formats.down;
+  if (predicted !== undefined && isFailingOutcome(predicted.outcome)) {
+    const format = predicted.outcome === 'stuck' ? formats.stuck : formats.down;
     return { text: joinSentences(format({ node: name }), reason), staysDown: true };
   }
   return {
     text: joinSentences(
       formats.unknown({ node: name }),
-      reason || plainText(prediction.unknowns[0] ?? '', 200),
+      reason || plainText(prediction.missingInputs[0] ?? '', 200),
     ),
     staysDown: false,
   };

@@ -65,22 +65,22 @@ export function failureReport(
     ],
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
     outcomes: sortBySeverity(rows),
-    timeline: prediction.timeline.map(({ atS, text }) =>
-      atS === 0
+    timeline: prediction.timeline.map(({ atSeconds, text }) =>
+      atSeconds === 0
         ? plainText(text, 200)
         : predictionPageMessages.timelineStep({
-            duration: formatDuration(atS * 1000),
+            duration: formatDuration(atSeconds * 1000),
             event: plainText(text, 200),
           }),
     ),
-    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
+    notes: [...prediction.missingInputs, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
 }
 
 /** Whether the prediction covers every guest of the nodes that go down. */
 function areGuestsKnown(
   { cluster, guests }: ClusterSnapshot,
-  { lost, alreadyOffline, resets }: WhatIf,
+  { failedNodes: lost, alreadyOffline, watchdogResets: resets }: WhatIf,
   downVmids: ReadonlySet<number>,
 ): boolean {
   const downNodes = new Set<string | null>([...lost, ...alreadyOffline, ...resets.map(({ node }) => node)]);
@@ -100,8 +100,8 @@ function nodeColumn(
   cells: NodeCells | undefined,
 ): NodeColumn {
   const isOffline = prediction.alreadyOffline.includes(node);
-  const isAssumedFailed = !isOffline && prediction.lost.includes(node);
-  const willSelfFence = prediction.resets.some((reset) => reset.node === node);
+  const isAssumedFailed = !isOffline && prediction.failedNodes.includes(node);
+  const willSelfFence = prediction.watchdogResets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
@@ -165,7 +165,7 @@ function subtitleText(failedNodes: readonly string[], cluster: string): string {
  */
 function failureOutcomeRow(predicted: ResourceOutcome): GuestOutcome {
   const row = outcomeRow(predicted);
-  return predicted.fate === 'waits'
+  return predicted.outcome === 'waits'
     ? { ...row, state: stateView(predictionPageMessages.guestDownUntilRecovery, 'fail', 'watch', row.reason) }
     : row;
 }

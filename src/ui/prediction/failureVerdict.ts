@@ -43,14 +43,14 @@ export function failureVerdict(
     ...failingOutcomes.map((outcome): OutcomeCount => [count(outcome), failingFormats[outcome]]),
     [unmanaged.length, messages.unmanagedDown],
   ];
-  const isComplete = areGuestsKnown && quorum.holds !== null && count('unknown') === 0;
+  const isComplete = areGuestsKnown && quorum.remainsQuorate !== null && count('unknown') === 0;
   const [tone, headline] = worstConsequence(prediction, totalOf(downCounts), isComplete);
-  const isQuorumLost = quorum.holds === false;
+  const isQuorumLost = quorum.remainsQuorate === false;
   const details = outcomeSentences([
-    [prediction.resets.length, messages.nodesSelfFence],
+    [prediction.watchdogResets.length, messages.nodesSelfFence],
     [isQuorumLost ? totalOf(downCounts) : 0, messages.guestsWillBeDown],
     [count('unknown'), messages.resourcesUnknown],
-    [count('takenOver'), messages.resourcesReassigned],
+    [count('reassigned'), messages.resourcesReassigned],
     [count('moves'), messages.resourcesMoveByRule],
   ]);
   const shownCause = tone === 'fail' ? cause : null;
@@ -103,7 +103,7 @@ export function failureVerdict(
 
 function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boolean): [Tone, string] {
   const { quorum, resources, frozen, ceph, targets, isExact } = prediction;
-  if (quorum.holds === false) return ['fail', messages.quorumLost()];
+  if (quorum.remainsQuorate === false) return ['fail', messages.quorumLost()];
   const losses = outcomeSentences([
     [downCount, messages.guestsStayDown],
     [countAlreadyDown(prediction), messages.includesAlreadyDown],
@@ -112,7 +112,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (ceph?.io === 'unsafe' && expectedBlockReasons(ceph).length > 0)
     losses.push(messages.cephProbablyBlocks());
   if (losses.length > 0) return ['fail', losses.join(' ')];
-  if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
+  if (quorum.remainsQuorate === null) return ['unknown', messages.quorumUnknown()];
   if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];
   if (targets.some(hasMemoryShortage) || (ceph !== null && ceph.io !== 'continues'))
     return ['warn', messages.toleratedWithWarnings()];
@@ -123,14 +123,14 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
 
 /** Counts the guests that will stay down and whose node is already offline. */
 function countAlreadyDown({ unmanaged, resources, alreadyOffline }: WhatIf): number {
-  const failing = resources.filter(({ fate }) => failingOutcomes.some((outcome) => outcome === fate));
+  const failing = resources.filter(({ outcome }) => failingOutcomes.some((failure) => failure === outcome));
   const nodes = [...unmanaged.map(({ node }) => node), ...failing.map(({ from }) => from)];
   return nodes.filter((node) => node !== null && alreadyOffline.includes(node)).length;
 }
 
-function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {
-  if (holds === null) return messages.quorumUnknown();
-  if (votesAfter === null) return holds ? messages.quorumHolds() : messages.quorumLost();
+function quorumText({ remainsQuorate, votesAfter, neededVotes }: WhatIf['quorum']): string {
+  if (remainsQuorate === null) return messages.quorumUnknown();
+  if (votesAfter === null) return remainsQuorate ? messages.quorumHolds() : messages.quorumLost();
   const params = { votes: votesAfter, needed: neededVotes ?? '?' };
-  return holds ? messages.quorumHoldsWithVotes(params) : messages.quorumLostWithVotes(params);
+  return remainsQuorate ? messages.quorumHoldsWithVotes(params) : messages.quorumLostWithVotes(params);
 }

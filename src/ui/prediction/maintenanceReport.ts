@@ -60,11 +60,11 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
     columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
     outcomes: sortBySeverity(rows),
     timeline: [],
-    notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
+    notes: [...prediction.missingInputs, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
 }
 
-const readinessTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
+const readinessTones: Readonly<Record<MaintenanceReadiness['verdict'], Tone>> = {
   ready: 'ok',
   attention: 'warn',
   blocked: 'fail',
@@ -76,20 +76,20 @@ function maintenanceVerdict(
   prediction: MaintenanceReadiness,
   cause: BlockedCause | null,
 ): PredictionReport['verdict'] {
-  const { drain, isExact, answer, resources } = prediction;
+  const { drain, isExact, verdict, resources } = prediction;
   const progress = drainStatusText(drain, prediction.node);
   if (progress !== null && drain.state === 'poweredOff')
     return { tone: 'held', headline: progress, details: [] };
-  if (progress !== null && drain.state === 'lost')
+  if (progress !== null && drain.state === 'failed')
     return {
       tone: 'fail',
       headline: progress,
       details: [],
       nextStep: predictionPageMessages.bringBackOnline(),
     };
-  const isBlocked = answer === 'blocked';
+  const isBlocked = verdict === 'blocked';
   return {
-    tone: readinessTones[answer],
+    tone: readinessTones[verdict],
     headline: readinessText(prediction),
     ...(isBlocked && cause !== null ? { nextStep: cause.nextStep } : {}),
     details: [
@@ -99,8 +99,8 @@ function maintenanceVerdict(
         [countOutcomes(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
         [isBlocked ? 0 : countRestarts(prediction), predictionPageMessages.containersRestart],
       ]),
-      ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
-      ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
+      ...(verdict === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
+      ...(drain.state === 'inUse' && (verdict === 'ready' || verdict === 'attention')
         ? [predictionPageMessages.drainInstructions()]
         : []),
     ],
@@ -108,8 +108,8 @@ function maintenanceVerdict(
 }
 
 /** Counts the containers that HA or a drain will migrate. */
-function countRestarts({ resources, staying: remainingGuests }: MaintenanceReadiness): number {
-  return [...resources.filter(({ fate }) => fate === 'moves'), ...remainingGuests].filter(({ sid }) =>
+function countRestarts({ resources, remainingGuests }: MaintenanceReadiness): number {
+  return [...resources.filter(({ outcome }) => outcome === 'moves'), ...remainingGuests].filter(({ sid }) =>
     isContainer(sid),
   ).length;
 }
@@ -118,10 +118,10 @@ function isContainer(sid: string): boolean {
   return sid.startsWith('ct:');
 }
 
-function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
+function readinessText({ verdict, node, drain }: MaintenanceReadiness): string {
   const params = { node: plainText(node, 60) };
   const isInUse = drain.state === 'inUse';
-  switch (answer) {
+  switch (verdict) {
     case 'ready':
       return isInUse ? predictionPageMessages.ready(params) : predictionPageMessages.readyOnceDrained(params);
     case 'attention':
@@ -136,7 +136,7 @@ function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
 }
 
 function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
-  const { resources, staying: remainingGuests, quorum } = prediction;
+  const { resources, remainingGuests, quorum } = prediction;
   const messages = predictionPageMessages;
   const isComplete = countOutcomes(resources, 'unknown') === 0;
   const stuck: OutcomeCount[] = [
@@ -162,12 +162,14 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
 }
 
 function votesText({
-  quorum: { votesAfter, neededVotes, marginAfter, holds },
+  quorum: { votesAfter, neededVotes, marginAfter, remainsQuorate },
 }: MaintenanceReadiness): string {
-  if (holds === null || votesAfter === null || neededVotes === null)
-    return holds === false ? predictionPageMessages.noQuorum() : predictionPageMessages.votesUnknown();
+  if (remainsQuorate === null || votesAfter === null || neededVotes === null)
+    return remainsQuorate === false
+      ? predictionPageMessages.noQuorum()
+      : predictionPageMessages.votesUnknown();
   const params = { votes: votesAfter, needed: neededVotes };
-  if (!holds) return predictionPageMessages.quorumLostWithVotes(params);
+  if (!remainsQuorate) return predictionPageMessages.quorumLostWithVotes(params);
   const quorum = predictionPageMessages.quorumHoldsWithVotes(params);
   if (marginAfter === null) return quorum;
   return `${quorum} ${marginAfter > 0 ? predictionPageMessages.votesToSpare({ count: marginAfter }) : predictionPageMessages.noVotesToSpare()}`;
@@ -220,7 +222,7 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
         'debug-disconnect',
         predictionPageMessages.nodePoweredOffExplanation(),
       );
-    case 'lost':
+    case 'failed':
       return stateView(
         predictionPageMessages.nodeOffline,
         'fail',
@@ -233,8 +235,8 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
 }
 
 /** Returns the rows for running guests that HA will not move. They stop with the node unless a drain migrates them. */
-function remainingGuestRows({ staying: remainingGuests, node }: MaintenanceReadiness): GuestOutcome[] {
-  return remainingGuests.map(({ sid, name, why: haReason }) => {
+function remainingGuestRows({ remainingGuests, node }: MaintenanceReadiness): GuestOutcome[] {
+  return remainingGuests.map(({ sid, name, reason: haReason }) => {
     const reason = joinSentences(
       plainText(haReason ?? '', 200),
       isContainer(sid) ? predictionPageMessages.containerMigrationRestarts() : null,

@@ -14,9 +14,9 @@ export type OutcomeCount = readonly [count: number, format: MessageFormat<'count
 /** Counts the HA resources that have an outcome. */
 export function countOutcomes(
   resources: readonly ResourceOutcome[],
-  outcome: ResourceOutcome['fate'],
+  outcome: ResourceOutcome['outcome'],
 ): number {
-  return resources.filter((resource) => resource.fate === outcome).length;
+  return resources.filter((resource) => resource.outcome === outcome).length;
 }
 
 /** Adds up several counts. */
@@ -54,23 +54,23 @@ export function countTile(
   };
 }
 
-type PredictedQuorum = Pick<WhatIf['quorum'], 'holds' | 'votesAfter' | 'neededVotes'>;
+type PredictedQuorum = Pick<WhatIf['quorum'], 'remainsQuorate' | 'votesAfter' | 'neededVotes'>;
 
 /** Whether the cluster will keep quorum, but would lose it if one more vote were lost. */
-export function hasNoSpareVote({ holds, votesAfter, neededVotes }: PredictedQuorum): boolean {
-  return holds === true && votesAfter !== null && votesAfter === neededVotes;
+export function hasNoSpareVote({ remainsQuorate, votesAfter, neededVotes }: PredictedQuorum): boolean {
+  return remainsQuorate === true && votesAfter !== null && votesAfter === neededVotes;
 }
 
 /** Returns the tile that says whether the cluster will keep quorum. */
 export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
-  const { holds } = quorum;
+  const { remainsQuorate } = quorum;
   const quorumKeptText = hasNoSpareVote(quorum)
     ? tileValue(messages.quorumNoSpareValue(), 'warn')
     : tileValue(messages.quorumKeptValue(), 'ok');
   const value =
-    holds === null
+    remainsQuorate === null
       ? tileValue(commonMessages.unknown(), 'unknown')
-      : holds
+      : remainsQuorate
         ? quorumKeptText
         : tileValue(messages.quorumLostValue(), 'fail');
   return { label: messages.quorumTile(), value, detail };

@@ -25,9 +25,9 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
       'circle-outline',
       predictionPageMessages.guestUnchangedExplanation(),
     );
-  const reason = plainText(predicted.why ?? '', 200);
+  const reason = plainText(predicted.reason ?? '', 200);
   const node = plainText(predicted.to ?? '?', 60);
-  switch (predicted.fate) {
+  switch (predicted.outcome) {
     case 'recovers':
       return stateView(
         predictionPageMessages.guestRecovers.message({ node }),
@@ -35,7 +35,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
         'arrow-right',
         reason === '' ? predictionPageMessages.guestRecoversExplanation() : reason,
       );
-    case 'takenOver':
+    case 'reassigned':
       return stateView(
         predictionPageMessages.guestReassigned.message({ node }),
         'neutral',

@@ -18,9 +18,9 @@ import type { PlacementView } from './placementViewTypes.ts';
 export function placementView(snapshot: ClusterSnapshot, sid: string): PlacementView {
   const prediction = explainPlacement(snapshot, sid);
   return {
-    summary: sanitize(prediction.answer),
+    summary: sanitize(prediction.summary),
     movement: movementState(prediction),
-    moveConditions: prediction.outlook.map(sanitize),
+    moveConditions: prediction.moveConditions.map(sanitize),
     facts: placementFacts(prediction),
     rules: prediction.rules.map((rule) => ({
       name: (rule.kind === 'group' ? placementViewMessages.groupName : placementViewMessages.ruleName)({
@@ -34,9 +34,9 @@ export function placementView(snapshot: ClusterSnapshot, sid: string): Placement
       state: nodeVerdict(node),
       priority: priorityText(node),
       resources: node.resources === null ? '' : String(node.resources),
-      reason: sanitize(node.why ?? ''),
+      reason: sanitize(node.reason ?? ''),
     })),
-    notes: prediction.unknowns.map(sanitize),
+    notes: prediction.missingInputs.map(sanitize),
   };
 }
 
@@ -70,7 +70,7 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
 
 function placementFacts({
   node,
-  best,
+  bestNode: best,
   scheduler,
   failback,
   movement,
@@ -108,14 +108,14 @@ function placementFacts({
 
 function effectState({ effect }: ConsideredRule): StateView {
   switch (effect) {
-    case 'decides':
+    case 'restricts':
       return stateView(
         placementViewMessages.ruleRestricts,
         'neutral',
         'law',
         placementViewMessages.ruleRestrictsExplanation(),
       );
-    case 'holds':
+    case 'satisfied':
       return stateView(
         placementViewMessages.ruleNoEffect,
         'off',

@@ -333,8 +333,8 @@ function nonBreaking(text: string): string {
   return text.length > 24 ? text : text.replaceAll(' ', '\u00a0').replaceAll('-', '-\u2060');
 }
 
-function reportingNodeText({ answeringNode, state }: Quorum): string {
-  if (answeringNode === null) return commonMessages.notReported();
-  const node = nonBreaking(escapeMarkdown(answeringNode, 60));
+function reportingNodeText({ respondingNode, state }: Quorum): string {
+  if (respondingNode === null) return commonMessages.notReported();
+  const node = nonBreaking(escapeMarkdown(respondingNode, 60));
   return state === 'notQuorate' ? statusBarMessages.minorityNode({ node }) : node;
 }

@@ -24,10 +24,10 @@ export type GuestLookup = (
 ) => { readonly kind: string; readonly name: string | null } | undefined;
 
 /** Formats the time of a backup. A backup from another year includes the year. */
-export function backupTime({ taken_at: takenAtS }: ListedBackup, nowMs: number): string {
-  if (takenAtS === null) return messages.unknownTime();
-  const year = new Date(takenAtS * 1000).getFullYear();
-  const time = formatDayAndTime(takenAtS * 1000);
+export function backupTime({ taken_at: takenAtSeconds }: ListedBackup, nowMs: number): string {
+  if (takenAtSeconds === null) return messages.unknownTime();
+  const year = new Date(takenAtSeconds * 1000).getFullYear();
+  const time = formatDayAndTime(takenAtSeconds * 1000);
   return year === new Date(nowMs).getFullYear() ? time : time.replace(/ (?=\S+$)/, ` ${year} `);
 }
 
@@ -36,13 +36,21 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
   const rows = list.backups
     .toSorted((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0))
     .map((backup): PickRow<BackupChoice> => {
-      const { vmid, kind, storage, node, size_bytes: sizeBytes, taken_at: takenAtS, verification } = backup;
+      const {
+        vmid,
+        kind,
+        storage,
+        node,
+        size_bytes: sizeBytes,
+        taken_at: takenAtSeconds,
+        verification,
+      } = backup;
       const guest = vmid === null ? undefined : guestOf(vmid);
       const exists = guest?.kind === kind;
       const isCorrupt = verification === 'failed';
       const description = [
         backupTime(backup, nowMs),
-        takenAtS === null ? null : messages.age({ age: formatAge(nowMs - takenAtS * 1000) }),
+        takenAtSeconds === null ? null : messages.age({ age: formatAge(nowMs - takenAtSeconds * 1000) }),
         exists ? null : messages.deletedGuest(),
       ];
       const detail = [

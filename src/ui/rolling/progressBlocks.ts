@@ -179,11 +179,15 @@ function stepMarkers(run: RollingUpdate, { steps }: RollingNode): Span {
 
 function durationLine(
   { clockOffsetMs }: ProgressScope,
-  { state, started_at: startS, ended_at: endS }: Pick<RollingStep, 'state' | 'started_at' | 'ended_at'>,
+  {
+    state,
+    started_at: startSeconds,
+    ended_at: endSeconds,
+  }: Pick<RollingStep, 'state' | 'started_at' | 'ended_at'>,
 ): Line {
-  if (startS === null) return '';
-  if (state === 'active') return [{ sinceMs: startS * 1000 + clockOffsetMs }];
-  return endS === null ? '' : formatDuration(Math.max(0, endS - startS) * 1000);
+  if (startSeconds === null) return '';
+  if (state === 'active') return [{ sinceMs: startSeconds * 1000 + clockOffsetMs }];
+  return endSeconds === null ? '' : formatDuration(Math.max(0, endSeconds - startSeconds) * 1000);
 }
 
 function nodeDetails(

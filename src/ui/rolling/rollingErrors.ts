@@ -6,7 +6,7 @@ import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
 /** Formats the error of a request about a rolling update: what failed, why, and what to do. */
 export function formatRollingError(error: unknown, connectionName: string): string {
-  return !(error instanceof ServerRejectionError) && toFleetError(error).code === 'notOffered'
+  return !(error instanceof ServerRejectionError) && toFleetError(error).code === 'unsupported'
     ? messages.notSupported({ connection: plainText(connectionName, 60) })
     : formatIntentError(error, connectionName);
 }

@@ -66,9 +66,9 @@ export class AddressSearch implements Disposable {
   /** A progress message, or `null` if the scan is complete or no address is being searched for. */
   get hint(): string | null {
     const responses = [...this.#responses.values()];
-    const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
+    const sum = (part: 'loadedGuests' | 'totalGuests'): number =>
       responses.reduce((subtotal, response) => subtotal + response[part], 0);
-    const [scannedCount, total] = [sum('guestsRead'), sum('guestsAsked')];
+    const [scannedCount, total] = [sum('loadedGuests'), sum('totalGuests')];
     if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();
     if (scannedCount >= total) return null;
@@ -116,7 +116,7 @@ export class AddressSearch implements Disposable {
     this.#hasResponded = true;
     this.#onChange();
     if (this.hint === null) return;
-    const isLarge = [...this.#responses.values()].some(({ guestsAsked }) => guestsAsked > largeFleetGuests);
+    const isLarge = [...this.#responses.values()].some(({ totalGuests }) => totalGuests > largeFleetGuests);
     this.#schedule(isLarge ? largeFleetRepeatMs : repeatMs);
   }
 

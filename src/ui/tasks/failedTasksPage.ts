@@ -186,7 +186,8 @@ function outcomeStates(responses: readonly ServerTasks[]): StateView[] {
   const warnings = tasks.filter((task) => taskState(task).tone === 'warn').length;
   const count = tasks.length - warnings;
   const isIncomplete = responses.some(
-    ({ response }) => !('tasks' in response) || response.unread.length + response.cut.length > 0,
+    ({ response }) =>
+      !('tasks' in response) || response.unreadableNodes.length + response.truncatedNodes.length > 0,
   );
   const failures = failedTaskMessages.summary.message({ count });
   return [

@@ -95,7 +95,7 @@ export class RecentTasks implements Disposable {
 
   #content(
     entry: ClusterEntry,
-    { tasks, unread: failedNodes, cut: truncatedNodes }: PolledTasks,
+    { tasks, unreadableNodes: failedNodes, truncatedNodes }: PolledTasks,
     nowMs: number,
   ): Block[] {
     // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
@@ -109,12 +109,13 @@ export class RecentTasks implements Disposable {
         ? warnings
         : [text([{ muted: this.#isFailedOnly ? messages.noneFailed() : messages.empty() }])];
     // Omit tasks older than the oldest one from a truncated node, because the list would have gaps there.
-    const completeSinceS = Math.max(
+    const completeSinceSeconds = Math.max(
       0,
-      ...truncatedNodes.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),
+      ...truncatedNodes.map(({ node }) => tasks.findLast((task) => task.node === node)?.startSeconds ?? 0),
     );
     const visibleTasks = tasks.filter(
-      ({ startS, endS }, index) => endS === null || (index < maxRows && (startS ?? 0) >= completeSinceS),
+      ({ startSeconds, endSeconds }, index) =>
+        endSeconds === null || (index < maxRows && (startSeconds ?? 0) >= completeSinceSeconds),
     );
     const options = { nowMs, showsGuest: true, showsNode: !this.#isNode };
     return [
@@ -142,7 +143,7 @@ export class RecentTasks implements Disposable {
 }
 
 /** Returns one notice per error, because an unreachable cluster has the same error for all of its nodes. */
-function failureNotices(failures: PolledTasks['unread']): Block[] {
+function failureNotices(failures: PolledTasks['unreadableNodes']): Block[] {
   return [...new Set(failures.map(({ error }) => error.message))].map((message) => {
     const nodes = failures
       .flatMap(({ node, error }) => (node === null || error.message !== message ? [] : nameText(node)))

@@ -28,8 +28,10 @@ export function taskList(
   { nowMs, showsNode = false, showsGuest = false }: TaskListOptions,
 ): ListBlock {
   const offsetMs = model.clockOffsetMs(entry.connection.id);
-  const startTimeText = ({ startS }: ListedTask): string =>
-    startS === null ? commonMessages.notReported() : formatTimestamp(startS * 1000 + offsetMs, nowMs);
+  const startTimeText = ({ startSeconds }: ListedTask): string =>
+    startSeconds === null
+      ? commonMessages.notReported()
+      : formatTimestamp(startSeconds * 1000 + offsetMs, nowMs);
   const logLink = (task: ListedTask): Line => [
     {
       link: taskName(task.type),
@@ -65,7 +67,7 @@ export function taskList(
     isDense: true,
     columns: columns.map(({ isShown: _isShown, cell: _cell, ...column }) => column),
     rows: [...new Map(tasks.map((task) => [task.upid, task])).values()]
-      .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+      .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0))
       .map((task) => ({
         id: task.upid,
         ...problemRowTone(taskState(task, offsetMs)),
@@ -86,6 +88,8 @@ function userCell({ actor, user }: ListedTask): Line {
   return user === null ? [actorSpan] : [actorSpan, ' ', { muted: messages.via({ user: nameText(user) }) }];
 }
 
-function duration({ startS, endS }: ListedTask): string {
-  return startS === null || endS === null ? '' : formatDuration((endS - startS) * 1000);
+function duration({ startSeconds, endSeconds }: ListedTask): string {
+  return startSeconds === null || endSeconds === null
+    ? ''
+    : formatDuration((endSeconds - startSeconds) * 1000);
 }

@@ -75,7 +75,7 @@ export function failedTaskTable(
 
 function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs: number): TableRow {
   const offsetMs = model.clockOffsetMs(entry.connection.id);
-  const startMs = (task.startS ?? 0) * 1000 + offsetMs;
+  const startMs = (task.startSeconds ?? 0) * 1000 + offsetMs;
   const state = taskState(task, offsetMs);
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
@@ -97,7 +97,9 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
       node: task.node === null ? { text: node } : linkCell(model.nodeId(entry.id, task.node), node),
       cluster: linkCell(entry.id, cluster),
       duration:
-        task.endS === null ? { text: '' } : { text: formatAge((task.endS - (task.startS ?? 0)) * 1000) },
+        task.endSeconds === null
+          ? { text: '' }
+          : { text: formatAge((task.endSeconds - (task.startSeconds ?? 0)) * 1000) },
       user: { text: user },
     },
     open: { kind: 'taskLog', id: entry.id, upid: task.upid },
@@ -127,13 +129,13 @@ function incompleteWarnings(
     .filter(({ id }) => scope === allClusters || id === model.clusterIdOf(scope))
     .flatMap(({ record }) => explainHiddenData(record, 'load') ?? []);
   return [
-    ...response.unread.map(({ cluster, node, error: { message } }) => {
+    ...response.unreadableNodes.map(({ cluster, node, error: { message } }) => {
       const error = `${plainText(message, 200).replace(/\.$/, '')}.`;
       return node === null
         ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
         : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
     }),
-    ...response.cut.map(({ cluster, node }) =>
+    ...response.truncatedNodes.map(({ cluster, node }) =>
       failedTaskMessages.truncated({ node: nameText(node), cluster: nameOf(cluster) }),
     ),
     ...new Set(hiddenReasons),

@@ -23,19 +23,19 @@ export function downResourceState(
 ): StateView {
   if (reported.code !== stateMessages.lastSeen.code) return reported;
   const {
-    fate = 'unknown',
+    outcome = 'unknown',
     to = null,
-    why = null,
+    reason = null,
   } = model.recoveryPrediction(clusterId)?.outcomes.get(sid) ?? {};
-  if (fate === 'recovers') {
+  if (outcome === 'recovers') {
     const explanation = messages.restartPendingExplanation({ node: nameText(to ?? '?') });
     return {
       ...stateView(messages.restartPending, tone, 'debug-restart', explanation),
       shortLabel: messages.restartPendingShort(),
     };
   }
-  const label = isFailingOutcome(fate) ? messages.staysDown : downGuestMessages.down;
-  const explanation = joinSentences(messages.nodeOffline(), plainText(why ?? '', 300));
+  const label = isFailingOutcome(outcome) ? messages.staysDown : downGuestMessages.down;
+  const explanation = joinSentences(messages.nodeOffline(), plainText(reason ?? '', 300));
   return {
     ...stateView(label, tone, tone === 'fail' ? 'error' : 'warning', explanation, reported.nextStep),
     shortLabel: downGuestMessages.down(),

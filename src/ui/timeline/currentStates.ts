@@ -17,7 +17,7 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
   if (subject === 'master')
     return nullIfUnknown({ kind: 'master', subject, state: master.state, node: master.node });
   if (subject === 'arming')
-    return fencing.state === 'notOffered'
+    return fencing.state === 'unsupported'
       ? null
       : nullIfUnknown({ kind: 'arming', subject, state: fencing.state, node: null });
   if (subject.startsWith('node:')) {

@@ -1,4 +1,5 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import { requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';
 
@@ -16,7 +17,7 @@ export function recordIdForEvent(
     return model.record(id) === undefined ? null : id;
   };
   const qualifyName = (name: string): string => `${entry.record.key}/${name}`;
-  if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(/^wanted:/, ''))}`);
+  if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(requestedStatePrefix, ''))}`);
   if (vmid !== null) return existingId(`guest:${qualifyName(String(vmid))}`);
   if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
   if ((kind === 'node' || kind === 'fencing' || kind === 'task') && node !== null)

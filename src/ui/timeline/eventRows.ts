@@ -3,8 +3,10 @@ import { plainText } from '../../base/text.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { fromWire } from '../../contract/wireNames.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
@@ -81,13 +83,13 @@ export function stateAfter(event: FleetEvent): StateView {
     const state = taskState({
       type: event.detail ?? '',
       status: event.to,
-      startS: event.atMs / 1000,
-      endS: event.endMs === null ? null : event.endMs / 1000,
+      startSeconds: event.atMs / 1000,
+      endSeconds: event.endMs === null ? null : event.endMs / 1000,
     });
     const name = event.detail === null ? timelinePageMessages.task() : taskName(event.detail);
     return { ...withLabel(state, `${name}: ${state.label}`), sinceMs: null };
   }
-  if (event.kind === 'reading' && event.from === null)
+  if (event.kind === pollingEventName && event.from === null)
     return stateView(
       recordedStateMessages.recordingStarted,
       'neutral',
@@ -108,7 +110,7 @@ export function stateBefore(event: FleetEvent): StateView | null {
 export function changeText(event: FleetEvent): string {
   const after = stateAfter(event);
   const before = stateBefore(event);
-  if (event.kind === 'task' || event.kind === 'reading') return after.label;
+  if (event.kind === 'task' || event.kind === pollingEventName) return after.label;
   if (before === null) return timelinePageMessages.newState({ state: after.label });
   return before.label === after.label ? after.label : `${before.label} → ${after.label}`;
 }
@@ -118,9 +120,9 @@ const maxTimeUncertaintyMs = 60_000;
 
 /** Returns an event's detail text. For a lost connection, the recorded error code is converted to a message. */
 function recordedDetail({ kind, to, detail }: FleetEvent): string | null {
-  if (kind === 'task' || detail === null || detail === 'began') return null;
-  if (kind !== 'reading' || to !== 'lost') return detail;
-  const code = fleetErrorCodeSchema.parse(detail);
+  if (kind === 'task' || detail === null || detail === recordingStartName) return null;
+  if (kind !== pollingEventName || to !== 'lost') return detail;
+  const code = fleetErrorCodeSchema.parse(fromWire(fleetErrorCodeSchema, detail));
   return code === 'unknown' ? detail : explainFleetError(fleetError(code, ''), proxmoxErrorContext).summary;
 }
 
@@ -130,7 +132,9 @@ function detailText(event: FleetEvent, nowMs: number): string {
     event.kind === 'task' && event.node !== null ? timelinePageMessages.onNode({ node: event.node }) : null,
     event.user === null ? null : timelinePageMessages.byUser({ user: event.user }),
     event.endMs === null ? null : timelinePageMessages.endedAt({ time: formatTimestamp(event.endMs, nowMs) }),
-    event.kind !== 'reading' && event.afterMs !== null && event.atMs - event.afterMs > maxTimeUncertaintyMs
+    event.kind !== pollingEventName &&
+    event.afterMs !== null &&
+    event.atMs - event.afterMs > maxTimeUncertaintyMs
       ? timelinePageMessages.notBefore({ time: formatTimestamp(event.afterMs, nowMs) })
       : null,
   ];

@@ -1,4 +1,4 @@
-import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
+import { fleetEventKinds, pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -148,5 +148,5 @@ function openActionOf(model: FleetModel, entry: ClusterEntry, { event }: FeedEve
     const id = model.guestId(entry.id, event.vmid);
     return model.guest(id) === undefined ? null : { kind: 'open', id };
   }
-  return event.kind === 'reading' ? null : { kind: 'open', id: entry.id, tab: 'ha' };
+  return event.kind === pollingEventName ? null : { kind: 'open', id: entry.id, tab: 'ha' };
 }

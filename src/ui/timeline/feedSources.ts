@@ -1,4 +1,5 @@
 import type { EventsFilter } from '../../client/timelineClient.ts';
+import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
@@ -42,6 +43,6 @@ function queriesOf(cluster: string | null, guest: number | null): readonly Event
     ? [clusterFilter]
     : [
         { ...clusterFilter, vmid: guest },
-        { ...clusterFilter, kinds: ['quorum', 'node', 'fencing', 'reading'] },
+        { ...clusterFilter, kinds: ['quorum', 'node', 'fencing', pollingEventName] },
       ];
 }

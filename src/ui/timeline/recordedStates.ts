@@ -1,7 +1,10 @@
 import { plainText } from '../../base/text.ts';
+import { haMasterSchema } from '../../contract/model/cluster.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { fromWire, parseWire } from '../../contract/wireNames.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
 import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
@@ -21,7 +24,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':
-      if (subject.startsWith('wanted:')) return requestedState(state);
+      if (subject.startsWith(requestedStatePrefix)) return requestedState(state);
       // During recovery the guest is no longer on its old node and not yet on a new one.
       return withNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
@@ -41,7 +44,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
         stateView(recordedStateMessages.rule, 'neutral', 'law', recordedStateMessages.ruleExplanation()),
         plainText(state, 420),
       );
-    case 'reading':
+    case pollingEventName:
       return connectionState(state);
     default:
       return unrecognizedState(state);
@@ -99,11 +102,11 @@ function requestedState(state: string): StateView {
 }
 
 function recordedLrmState(state: string): StateView {
-  const parsed = lrmSchema.shape.state.safeParse(state);
+  const parsed = parseWire(lrmSchema.shape.state, state);
   if (!parsed.success || parsed.data === 'unknown') return unrecognizedState(state);
   const view = lrmState(
-    { state: parsed.data, watchdog: null, timestampS: null, rawStatus: null },
-    { isHaInUse: true, pendingResources: null, latestReportS: null, clockOffsetMs: 0 },
+    { state: parsed.data, watchdog: null, timestampSeconds: null, rawStatus: null },
+    { isHaInUse: true, pendingResources: null, latestReportSeconds: null, clockOffsetMs: 0 },
   );
   return withLabel(view, recordedStateMessages.lrm({ state: view.shortLabel }));
 }
@@ -217,7 +220,7 @@ function recordedDeviceState(state: string): StateView {
 
 function recordedMasterState(state: string, node: string | null): StateView {
   const master = { node: node === null ? recordedStateMessages.unknownNode() : plainText(node, 63) };
-  switch (state) {
+  switch (fromWire(haMasterSchema.shape.state, state)) {
     case 'active':
       return stateView(
         recordedStateMessages.master.message(master),
@@ -239,7 +242,7 @@ function recordedMasterState(state: string, node: string | null): StateView {
         'circle-large-outline',
         recordedStateMessages.haNeverUsedExplanation(),
       );
-    case 'silent':
+    case 'unresponsive':
       return stateView(
         recordedStateMessages.masterUnresponsive.message(master),
         'fail',

@@ -1,5 +1,6 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -64,7 +65,7 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
   const isStale =
     context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const gaps = [
-    ...gapSpans(eventsOf('reading'), window),
+    ...gapSpans(eventsOf(pollingEventName), window),
     // The time since the extension last received an update also counts as a gap.
     ...(isStale ? [{ fromMs: context?.readAtMs ?? window.fromMs, toMs: window.toMs }] : []),
   ];

@@ -225,7 +225,7 @@ function connectionBanners(
   const failures = [...snapshot.errors].map(([connectionId, error]): Banner => {
     const name = nameOf(connectionId);
     const id = `timeline:${connectionId}`;
-    if (error.code === 'notOffered')
+    if (error.code === 'unsupported')
       return {
         id,
         tone: 'warn',

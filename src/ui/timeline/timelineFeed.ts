@@ -163,10 +163,10 @@ export class TimelineFeed {
     const { connectionId } = source;
     for (const event of reply.events)
       this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: withLocalTimes(event, source) });
-    for (const { cluster, sinceMs } of reply.recorded)
+    for (const { cluster, sinceMs } of reply.recordingStarts)
       this.#recordedFromMs.set(`${connectionId}.${cluster}`, source.toLocalTime(sinceMs));
-    if (reply.notice === null) this.#notices.delete(connectionId);
-    else this.#notices.set(connectionId, reply.notice);
+    if (reply.caveat === null) this.#notices.delete(connectionId);
+    else this.#notices.set(connectionId, reply.caveat);
     return reply;
   }
 }

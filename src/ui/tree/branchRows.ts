@@ -110,7 +110,7 @@ function rollUp(
   const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
   const partialFact = { text: treeMessages.othersNotReported(), shorterTexts: [treeMessages.incomplete()] };
   const hiddenFacts = missingPrivilege === null ? [] : [isEmpty ? commonMessages.notReported() : partialFact];
-  const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
+  const unsupportedFacts = state === 'unsupported' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated
     ? staleFacts

@@ -74,9 +74,9 @@ function isStandalone({ cluster }: ClusterContext): boolean {
 
 /** Names the node that reports the loss of quorum. */
 function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
-  return quorum.answeringNode === null
+  return quorum.respondingNode === null
     ? null
-    : treeMessages.reportedBy({ node: nameText(quorum.answeringNode) });
+    : treeMessages.reportedBy({ node: nameText(quorum.respondingNode) });
 }
 
 /** Returns a fact for screen readers only, because it does not fit in the description. */

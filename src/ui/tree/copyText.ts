@@ -64,7 +64,7 @@ export function markdownForClipboard(model: FleetModel, id: string, nowMs: numbe
       ? []
       : [commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) })]),
     '',
-    lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode),
+    lastReadLine(context.readAtMs, context.cluster.quorum.respondingNode),
   ].join('\n');
 }
 
@@ -111,7 +111,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   if (problems.size > 20) lines.push(`- ${commonMessages.andMore({ count: problems.size - 20 })}`);
   if (state.nextStep !== null)
     lines.push('', commonMessages.nextStep({ step: escapeCopiedMarkdown(state.nextStep) }));
-  lines.push('', lastReadLine(context.readAtMs, context.cluster.quorum.answeringNode));
+  lines.push('', lastReadLine(context.readAtMs, context.cluster.quorum.respondingNode));
   return lines.join('\n');
 }
 
@@ -125,13 +125,13 @@ export function jsonForClipboard(model: FleetModel, id: string): string | null {
   return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);
 }
 
-function lastReadLine(readAtMs: number | null, answeringNode: string | null): string {
+function lastReadLine(readAtMs: number | null, respondingNode: string | null): string {
   if (readAtMs === null) return stateMessages.notLoadedExplanation();
   const time = treeTooltipMessages.utcAndLocalTime({
     utc: new Date(readAtMs).toISOString(),
     local: formatTimeWithSeconds(readAtMs),
   });
-  return answeringNode === null
+  return respondingNode === null
     ? treeTooltipMessages.updatedAt({ time })
-    : treeTooltipMessages.updatedAtFromNode({ time, node: escapeCopiedMarkdown(nameText(answeringNode)) });
+    : treeTooltipMessages.updatedAtFromNode({ time, node: escapeCopiedMarkdown(nameText(respondingNode)) });
 }

@@ -94,13 +94,13 @@ export function placementCategories(cluster: Cluster, index: ClusterIndex): read
 
 /** The kinds of placeholder row in a category. The kind is part of the row's id. */
 export type PlaceholderKind =
-  | 'reading'
+  | 'loading'
   | 'empty'
   | 'hidden'
-  | 'notOffered'
+  | 'unsupported'
   | 'failed'
   | 'unrecognizedRows'
-  | 'notRead';
+  | 'notLoaded';
 
 /** Returns the kind of placeholder row at the top of a category, or `null` if none is needed. */
 export function placeholderKindOf(
@@ -113,11 +113,11 @@ export function placeholderKindOf(
   if (droppedRowCount(cluster, name) > 0) return 'unrecognizedRows';
   if (missingPrivilegeIn(cluster, name) !== null) return 'hidden';
   if (memberCount > 0) return null;
-  if (state === 'notOffered') return 'notOffered';
+  if (state === 'unsupported') return 'unsupported';
   if (state === 'read' || state === 'movedToRules') return 'empty';
   return cluster.freshness.lastSuccessMs === null && cluster.freshness.consecutiveFailures === 0
-    ? 'reading'
-    : 'notRead';
+    ? 'loading'
+    : 'notLoaded';
 }
 
 /**
@@ -162,7 +162,7 @@ export function renderPlaceholder(
   const category = categories[name];
   const clusterName = cluster.name;
   switch (kind) {
-    case 'reading':
+    case 'loading':
       return placeholderRow(id, { label: category.loadingText, tone: 'busy', icon: 'sync', clusterName });
     case 'empty':
       return placeholderRow(id, {
@@ -182,13 +182,13 @@ export function renderPlaceholder(
         contextValue: 'row+retry',
       });
     }
-    case 'notOffered':
+    case 'unsupported':
       return placeholderRow(id, {
         label: treeMessages.categoryNotSupported({ category: category.label }),
         tone: 'off',
         icon: 'circle-slash',
         clusterName,
-        contextValue: 'row+notOffered',
+        contextValue: 'row+unsupported',
       });
     case 'failed': {
       const { readAtMs } = cluster.sections[category.section];
@@ -211,7 +211,7 @@ export function renderPlaceholder(
         clusterName,
         contextValue: 'row+retry',
       });
-    case 'notRead':
+    case 'notLoaded':
       return placeholderRow(id, {
         label: treeMessages.categoryNotReported({ category: category.label }),
         tone: 'unknown',

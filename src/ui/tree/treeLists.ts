@@ -110,7 +110,7 @@ export class TreeLists {
     const index = this.#model.index(clusterId);
     if (cluster.freshness.lastSuccessMs === null && index.isEmpty) {
       return !this.#matches.isFiltering
-        ? [placeholderId(clusterId, 'nodes', placeholderKindOf(cluster, 'nodes', 0) ?? 'notRead')]
+        ? [placeholderId(clusterId, 'nodes', placeholderKindOf(cluster, 'nodes', 0) ?? 'notLoaded')]
         : [];
     }
     const placement = placementCategories(cluster, index);

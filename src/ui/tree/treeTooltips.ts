@@ -130,7 +130,7 @@ function dataSourceText(model: FleetModel, context: ClusterContext, clusterId: s
   const connection = model.clusterEntry(clusterId)?.connection;
   const { readAtMs, cluster, freshness } = context;
   const text = joinSentences(
-    lastUpdateText(readAtMs, cluster.quorum.answeringNode),
+    lastUpdateText(readAtMs, cluster.quorum.respondingNode),
     connection === undefined ? null : treeTooltipMessages.viaConnection({ connection: connection.name }),
     freshness.tone === 'unknown' ? freshness.explanation : null,
   );
@@ -181,8 +181,8 @@ function clusterLines(
 }
 
 /** Describes what the token cannot see, and which privileges it lacks. */
-function missingPrivilegesText({ missingRights }: Cluster): string | undefined {
-  const texts = (missingRights ?? []).map(describeMissingPrivilege);
+function missingPrivilegesText({ missingReadPrivileges }: Cluster): string | undefined {
+  const texts = (missingReadPrivileges ?? []).map(describeMissingPrivilege);
   return texts.length === 0 ? undefined : texts.join(' ');
 }
 

@@ -16,7 +16,7 @@ const intervalMs = 30_000;
 const loadingIntervalMs = 1_000;
 
 /** The maximum age of a node's cached status. Listing packages is expensive, and they change about once a day. */
-const maxAgesS = { onRefresh: 0, onShow: 60, onPoll: 600 };
+const maxAgesSeconds = { onRefresh: 0, onShow: 60, onPoll: 600 };
 
 /** The status of one cluster as a page shows it. */
 export interface ClusterUpdateResult {
@@ -31,7 +31,7 @@ interface ServerState {
   readonly poller: PagePoller<FleetUpdates>;
   /** The requested cluster, or `null` for all. */
   readonly cluster: string | null;
-  maxAgeS: number;
+  maxAgeSeconds: number;
 }
 
 /** Polls the update status of some clusters while a page shows it, with one independent request per server. */
@@ -68,7 +68,7 @@ export class UpdateStatusPoller implements Disposable {
 
   setVisible(isVisible: boolean): void {
     if (isVisible && !this.#isVisible)
-      for (const server of this.#servers.values()) server.maxAgeS = maxAgesS.onShow;
+      for (const server of this.#servers.values()) server.maxAgeSeconds = maxAgesSeconds.onShow;
     this.#isVisible = isVisible;
     this.update();
   }
@@ -99,7 +99,7 @@ export class UpdateStatusPoller implements Disposable {
   /** Polls immediately, bypassing the servers' caches. */
   refresh(): void {
     for (const server of this.#servers.values()) {
-      server.maxAgeS = maxAgesS.onRefresh;
+      server.maxAgeSeconds = maxAgesSeconds.onRefresh;
       server.poller.refreshIfVisible();
     }
     this.update();
@@ -111,8 +111,8 @@ export class UpdateStatusPoller implements Disposable {
 
   #createServerState({ connection }: ClusterEntry, cluster: string | null): ServerState {
     const read = (): Promise<FleetUpdates> => {
-      const query = { maxAgeS: String(server.maxAgeS), ...(cluster === null ? {} : { cluster }) };
-      server.maxAgeS = maxAgesS.onPoll;
+      const query = { maxAgeSeconds: String(server.maxAgeSeconds), ...(cluster === null ? {} : { cluster }) };
+      server.maxAgeSeconds = maxAgesSeconds.onPoll;
       // A connection is replaced when its settings change.
       const current = this.#services.model.connections.find(({ id }) => id === connection.id) ?? connection;
       return asFleetConnection(current).read(routes.fleetUpdates, {}, query);
@@ -120,7 +120,7 @@ export class UpdateStatusPoller implements Disposable {
     const server: ServerState = {
       name: connection.name,
       cluster,
-      maxAgeS: maxAgesS.onShow,
+      maxAgeSeconds: maxAgesSeconds.onShow,
       poller: new PagePoller({
         clock: this.#services.clock,
         read,

@@ -166,7 +166,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
     begin: replaceCertificate(-0.5),
-    brief: messagePattern(briefAlarmMessages.certificateEnds),
+    brief: messagePattern(briefAlarmMessages.certificateExpiry),
     ...reportedAs(
       withSubject(certificate, dataProtectionAlarmMessages.certificateExpired({ age: '12h' })),
       messagePattern(dataProtectionAlarmMessages.certificateRejected),
@@ -216,7 +216,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
-    brief: messagePattern(briefAlarmMessages.haOff),
+    brief: messagePattern(briefAlarmMessages.haInactive),
     ...reportedAs(
       anyOf(
         withAge(haAlarmMessages.disarmed()),

@@ -3,6 +3,7 @@ import { runListSchema } from '../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
 import { drainSteps } from '../../../src/ui/operations/drainText.ts';
 import { returnSteps } from '../../../src/ui/operations/returnSteps.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import { runningGuests } from '../support/clusterState.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
@@ -32,11 +33,12 @@ function defineTests(lab: Lab): void {
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     await lab.requireFreeDrainNode(this);
 
-    const plan = drainPlanSchema.parse(
+    const plan = parseResponse(
+      drainPlanSchema,
       await aggregator.ok('GET', `/operate/clusters/${cluster}/nodes/${node}/drain`),
     );
     assert.deepEqual(
-      plan.steps.map(({ vmid, verb }) => `${vmid} ${verb}`).sort(),
+      plan.steps.map(({ vmid, action: operation }) => `${vmid} ${operation}`).sort(),
       guests.map(({ vmid }) => `${vmid} migrate`).sort(),
       JSON.stringify(plan),
     );
@@ -49,7 +51,7 @@ function defineTests(lab: Lab): void {
     }
 
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
-    const { runs } = runListSchema.parse(await aggregator.ok('GET', '/intent/runs'));
+    const { runs } = parseResponse(runListSchema, await aggregator.ok('GET', '/intent/runs'));
     await aggregator.succeed(returnSteps(runs, cluster, node), { at_once: 2 });
     for (const guest of guests) assert.deepEqual(await guest.state(), { node, status: 'running' });
   });

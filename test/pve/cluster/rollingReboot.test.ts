@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { rollingPreviewSchema } from '../../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../../src/contract/rolling/rollingUpdate.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import { isLrmActive, listNodes } from '../support/clusterState.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
@@ -49,7 +50,8 @@ function defineTests(lab: Lab): void {
     // Proxmox lists a guest as running up to ten seconds after its start.
     const preview = await pve.until('a preview with all guests', async () => {
       const request = { cluster, mode: 'reboot', nodes };
-      const found = rollingPreviewSchema.parse(
+      const found = parseResponse(
+        rollingPreviewSchema,
         await aggregator.ok('POST', '/rolling-updates/preview', request),
       );
       return found.nodes.flatMap((node) => node.guests).length === guests.length ? found : null;
@@ -73,7 +75,10 @@ function defineTests(lab: Lab): void {
     try {
       for (const { node } of preview.nodes)
         run = await pve.until(`${node} to be done`, async () => {
-          const current = rollingUpdateSchema.parse(await aggregator.ok('GET', `/rolling-updates/${uuid}`));
+          const current = parseResponse(
+            rollingUpdateSchema,
+            await aggregator.ok('GET', `/rolling-updates/${uuid}`),
+          );
           const isPast =
             current.ended_at !== null || (current.current !== null && current.current.node !== node);
           const isDone = isPast && current.nodes.find((other) => other.node === node)?.state === 'done';

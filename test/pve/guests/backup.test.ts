@@ -25,7 +25,7 @@ function defineTests(lab: Lab): void {
 
   it('backs up a container', async () => {
     const before = await backups();
-    await aggregator.succeed({ verb: 'backup', vmid: container.vmid, options: { storage } });
+    await aggregator.succeed({ operation: 'backup', vmid: container.vmid, options: { storage } });
     assert.equal((await backups()).length, before.length + 1);
   });
 
@@ -40,7 +40,11 @@ function defineTests(lab: Lab): void {
       return false;
     });
     const before = await backups();
-    const result = await aggregator.attempt({ verb: 'backup', vmid: container.vmid, options: { storage } });
+    const result = await aggregator.attempt({
+      operation: 'backup',
+      vmid: container.vmid,
+      options: { storage },
+    });
     const after = await backups();
     assert.deepEqual(
       before.filter((volid) => !after.includes(volid)),
@@ -49,7 +53,11 @@ function defineTests(lab: Lab): void {
     // Proxmox refuses a backup beyond the limit unless it may prune. The result must say which of the two happened.
     assert.equal(result.status, after.length > before.length ? 'succeeded' : 'failed', describeItem(result));
 
-    await aggregator.succeed({ verb: 'backup', vmid: container.vmid, options: { storage, protected: true } });
+    await aggregator.succeed({
+      operation: 'backup',
+      vmid: container.vmid,
+      options: { storage, protected: true },
+    });
     const withProtected = await backups();
     assert.equal(withProtected.length, after.length + 1);
     assert.ok(after.every((volid) => withProtected.includes(volid)));

@@ -16,6 +16,7 @@ import {
   placeGuest,
   placementRequest,
 } from '../../../src/ui/drafts/newGuest.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import { publicKey } from '../../support/publicKey.ts';
 import { assertSucceeded } from '../support/aggregatorApi.ts';
 import { Guest } from '../support/guest.ts';
@@ -42,9 +43,9 @@ function defineTests(lab: Lab): void {
   }
 
   const plan = async (...diffs: IntentDiff[]) =>
-    planReplySchema.parse(await aggregator.ok('POST', '/intent/plan', { cluster, diffs }));
+    parseResponse(planReplySchema, await aggregator.ok('POST', '/intent/plan', { cluster, diffs }));
   const settingsOf = async ({ vmid }: Guest) =>
-    guestSettingsSchema.parse(await aggregator.ok('GET', `${base}/guests/${vmid}/settings`));
+    parseResponse(guestSettingsSchema, await aggregator.ok('GET', `${base}/guests/${vmid}/settings`));
   const update = ({ kind, vmid }: Guest, fields: object): IntentDiff => ({
     op: 'update',
     kind,
@@ -65,7 +66,7 @@ function defineTests(lab: Lab): void {
 
   async function findSource({ kind }: Guest, matches: (source: CreationSource) => boolean) {
     const reply = await aggregator.ok('GET', `${base}/creation-sources?kind=${kind}`);
-    return creationSourcesSchema.parse(reply).sources.find(matches);
+    return parseResponse(creationSourcesSchema, reply).sources.find(matches);
   }
 
   /** Returns the change that the editor makes from these answers, and the node that was suggested. */
@@ -80,7 +81,8 @@ function defineTests(lab: Lab): void {
       tags: [lab.tag],
       ...answers,
     };
-    const suggestion = placementSuggestionSchema.parse(
+    const suggestion = parseResponse(
+      placementSuggestionSchema,
       await aggregator.ok('POST', `${base}/placement`, placementRequest(guest)),
     );
     const placed = placeGuest(guest, suggestion) ?? assert.fail('no node was suggested');
@@ -113,7 +115,7 @@ function defineTests(lab: Lab): void {
       sshKey: publicKey,
       address,
     });
-    assert.deepEqual([node.value, node.obstacle], [layout.nodeB, null]);
+    assert.deepEqual([node.value, node.unavailableReason], [layout.nodeB, null]);
     assertSucceeded(await apply(diff));
     const config = await vm.config();
     assert.deepEqual(

@@ -19,7 +19,7 @@ function defineTests(lab: Lab): void {
 
   it('fails the start with its cause', async () => {
     await vm.ensureHa('stopped', 'stopped', noRetries);
-    const result = await aggregator.attempt({ verb: 'start', vmid: vm.vmid });
+    const result = await aggregator.attempt({ operation: 'start', vmid: vm.vmid });
     assert.equal(result.status, 'failed', describeItem(result));
     assert.ok(result.message?.includes(missingBridge), describeItem(result));
     assert.equal(await vm.status(), 'stopped');
@@ -28,14 +28,14 @@ function defineTests(lab: Lab): void {
   it('refuses to start or migrate it while it is in the error state', async () => {
     await vm.ensureHa('started', 'error', noRetries);
     const before = await vm.tasks();
-    await aggregator.refuse({ verb: 'start', vmid: vm.vmid });
-    await aggregator.refuse({ verb: 'migrate', vmid: vm.vmid, options: { target: layout.nodeB } });
+    await aggregator.refuse({ operation: 'start', vmid: vm.vmid });
+    await aggregator.refuse({ operation: 'migrate', vmid: vm.vmid, options: { target: layout.nodeB } });
     assert.deepEqual(await vm.tasks(), before);
   });
 
   it('clears the error state by disabling the resource', async () => {
     await vm.ensureHa('started', 'error', noRetries);
-    await aggregator.succeed({ verb: 'set_ha_state', vmid: vm.vmid, options: { state: 'disabled' } });
+    await aggregator.succeed({ operation: 'set_ha_state', vmid: vm.vmid, options: { state: 'disabled' } });
     assert.equal((await vm.haConfig())?.state, 'disabled');
     assert.equal((await vm.haService())?.state, 'stopped');
   });

@@ -17,14 +17,14 @@ function defineTests(lab: Lab): void {
 
   it('starts a VM through HA', async () => {
     await vm.ensureHa('stopped');
-    await aggregator.succeed({ verb: 'start', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'start', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
     assert.equal((await vm.haConfig())?.state, 'started');
   });
 
   it('stops a VM through HA', async () => {
     await vm.ensureHa('started');
-    await aggregator.succeed({ verb: 'stop', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'stop', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
     assert.equal((await vm.haConfig())?.state, 'stopped');
   });
@@ -34,8 +34,8 @@ function defineTests(lab: Lab): void {
     const { vmid } = vm;
     const before = await vm.tasks();
     await aggregator.succeed([
-      { verb: 'set_ha_state', vmid, options: { state: 'ignored' } },
-      { verb: 'start', vmid },
+      { operation: 'set_ha_state', vmid, options: { state: 'ignored' } },
+      { operation: 'start', vmid },
     ]);
     assert.equal((await vm.haConfig())?.state, 'ignored');
     assert.equal(await vm.haService(), undefined);

@@ -4,6 +4,7 @@ import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequ
 import type { IntentDiff } from '../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../src/contract/intent/plan.ts';
 import type { RunItem } from '../../../src/contract/intent/run.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import { assertSucceeded } from '../support/aggregatorApi.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
@@ -28,7 +29,10 @@ function defineTests(lab: Lab): void {
   }
 
   async function plan(diff: IntentDiff): Promise<PlanReply> {
-    return planReplySchema.parse(await aggregator.ok('POST', '/intent/plan', { cluster, diffs: [diff] }));
+    return parseResponse(
+      planReplySchema,
+      await aggregator.ok('POST', '/intent/plan', { cluster, diffs: [diff] }),
+    );
   }
 
   async function planAndApply(diff: IntentDiff): Promise<readonly RunItem[]> {
@@ -101,10 +105,11 @@ function defineTests(lab: Lab): void {
       node: layout.nodeA,
       kind: 'qemu',
     };
-    const { id } = approvalRequestSchema.parse(
+    const { id } = parseResponse(
+      approvalRequestSchema,
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
-    await aggregator.refuse({ verb: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });
+    await aggregator.refuse({ operation: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });
     await aggregator.approveAndExecute(id, target, async () =>
       assert.equal(Number((await vm.config()).cores), 2),
     );

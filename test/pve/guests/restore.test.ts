@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { backupListSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
@@ -48,7 +49,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
     }
     await original.write('PUT', '/config', { tags: lab.tag, cores: 2 });
     const route = `/operate/clusters/${cluster}/backups?vmid=${original.vmid}&storage=${settings.backupStorage}`;
-    const { backups } = backupListSchema.parse(await aggregator.ok('GET', route));
+    const { backups } = parseResponse(backupListSchema, await aggregator.ok('GET', route));
     backup = backups[0]?.volume ?? assert.fail('the aggregator lists no backup');
   });
   after(() => lab.destroy(...guests));
@@ -60,7 +61,8 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
 
   test('creates a stopped guest with new MAC addresses under a new VMID', async () => {
     const copy = reserve();
-    const { storage, findings } = restorePreviewSchema.parse(
+    const { storage, findings } = parseResponse(
+      restorePreviewSchema,
       await aggregator.ok('POST', '/operate/restore-preview', { cluster, backup, vmid: copy.vmid, node }),
     );
     assert.equal(storage, settings.sharedStorage);
@@ -68,7 +70,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
       findings.filter(({ verdict }) => verdict === 'blocked'),
       [],
     );
-    await aggregator.succeed({ verb: 'restore', vmid: copy.vmid, node, options: { backup } });
+    await aggregator.succeed({ operation: 'restore', vmid: copy.vmid, node, options: { backup } });
     const { cores, onboot, rootfs, scsi0 } = await copy.config();
     assert.deepEqual(
       [Number(cores), Number(onboot), await copy.status(), await copy.tags()],
@@ -81,7 +83,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   test('restores to another storage with the network disconnected', async () => {
     const copy = reserve();
     const options = { backup, storage: settings.localStorage, disconnect_network: true };
-    await aggregator.succeed({ verb: 'restore', vmid: copy.vmid, node, options });
+    await aggregator.succeed({ operation: 'restore', vmid: copy.vmid, node, options });
     const { net0, rootfs, scsi0 } = await copy.config();
     assert.match(String(net0), /link_down=1/);
     assert.ok(String(rootfs ?? scsi0).startsWith(`${settings.localStorage}:`));
@@ -89,16 +91,17 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   });
 
   test('refuses a VMID that is in use and a backup that does not exist', async () => {
-    await aggregator.refuse({ verb: 'restore', vmid: original.vmid, node, options: { backup } });
+    await aggregator.refuse({ operation: 'restore', vmid: original.vmid, node, options: { backup } });
     const options = { backup: backup.replace(/20\d\d(?=[_-]\d\d[_-]\d\d[-T])/, '2001') };
-    await aggregator.refuse({ verb: 'restore', vmid: reserve().vmid, node, options });
+    await aggregator.refuse({ operation: 'restore', vmid: reserve().vmid, node, options });
     assert.equal(Number((await original.config()).cores), 2);
   });
 
   test('overwrites the guest only after a second person has approved', async () => {
     const mac = await macOf(original);
     const target = { action: 'restore', backup, vmid: original.vmid, node, kind };
-    const request = approvalRequestSchema.parse(
+    const request = parseResponse(
+      approvalRequestSchema,
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
     assert.equal(request.backup?.is_from_different_guest, false);

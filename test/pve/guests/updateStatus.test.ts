@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { fleetUpdatesSchema } from '../../../src/contract/model/updateStatus.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
 export default {
@@ -10,7 +11,10 @@ export default {
 function defineTests({ aggregator, pve }: Lab): void {
   it('reports the running versions of each node, and says which pending updates it can see', async () => {
     const { nodes } = await pve.until('all nodes to be read', async () => {
-      const [status] = fleetUpdatesSchema.parse(await aggregator.ok('GET', '/fleet/updates')).clusters;
+      const [status] = parseResponse(
+        fleetUpdatesSchema,
+        await aggregator.ok('GET', '/fleet/updates'),
+      ).clusters;
       return status?.error === null && !status.isLoading ? status : undefined;
     });
     assert.ok(nodes.length >= 3);

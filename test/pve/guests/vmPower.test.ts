@@ -17,15 +17,15 @@ function defineTests(lab: Lab): void {
 
   it('starts a VM', async () => {
     await vm.ensure('stopped');
-    await aggregator.succeed({ verb: 'start', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'start', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
   });
 
   it('pauses and resumes a VM', async () => {
     await vm.ensure('running');
-    await aggregator.succeed({ verb: 'suspend', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'suspend', vmid: vm.vmid });
     assert.equal(await vm.status(), 'paused');
-    await aggregator.succeed({ verb: 'resume', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'resume', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
   });
 
@@ -36,7 +36,7 @@ function defineTests(lab: Lab): void {
         ?.pending;
     await vm.write('PUT', '/config', { cores: 2 });
     assert.equal(Number(await pendingCores()), 2);
-    await aggregator.succeed({ verb: 'revert', vmid: vm.vmid, options: { settings: ['cores'] } });
+    await aggregator.succeed({ operation: 'revert', vmid: vm.vmid, options: { settings: ['cores'] } });
     assert.equal(await pendingCores(), undefined);
   });
 
@@ -44,7 +44,7 @@ function defineTests(lab: Lab): void {
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
     const pid = await vm.pid();
-    await aggregator.succeed({ verb: 'reboot', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'reboot', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
     assert.notEqual(await vm.pid(), pid);
   });
@@ -52,7 +52,7 @@ function defineTests(lab: Lab): void {
   it('shuts down a VM', async () => {
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
-    await aggregator.succeed({ verb: 'shutdown', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'shutdown', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
   });
 
@@ -60,7 +60,7 @@ function defineTests(lab: Lab): void {
   it('resets a VM once for each step', async () => {
     await vm.ensure('running');
     const before = await vm.tasks();
-    const step = { verb: 'reset', vmid: vm.vmid } as const;
+    const step = { operation: 'reset', vmid: vm.vmid } as const;
     await aggregator.succeed([step, step]);
     const resets = (await vm.tasks()).filter((upid) => !before.includes(upid) && upid.includes(':qmreset:'));
     assert.deepEqual(await Promise.all(resets.map((upid) => lab.pve.taskResult(upid))), ['OK', 'OK']);
@@ -72,7 +72,7 @@ function defineTests(lab: Lab): void {
     await lab.destroy(vm);
     vm = await lab.createVm(layout.nodeB);
     await vm.ensure('running');
-    await aggregator.succeed({ verb: 'stop', vmid: vm.vmid });
+    await aggregator.succeed({ operation: 'stop', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
   });
 }

@@ -3,6 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../../src/contract/operate/operateRoutes.ts';
+import { toWireStep } from '../../../src/contract/operate/operateRoutes.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 import type { Proxmox } from './proxmox.ts';
 
 /** The two people who have a key. */
@@ -66,7 +68,7 @@ export class AggregatorApi {
     let progress = '';
     const run = await this.#dependencies.pve
       .until(`run ${uuid} to end`, async () => {
-        const current = runSchema.parse(await this.ok('GET', `/intent/runs/${uuid}`));
+        const current = parseResponse(runSchema, await this.ok('GET', `/intent/runs/${uuid}`));
         progress = current.results.map(describeItem).join('\n');
         return current.state === 'done' ? current : null;
       })
@@ -121,7 +123,7 @@ export class AggregatorApi {
     assertUnchanged: () => Promise<void>,
   ): Promise<void> {
     const route = `/intent/deletion-requests/${id}`;
-    const read = async () => approvalRequestSchema.parse(await this.ok('GET', route));
+    const read = async () => parseResponse(approvalRequestSchema, await this.ok('GET', route));
     assert.equal((await this.send('POST', `${route}/approve`, target)).status, 403);
     assert.equal((await this.send('POST', `${route}/execute`, target)).status, 409);
     assert.equal((await read()).state, 'pending');
@@ -143,7 +145,7 @@ export class AggregatorApi {
         vmid === undefined || this.#dependencies.ownsGuest(vmid),
         `guest ${vmid} was not created by this run`,
       );
-    return { run_uuid: randomUUID(), cluster: this.cluster, steps, ...options };
+    return { run_uuid: randomUUID(), cluster: this.cluster, steps: steps.map(toWireStep), ...options };
   }
 }
 

@@ -10,8 +10,8 @@ import type { Scenario } from './scenario.ts';
 import { type CommandedCluster, executeCommand } from './simCommands.ts';
 import { SimulatedServices } from './simulatedServices.ts';
 
-const loopS = 20;
-const longestLoopS = 60;
+const loopSeconds = 20;
+const longestLoopSeconds = 60;
 const lastSecond = 10_000;
 /**
  * The number of loops between two command batches, and the seconds that the simulation continues after the last
@@ -39,10 +39,10 @@ export class ClusterSim implements CommandedCluster {
   readonly datacenter: Datacenter;
   readonly #batches: (readonly string[])[];
   readonly #order: readonly HostedNode[];
-  #nowS = 0;
+  #nowSeconds = 0;
   #loops = 0;
-  #lastCommandS = 0;
-  #delayUntilS = 0;
+  #lastCommandSeconds = 0;
+  #delayUntilSeconds = 0;
   #uids = 0;
   readonly #skipped = { crm: 0, lrm: 0 };
 
@@ -60,8 +60,8 @@ export class ClusterSim implements CommandedCluster {
           lrm: null,
           crmEnv: null,
           lrmEnv: null,
-          crmClockS: 0,
-          lrmClockS: 0,
+          crmClockSeconds: 0,
+          lrmClockSeconds: 0,
           shutdown: null,
           isLrmRestarting: false,
           isCrmStopRequested: false,
@@ -72,23 +72,23 @@ export class ClusterSim implements CommandedCluster {
     this.#batches = [...scenario.batches];
   }
 
-  get nowS(): number {
-    return this.#nowS;
+  get nowSeconds(): number {
+    return this.#nowSeconds;
   }
 
-  emit(timeS: number, source: string, event: string, fields: HaEventFields = {}): void {
-    this.events.push({ t: timeS, source, event, ...fields });
+  emit(timeSeconds: number, source: string, event: string, fields: HaEventFields = {}): void {
+    this.events.push({ t: timeSeconds, source, event, ...fields });
   }
 
   /** Runs to the end. An aborted run is reported as a hardware error. */
   run(): void {
     try {
-      const lengthS = Math.max(loopS, 2 * this.nodes.size);
-      if (lengthS >= longestLoopS) throw new SimulationAbortError('too many nodes');
-      while (this.#loop(lengthS));
+      const lengthSeconds = Math.max(loopSeconds, 2 * this.nodes.size);
+      if (lengthSeconds >= longestLoopSeconds) throw new SimulationAbortError('too many nodes');
+      while (this.#loop(lengthSeconds));
     } catch (error) {
       if (!(error instanceof SimulationAbortError || error instanceof StoreError)) throw error;
-      this.emit(this.#nowS, 'hardware', 'err');
+      this.emit(this.#nowSeconds, 'hardware', 'err');
     }
   }
 
@@ -98,12 +98,12 @@ export class ClusterSim implements CommandedCluster {
   }
 
   startCrm(node: HostedNode): void {
-    node.crmEnv = new DaemonEnvironment(this, node, 'crm', () => node.crmClockS);
+    node.crmEnv = new DaemonEnvironment(this, node, 'crm', () => node.crmClockSeconds);
     node.crm = new Crm(node.crmEnv, () => this.#newUid());
   }
 
   startLrm(node: HostedNode): void {
-    node.lrmEnv = new DaemonEnvironment(this, node, 'lrm', () => node.lrmClockS);
+    node.lrmEnv = new DaemonEnvironment(this, node, 'lrm', () => node.lrmClockSeconds);
     node.lrm = new Lrm(node.lrmEnv, () => this.stores.hasAnyLrmWritten);
   }
 
@@ -112,27 +112,27 @@ export class ClusterSim implements CommandedCluster {
   }
 
   delay(seconds: number): void {
-    this.#delayUntilS = this.#nowS + seconds;
+    this.#delayUntilSeconds = this.#nowSeconds + seconds;
   }
 
   /** Runs one cycle of all daemons, and the next batch if it is due. Returns `false` at the end. */
-  #loop(lengthS: number): boolean {
-    const beginS = this.#nowS;
+  #loop(lengthSeconds: number): boolean {
+    const beginSeconds = this.#nowSeconds;
     for (const node of this.#order) this.#runNode(node);
     this.#skipped.crm = Math.max(0, this.#skipped.crm - 1);
     this.#skipped.lrm = Math.max(0, this.#skipped.lrm - 1);
-    if (this.#nowS - beginS < lengthS) this.#nowS = beginS + lengthS;
-    if (this.#nowS > lastSecond) throw new SimulationAbortError('it does not end');
+    if (this.#nowSeconds - beginSeconds < lengthSeconds) this.#nowSeconds = beginSeconds + lengthSeconds;
+    if (this.#nowSeconds > lastSecond) throw new SimulationAbortError('it does not end');
     for (const node of this.#order) {
-      node.crmClockS = this.#nowS;
-      node.lrmClockS = this.#nowS;
+      node.crmClockSeconds = this.#nowSeconds;
+      node.lrmClockSeconds = this.#nowSeconds;
     }
-    if (this.#nowS < this.#delayUntilS) return true;
+    if (this.#nowSeconds < this.#delayUntilSeconds) return true;
     if (this.#loops % loopsPerBatch === 0) {
       const batch = this.#batches.shift();
-      if (batch === undefined && this.#nowS > this.#lastCommandS + trailingSeconds) return false;
+      if (batch === undefined && this.#nowSeconds > this.#lastCommandSeconds + trailingSeconds) return false;
       for (const command of batch ?? []) {
-        this.#lastCommandS = this.#nowS;
+        this.#lastCommandSeconds = this.#nowSeconds;
         this.execute(command, 'cmdlist');
       }
     }
@@ -142,25 +142,25 @@ export class ClusterSim implements CommandedCluster {
 
   #runNode(node: HostedNode): void {
     if (node.crm !== null && this.#skipped.crm === 0) {
-      node.crmClockS = this.#nowS;
+      node.crmClockSeconds = this.#nowSeconds;
       node.crmEnv?.begin();
       const ends = node.crm.iterate();
-      node.crmClockS += 1;
-      this.#nowS = Math.max(this.#nowS, node.crmClockS);
+      node.crmClockSeconds += 1;
+      this.#nowSeconds = Math.max(this.#nowSeconds, node.crmClockSeconds);
       if (ends) this.#crmEnded(node);
     }
     if (node.lrm !== null && this.#skipped.lrm === 0) {
-      node.lrmClockS = this.#nowS;
+      node.lrmClockSeconds = this.#nowSeconds;
       node.lrmEnv?.begin();
       const ends = node.lrm.iterate();
-      node.lrmClockS += 1;
-      this.#nowS = Math.max(this.#nowS, node.lrmClockS);
+      node.lrmClockSeconds += 1;
+      this.#nowSeconds = Math.max(this.#nowSeconds, node.lrmClockSeconds);
       if (ends) this.#lrmEnded(node);
     }
     for (const watched of this.#order) {
-      if (!this.stores.expireWatchdogs(watched.name, this.#nowS)) continue;
+      if (!this.stores.expireWatchdogs(watched.name, this.#nowSeconds)) continue;
       this.execute(`power ${watched.name} off`, 'watchdog');
-      this.emit(this.#nowS, 'hardware', 'watchdog-reset', { node: watched.name });
+      this.emit(this.#nowSeconds, 'hardware', 'watchdog-reset', { node: watched.name });
     }
   }
 

@@ -113,12 +113,12 @@ export class ClusterStores {
     this.changeService(sid, { node: to });
   }
 
-  openWatchdog(node: string, nowS: number): number {
-    return this.#watchdogs.open(node, nowS);
+  openWatchdog(node: string, nowSeconds: number): number {
+    return this.#watchdogs.open(node, nowSeconds);
   }
 
-  refreshWatchdog(id: number, nowS: number): void {
-    if (!this.#watchdogs.refresh(id, nowS))
+  refreshWatchdog(id: number, nowSeconds: number): void {
+    if (!this.#watchdogs.refresh(id, nowSeconds))
       throw new SimulationAbortError('a watchdog that ran out was refreshed');
   }
 
@@ -130,8 +130,8 @@ export class ClusterStores {
     this.#watchdogs.removeForNode(node);
   }
 
-  expireWatchdogs(node: string, nowS: number): boolean {
-    return this.#watchdogs.expire(node, nowS);
+  expireWatchdogs(node: string, nowSeconds: number): boolean {
+    return this.#watchdogs.expire(node, nowSeconds);
   }
 }
 

@@ -37,13 +37,13 @@ export interface SimulatedCluster {
   readonly services: SimulatedServices;
   readonly datacenter: Datacenter;
   /** The hardware clock, in seconds. */
-  readonly nowS: number;
-  emit(timeS: number, source: string, event: string, fields?: HaEventFields): void;
+  readonly nowSeconds: number;
+  emit(timeSeconds: number, source: string, event: string, fields?: HaEventFields): void;
 }
 
 /** The maximum total sleep per iteration, and the duration of each action, in seconds. */
-const maxSleepS = 300;
-const sleepS = { action: 2, lock: 1, refusedLock: 11, idle: 5 };
+const maxSleepSeconds = 300;
+const sleepSeconds = { action: 2, lock: 1, refusedLock: 11, idle: 5 };
 
 /** The environment of one daemon on one node of the simulated cluster. */
 export class DaemonEnvironment implements HaEnvironment {
@@ -52,7 +52,7 @@ export class DaemonEnvironment implements HaEnvironment {
   readonly #own: SimulatedNode;
   readonly #source: string;
   readonly #clock: () => number;
-  #sleptS = 0;
+  #sleptSeconds = 0;
 
   constructor(cluster: SimulatedCluster, own: SimulatedNode, daemon: 'crm' | 'lrm', clock: () => number) {
     this.node = own.name;
@@ -64,7 +64,7 @@ export class DaemonEnvironment implements HaEnvironment {
 
   /** Starts an iteration and resets its sleep total. */
   begin(): void {
-    this.#sleptS = sleepS.idle;
+    this.#sleptSeconds = sleepSeconds.idle;
   }
 
   now(): number {
@@ -189,7 +189,7 @@ export class DaemonEnvironment implements HaEnvironment {
     const outcome = this.isQuorate()
       ? this.#cluster.stores.locks.acquire(lock, this.node, this.now())
       : 'refused';
-    this.#sleep(outcome === 'refused' ? sleepS.refusedLock : sleepS.lock);
+    this.#sleep(outcome === 'refused' ? sleepSeconds.refusedLock : sleepSeconds.lock);
     if (outcome === 'taken') this.emit('lock', { lock });
     return outcome !== 'refused';
   }
@@ -199,11 +199,11 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   openWatchdog(): number {
-    return this.#cluster.stores.openWatchdog(this.node, this.#cluster.nowS);
+    return this.#cluster.stores.openWatchdog(this.node, this.#cluster.nowSeconds);
   }
 
   refreshWatchdog(id: number): void {
-    this.#cluster.stores.refreshWatchdog(id, this.#cluster.nowS);
+    this.#cluster.stores.refreshWatchdog(id, this.#cluster.nowSeconds);
   }
 
   closeWatchdog(id: number): void {
@@ -211,17 +211,17 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   startService(sid: string): void {
-    this.#sleep(sleepS.action);
+    this.#sleep(sleepSeconds.action);
     this.#cluster.services.start(sid, this);
   }
 
   stopService(sid: string): void {
-    this.#sleep(sleepS.action);
+    this.#sleep(sleepSeconds.action);
     this.#cluster.services.stop(sid, this);
   }
 
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean {
-    this.#sleep(sleepS.action);
+    this.#sleep(sleepSeconds.action);
     return this.#cluster.services.transfer(sid, target, mode, this);
   }
 
@@ -240,8 +240,8 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   #sleep(seconds: number): void {
-    this.#sleptS += seconds;
-    if (this.#sleptS > maxSleepS) throw new SimulationAbortError('an iteration takes too long');
+    this.#sleptSeconds += seconds;
+    if (this.#sleptSeconds > maxSleepSeconds) throw new SimulationAbortError('an iteration takes too long');
   }
 }
 

@@ -8,8 +8,8 @@ export interface HostedNode extends SimulatedNode {
   lrm: Lrm | null;
   crmEnv: DaemonEnvironment | null;
   lrmEnv: DaemonEnvironment | null;
-  crmClockS: number;
-  lrmClockS: number;
+  crmClockSeconds: number;
+  lrmClockSeconds: number;
   shutdown: ShutdownKind | null;
   isLrmRestarting: boolean;
   isCrmStopRequested: boolean;

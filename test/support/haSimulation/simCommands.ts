@@ -36,7 +36,7 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
   const node = sim.nodes.get(name);
   if (nodeCommands.has(verb) && node === undefined)
     throw new SimulationAbortError(`there is no node ${name}`);
-  sim.emit(sim.nowS, source, 'execute', { command });
+  sim.emit(sim.nowSeconds, source, 'execute', { command });
   if (node !== undefined && nodeCommands.has(verb)) {
     executeOnNode(sim, node, words);
     return;

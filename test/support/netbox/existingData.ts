@@ -41,7 +41,7 @@ export async function settle(
 ): Promise<Update> {
   const first = await update(netbox, fleet, options);
   assert.deepEqual(
-    first.outcome?.failed.map(({ change, message: why }) => `${change.label}: ${why}`),
+    first.outcome?.failed.map(({ change, message: reason }) => `${change.label}: ${reason}`),
     [],
   );
   assert.deepEqual(first.plan.problems, []);
@@ -52,8 +52,8 @@ export async function settle(
 }
 
 /** Labels of the objects that a plan remarks on, without the cluster, which has no endpoint where NetBox has the plugin. */
-export function remarkLabels({ notes: remarks }: Update['plan']): string[] {
-  return remarks.map(({ label }) => label).filter((label) => label !== 'prod');
+export function remarkLabels({ notes }: Update['plan']): string[] {
+  return notes.map(({ label }) => label).filter((label) => label !== 'prod');
 }
 
 /** The row with an ID; `undefined` when it was deleted. */

@@ -46,7 +46,7 @@ const vmids = [100, 101, 102, 103];
 export class RandomHistory {
   /** What happened, for the message of a failure. */
   readonly log: string[] = [];
-  readonly counts = { syncs: 0, manualValues: 0, questions: 0, deletions: 0 };
+  readonly counts = { syncs: 0, manualValues: 0, possibleMatches: 0, deletions: 0 };
   readonly #netbox: NetBoxUnderTest;
   readonly #random: () => number;
   readonly #options: UpdateOptions;
@@ -294,7 +294,7 @@ export class RandomHistory {
     const run = async (more: UpdateOptions) => {
       const result = await update(this.#netbox, fleet, { ...this.#options, ...more });
       assert.deepEqual(
-        result.outcome?.failed.map(({ change, message: why }) => `${change.key}: ${why}`),
+        result.outcome?.failed.map(({ change, message: reason }) => `${change.key}: ${reason}`),
         [],
       );
       assert.deepEqual(result.plan.problems, []);
@@ -309,7 +309,7 @@ export class RandomHistory {
       [[], 0],
     );
     this.counts.syncs += 1;
-    this.counts.questions += plan.possibleMatches.length;
+    this.counts.possibleMatches += plan.possibleMatches.length;
     if (second.plan.orphans.length > 0 && this.#random() < 0.5) {
       this.log.push('sweep');
       await run({ sweep: 'mark' });

@@ -76,18 +76,21 @@ describe('guest facts', () => {
   it('include addresses, guest agent data, backups and replication', async () => {
     const { facts } = await factsOf(responses);
     assert.deepEqual(facts.nics, [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['10.0.0.5/24'] }]);
-    assert.deepEqual([facts.agent, facts.hostName, facts.osName], ['answering', 'db', 'Debian GNU/Linux 13']);
+    assert.deepEqual(
+      [facts.agent, facts.hostName, facts.osName],
+      ['responding', 'db', 'Debian GNU/Linux 13'],
+    );
     assert.deepEqual(facts.backups, [
-      { storage: 'pbs', takenS: 200, sizeBytes: 5, verification: 'ok' },
-      { storage: 'pbs', takenS: 100, sizeBytes: 5, verification: null },
+      { storage: 'pbs', takenAtSeconds: 200, sizeBytes: 5, verification: 'ok' },
+      { storage: 'pbs', takenAtSeconds: 100, sizeBytes: 5, verification: null },
     ]);
     assert.deepEqual([facts.hasAllBackups, facts.count], [true, 2]);
     assert.deepEqual(
-      facts.replications?.map(({ target, failures, error, lastSyncS }) => [
+      facts.replications?.map(({ target, failures, error, lastSyncSeconds }) => [
         target,
         failures,
         error,
-        lastSyncS,
+        lastSyncSeconds,
       ]),
       [['pve2', 2, 'no route', null]],
     );
@@ -120,7 +123,7 @@ describe('guest facts', () => {
     const interfaces = `${base}/agent/network-get-interfaces`;
     assert.equal(
       await agent({ [interfaces]: failure('httpError', 'QEMU guest agent is not running', 500) }),
-      'silent',
+      'unresponsive',
     );
     assert.equal(
       await agent({ [interfaces]: failure('nodeUnreachable', 'no route to host', 595) }),
@@ -142,7 +145,7 @@ describe('guest facts', () => {
       [`${base}/config?current=1`]: undefined,
     });
     assert.equal(facts.hasAllBackups, false);
-    assert.equal(facts.insideError?.code, 'httpError');
+    assert.equal(facts.guestInfoError?.code, 'httpError');
     assert.equal(facts.replications?.length, 1);
     const none = (await factsOf({})).facts;
     assert.deepEqual([none.backups, none.replications, none.nics], [null, null, []]);
@@ -150,7 +153,7 @@ describe('guest facts', () => {
 
   it("report an error while the guest's node is unknown", async () => {
     const { facts, asked: requested } = await factsOf(responses, { node: null });
-    assert.match(facts.insideError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
+    assert.match(facts.guestInfoError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.match(facts.replicationError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.ok(requested.every((path) => !path.includes('/nodes//')));
   });
@@ -158,7 +161,7 @@ describe('guest facts', () => {
   it('are not requested from an offline node', async () => {
     const { facts, asked: requested } = await factsOf(responses, { node: 'pve2' });
     assert.deepEqual(
-      [facts.insideError?.message, facts.replicationError?.message],
+      [facts.guestInfoError?.message, facts.replicationError?.message],
       Array(2).fill(collectMessages.nodeOffline({ node: 'pve2' })),
     );
     assert.ok(requested.every((path) => !path.startsWith('/nodes/pve2')));
@@ -170,8 +173,13 @@ describe('failed tasks', () => {
     const records = { ...emptyRecords(), nodes: [buildNode('pve1'), buildNode('pve2')] };
     const get = async (path: string): Promise<unknown> =>
       path.startsWith('/nodes/pve1/') ? { data: [] } : [];
-    const query = { failedSinceS: 0, node: undefined };
-    const { tasks, unread } = await readNodeTasks({ key: 'prod', get }, records, query, new FakeClock());
+    const query = { failedSinceSeconds: 0, node: undefined };
+    const { tasks, unreadableNodes: unread } = await readNodeTasks(
+      { key: 'prod', get },
+      records,
+      query,
+      new FakeClock(),
+    );
     assert.deepEqual(tasks, []);
     assert.deepEqual(
       unread.map(({ node, error }) => [node, error.code]),

@@ -43,12 +43,12 @@ function open(count: number) {
 describe('guest search by address', () => {
   it('reads up to 100 guests per second and finds each as soon as it is read', async () => {
     const { clock, calls, fleetIndex, find } = open(1_000);
-    assert.deepEqual(await find('10.0.'), { hits: [], total: 0, guestsAsked: 1_000, guestsRead: 0 });
+    assert.deepEqual(await find('10.0.'), { hits: [], total: 0, totalGuests: 1_000, loadedGuests: 0 });
     await clock.advance(1_000);
     assert.ok(calls.length > 80 && calls.length <= 104, `${calls.length} in a second`);
     await clock.advance(11_000);
-    const { hits, total, guestsRead } = await find('10.0.');
-    assert.deepEqual([hits.length, total, guestsRead], [200, 1_000, 1_000]);
+    const { hits, total, loadedGuests } = await find('10.0.');
+    assert.deepEqual([hits.length, total, loadedGuests], [200, 1_000, 1_000]);
     assert.deepEqual((await find('10.0.0.10')).hits.map(({ vmid }) => vmid).slice(0, 2), [100, 101]);
     assert.equal((await find('FD00:0::105')).hits[0]?.vmid, 105);
     assert.equal((await find('BC:24:11:00:00:05')).total, 10);
@@ -63,12 +63,12 @@ describe('guest search by address', () => {
     const read = calls.length;
     await clock.advance(45 * 60_000);
     assert.equal(calls.length, read);
-    assert.equal((await find('10.0.')).guestsRead, 10);
+    assert.equal((await find('10.0.')).loadedGuests, 10);
     records.guests = records.guests.slice(1);
     assert.equal((await find('10.0.')).total, 9);
     await clock.advance(62 * 60_000);
     assert.equal(clock.pendingTimers, 0);
-    assert.equal((await find('10.0.')).guestsRead, 0);
+    assert.equal((await find('10.0.')).loadedGuests, 0);
   });
 
   it('waits for all guests at the throttled rate, up to a timeout', async () => {
@@ -93,14 +93,14 @@ describe('guest search by address', () => {
     const { clock, connection, fleetIndex, find } = open(10);
     await find('10.0.');
     await clock.advance(1_000);
-    assert.equal((await find('10.0.')).guestsRead, 10);
+    assert.equal((await find('10.0.')).loadedGuests, 10);
     let requests = 0;
     const get = async (): Promise<unknown> => {
       requests += 1;
       return { digest: 'x' };
     };
     connection.cache = new GuestConfigCache({ get, clock, random: () => 0.5 });
-    assert.equal((await find('10.0.')).guestsRead, 0);
+    assert.equal((await find('10.0.')).loadedGuests, 0);
     await clock.advance(1_000);
     assert.equal(requests, 10);
     assert.equal((await find('10.0.')).total, 0);

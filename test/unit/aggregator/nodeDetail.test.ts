@@ -103,8 +103,8 @@ describe('the lookup of task actors', () => {
     node: null,
     type: 'qmstop',
     user: null,
-    startS: 1,
-    endS: null,
+    startSeconds: 1,
+    endSeconds: null,
     status: null,
   };
 

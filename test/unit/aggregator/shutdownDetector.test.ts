@@ -6,7 +6,7 @@ describe('ShutdownDetector', () => {
   const requestedAtMs = 100_000_000;
 
   /** Returns the sign after a reboot request, given the uptimes that the node reports before and 5s after it. */
-  function signAfter(beforeS: number, afterS: number): number | null {
+  function signAfter(beforeSeconds: number, afterSeconds: number): number | null {
     const detector = new ShutdownDetector();
     const report = (uptime: number, readAtMs: number): void => {
       const parts = {
@@ -16,9 +16,9 @@ describe('ShutdownDetector', () => {
       };
       detector.recordMembers(parts as unknown as ClusterParts, readAtMs);
     };
-    report(beforeS, requestedAtMs - 7_200_000);
+    report(beforeSeconds, requestedAtMs - 7_200_000);
     detector.recordRequest('pve1', requestedAtMs);
-    report(afterS, requestedAtMs + 5_000);
+    report(afterSeconds, requestedAtMs + 5_000);
     return detector.sinceMs('pve1');
   }
 

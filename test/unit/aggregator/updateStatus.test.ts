@@ -113,7 +113,7 @@ describe('withPinnedKernel', () => {
 describe('UpdateStatusReader', () => {
   function open() {
     const clock = new FakeClock(builtAtMs);
-    const fleet = { ...buildFleet('prod'), nodes: [buildNode('pve1', { uptimeS: 86_400 })] };
+    const fleet = { ...buildFleet('prod'), nodes: [buildNode('pve1', { uptimeSeconds: 86_400 })] };
     const requests: string[] = [];
     const api = nodeApi({ '/status': { pveversion: 'pve-manager/9.1.4/abc' } });
     const get = (key: string, path: string) => {
@@ -145,7 +145,7 @@ describe('UpdateStatusReader', () => {
     await clock.advance(200_000);
     await readNode();
     assert.equal(requests.length, 4);
-    fleet.nodes = [buildNode('pve1', { uptimeS: 30 })];
+    fleet.nodes = [buildNode('pve1', { uptimeSeconds: 30 })];
     await readNode();
     await clock.advance(3_600_000);
     assert.equal(requests.length, 8);

@@ -36,7 +36,7 @@ describe('an HTTP error status', () => {
     for (const [status, code] of [
       [401, 'unauthorized'],
       [403, 'forbidden'],
-      [404, 'notOffered'],
+      [404, 'unsupported'],
     ] as const) {
       assert.equal(failureOf(status, { detail: 'Invalid API key. 4 attempts remaining.' }).code, code);
       const failure = failureOf(status, forwardedError(status));
@@ -61,7 +61,7 @@ describe('an HTTP error status', () => {
   it('reports a bounded wait from Retry-After in seconds or as a date', () => {
     const date = 'Fri, 02 Jan 2026 10:00:00 GMT';
     const waitOf = (value: string, more: Record<string, string> = { date }) =>
-      failureOf(503, {}, { ...more, 'retry-after': value }).retryAfterS;
+      failureOf(503, {}, { ...more, 'retry-after': value }).retryAfterSeconds;
     assert.equal(waitOf('41'), 41);
     assert.equal(waitOf(' 0 '), 0);
     assert.equal(waitOf('2592000'), 300);
@@ -85,7 +85,7 @@ describe('an HTTP error status', () => {
       for (const date of formsOf('10:00:00'))
         for (const until of formsOf('10:01:30'))
           assert.equal(
-            failureOf(503, {}, { date, 'retry-after': until }).retryAfterS,
+            failureOf(503, {}, { date, 'retry-after': until }).retryAfterSeconds,
             90,
             `${date}, ${until}`,
           );

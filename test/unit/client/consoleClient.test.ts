@@ -36,7 +36,10 @@ describe('the console client', () => {
     const received: string[] = [];
     socket.handlers.onBytes(Buffer.from('login: '));
     socket.handlers.onEnd({ code: 1006, reason: '' });
-    console.listen({ onBytes: (bytes) => received.push(String(bytes)), onEnd: (why) => received.push(why) });
+    console.listen({
+      onBytes: (bytes) => received.push(String(bytes)),
+      onEnd: (reason) => received.push(reason),
+    });
     assert.deepEqual(received, ['login: ', clientMessages.consoleConnectionLost()]);
   });
 
@@ -44,7 +47,7 @@ describe('the console client', () => {
     const { client } = harness();
     const console = await client.open({ cluster: 'lab', node: 'pve1' });
     const ends: string[] = [];
-    console.listen({ onBytes: () => undefined, onEnd: (why) => ends.push(why) });
+    console.listen({ onBytes: () => undefined, onEnd: (reason) => ends.push(reason) });
     console.close();
     assert.deepEqual(ends, []);
   });

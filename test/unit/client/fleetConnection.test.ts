@@ -46,8 +46,8 @@ function harness() {
   };
   const send = (event: string, data: unknown): void =>
     void last().handlers.onText(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`);
-  const fail = (code: FleetErrorCode, retryAfterS: number | null = null): void =>
-    last().handlers.onEnd(new ClientError(fleetError(code, code, { retryAfterS })));
+  const fail = (code: FleetErrorCode, retryAfterSeconds: number | null = null): void =>
+    last().handlers.onEnd(new ClientError(fleetError(code, code, { retryAfterSeconds })));
   return { clock, connection, streams, last, send, fail };
 }
 
@@ -202,7 +202,7 @@ describe('connection to an aggregator', () => {
     });
   }
 
-  for (const code of ['notOffered', 'redirected', 'htmlInsteadOfJson'] as const) {
+  for (const code of ['unsupported', 'redirected', 'htmlInsteadOfJson'] as const) {
     it(`halts on ${code} at first, but retries slowly if the server was live before`, async () => {
       const first = harness();
       first.connection.watch();
@@ -210,13 +210,13 @@ describe('connection to an aggregator', () => {
       first.fail(code);
       // Without a stream, the proxbox-api routes are tried once. They fail here too.
       await settle();
-      if (code !== 'notOffered') assert.equal(first.connection.state.kind, 'halted');
+      if (code !== 'unsupported') assert.equal(first.connection.state.kind, 'halted');
 
       const h = await live();
       h.fail(code);
       await settle();
       assert.ok(h.connection.state.kind === 'waiting', h.connection.state.kind);
-      assert.notEqual(h.connection.state.error.code, 'notOffered');
+      assert.notEqual(h.connection.state.error.code, 'unsupported');
       await h.clock.advance(4_000);
       assert.equal(h.streams.length, 1);
       for (let tries = 0; tries < 8; tries += 1) {

@@ -83,7 +83,7 @@ export function legacyServer(responses: Record<string, unknown>) {
     },
     stream(_path, _headers, handlers) {
       void Promise.resolve().then(() =>
-        handlers.onEnd(new ClientError(fleetError('notOffered', 'Not Found'))),
+        handlers.onEnd(new ClientError(fleetError('unsupported', 'Not Found'))),
       );
       return { dispose: () => undefined };
     },

@@ -199,7 +199,7 @@ describe('data that proxbox-api does not report', () => {
     assert.ok(polled !== undefined);
     assert.equal(ruleState(polled).tone, 'unknown');
     assert.equal(ruleState({ ...polled, disabled: true }).code, placementStateMessages.disabled.code);
-    assert.equal(ruleState({ ...polled, conflictsTold: true }).code, placementStateMessages.active.code);
+    assert.equal(ruleState({ ...polled, reportsConflicts: true }).code, placementStateMessages.active.code);
   });
 
   it('keeps the disarm time across polls', async () => {

@@ -48,7 +48,7 @@ describe('a server without fleet routes', () => {
     const { fencing } = connection.store.list('clusters').get('cluster:lab') ?? {};
     assert.deepEqual([fencing?.state, fencing?.sinceMs], ['disarmed', readMs + 15_000]);
     const node = connection.store.list('nodes').get('node:lab/pve1');
-    assert.deepEqual([node?.lostSinceMs, node?.lastOnlineMs], [readMs + 15_000, readMs]);
+    assert.deepEqual([node?.offlineSinceMs, node?.lastOnlineMs], [readMs + 15_000, readMs]);
   });
 
   it('is polled at the interval, and only while watched', async () => {
@@ -104,10 +104,10 @@ describe('a server without fleet routes', () => {
     responses['/proxmox/cluster/resources'] = [{ lab: [nodeRow('offline'), guestRow] }];
     await clock.advance(15_000);
     const node = connection.store.list('nodes').get('node:lab/pve1');
-    assert.deepEqual([node?.online, node?.status, node?.lostSinceMs], [null, 'offline', clock.now()]);
+    assert.deepEqual([node?.online, node?.status, node?.offlineSinceMs], [null, 'offline', clock.now()]);
     await clock.advance(15_000);
     const later = connection.store.list('nodes').get('node:lab/pve1');
-    assert.equal(later?.lostSinceMs, clock.now() - 15_000);
+    assert.equal(later?.offlineSinceMs, clock.now() - 15_000);
   });
 
   it('shows guests and nodes without the HA routes, and reports HA as unsupported', async () => {
@@ -127,7 +127,7 @@ describe('a server without fleet routes', () => {
     await settle();
     const count = asked.length;
     for (const request of [() => connection.read(routes.tasks), () => connection.events({})])
-      await assert.rejects(request, (error) => toFleetError(error).code === 'notOffered');
+      await assert.rejects(request, (error) => toFleetError(error).code === 'unsupported');
     assert.equal(asked.length, count);
   });
 
@@ -137,6 +137,6 @@ describe('a server without fleet routes', () => {
     await settle();
     const detail = await connection.guestDetail('lab', 100, 'hour');
     assert.equal(detail.guest?.name, 'db');
-    assert.equal(detail.configError?.code, 'notOffered');
+    assert.equal(detail.configError?.code, 'unsupported');
   });
 });

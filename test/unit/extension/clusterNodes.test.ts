@@ -14,7 +14,7 @@ const node = (name: string, rest: Partial<NodeAddress> = {}): NodeAddress => ({
   address: `10.0.0.${name.slice(-1)}`,
   names: [],
   online: true,
-  answered: false,
+  isResponding: false,
   fingerprint256: `FP-${name}`,
   signedByCluster: true,
   ...rest,
@@ -23,7 +23,7 @@ const authority = {
   pem: 'the authority',
   certificate: { subject: 'CA', issuer: 'CA', validFrom: '', validTo: '', fingerprint256: 'FP' },
 };
-const cluster = (...nodes: NodeAddress[]): ClusterAddresses => ({ nodes, authority, error: null });
+const cluster = (...nodes: NodeAddress[]): ClusterAddresses => ({ nodes, ca: authority, error: null });
 
 describe('cluster node discovery', () => {
   const first = { ...draftNode('pve1.example.net', 8006), fingerprint: 'FP-pve1' };
@@ -81,6 +81,6 @@ describe('cluster node discovery', () => {
   it('offers the CA only if it signed at least one node', () => {
     assert.equal(hasCaSignedNodes(cluster(node('pve1', { signedByCluster: false }))), false);
     assert.equal(hasCaSignedNodes(cluster(node('pve1', { signedByCluster: false }), node('pve2'))), true);
-    assert.equal(hasCaSignedNodes({ ...cluster(node('pve1')), authority: null }), false);
+    assert.equal(hasCaSignedNodes({ ...cluster(node('pve1')), ca: null }), false);
   });
 });

@@ -57,7 +57,7 @@ const messages: readonly (readonly [RegExp, (...parts: string[]) => readonly [st
   [/^SUCCEED: fencing: .* for node '(.*)'$/, (node) => ['fence-done', { node }]],
   [/^starting service (\S+)$/, (sid) => ['service-start', { sid }]],
   [/^stopping service (\S+)$/, (sid) => ['service-stop', { sid }]],
-  [/^stopping service (\S+) \((.*)\)$/, (sid, why) => ['service-stop', { sid, why }]],
+  [/^stopping service (\S+) \((.*)\)$/, (sid, reason) => ['service-stop', { sid, reason }]],
   [/^service status (\S+) (started|stopped)$/, (sid, status) => ['service-status', { sid, status }]],
   [
     /^service (\S+) - (start|end) (migrate|relocate) to node '(.*)'$/,
@@ -95,13 +95,16 @@ export function eventsOfFrames(frames: readonly Frame[]): HaEvent[] {
  */
 export function batchesAt(commands: readonly TimedCommand[]): string[][] {
   const batches: string[][] = [];
-  const lastS = Math.max(0, ...commands.map(({ t }) => t));
-  for (let nowS = 20; nowS <= lastS; ) {
-    const batch = commands.filter(({ t }) => t === nowS).map(({ command }) => command);
+  const lastSeconds = Math.max(0, ...commands.map(({ t }) => t));
+  for (let nowSeconds = 20; nowSeconds <= lastSeconds; ) {
+    const batch = commands.filter(({ t }) => t === nowSeconds).map(({ command }) => command);
     batches.push(batch);
-    const delayS = Math.max(0, ...batch.map((command) => Number(/^delay (\d+)$/.exec(command)?.[1] ?? 0)));
+    const delaySeconds = Math.max(
+      0,
+      ...batch.map((command) => Number(/^delay (\d+)$/.exec(command)?.[1] ?? 0)),
+    );
     // The round that runs the batch counts before the delay, so four more follow it.
-    nowS = delayS === 0 ? nowS + 100 : nowS + Math.ceil(delayS / 20) * 20 + 80;
+    nowSeconds = delaySeconds === 0 ? nowSeconds + 100 : nowSeconds + Math.ceil(delaySeconds / 20) * 20 + 80;
   }
   return batches;
 }

@@ -107,10 +107,10 @@ describe('recorded logs of the HA daemons', () => {
     it(`${file} replays line by line and ends with the same records`, () => {
       const frames = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Frame[];
       const reported = eventsOfFrames(frames);
-      const firstS = reported[0]?.t ?? 0;
+      const firstSeconds = reported[0]?.t ?? 0;
       const sim = replay(file, frames, reported);
       assert.ok(reported.length > 0);
-      assert.deepEqual(recorded(sim.events.filter(({ t }) => t >= firstS)), reported);
+      assert.deepEqual(recorded(sim.events.filter(({ t }) => t >= firstSeconds)), reported);
       const last: Row = Object.assign({}, ...frames.map(({ changed }) => changed));
       const { manager_status: manager, lrm_status: locals } = last['/cluster/ha/status/manager_status'] as {
         manager_status: Row;

@@ -40,10 +40,10 @@ describe('the placement explanation', () => {
       resources: [service(101, 'pve1'), service(102, 'pve2'), service(103, 'pve2')],
     });
     assert.equal(
-      reported.answer,
+      reported.summary,
       explanationMessages.alreadyRunning({ sid: 'vm:103', node: 'pve2', candidates: 'pve1, pve2 and pve3' }),
     );
-    assert.deepEqual([reported.movement, reported.outlook, reported.best], ['stays', [], 'pve3']);
+    assert.deepEqual([reported.movement, reported.moveConditions, reported.bestNode], ['stays', [], 'pve3']);
     assert.deepEqual(
       reported.nodes.map(({ node, verdict, resources, isCurrent }) => [node, verdict, resources, isCurrent]),
       [
@@ -52,35 +52,35 @@ describe('the placement explanation', () => {
         ['pve3', 'candidate', 0, false],
       ],
     );
-    assert.deepEqual([reported.isExact, reported.unknowns], [true, []]);
+    assert.deepEqual([reported.isExact, reported.missingInputs], [true, []]);
   });
 
   it('predicts no move that a passed-through device prevents', () => {
-    const placed = (ties: GuestLocalResources | null) =>
+    const placed = (localResources: GuestLocalResources | null) =>
       explain({
         rules: [prefer({ pve1: 1 })],
-        guests: [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { ties })],
+        guests: [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { localResources })],
       });
     const checker = placed(buildLocalResources({ hostDevices: [{ key: 'hostpci0', mapping: null }] }));
     assert.equal(checker.movement, 'stays');
     const reason = localResourceMessages.passthroughBlocksMigration({ device: 'hostpci0' });
-    assert.deepEqual(checker.outlook, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
+    assert.deepEqual(checker.moveConditions, [predictionMessages.moveBlocked({ node: 'pve1', reason })]);
     const unread = placed(null);
     assert.equal(unread.movement, 'moves');
     assert.match(
-      unread.outlook.join(),
+      unread.moveConditions.join(),
       messagePattern(explanationMessages.moveMayFail, { reason: localResourceMessages.configNotLoaded() }),
     );
   });
 
   it('names the rule with its priorities and the lower-ranked nodes', () => {
     const reported = explain({ rules: [prefer({ pve3: 2, pve1: 1 })] });
-    assert.equal(reported.answer, explanationMessages.preferredNode({ ...onPve3, rule: homeRule }));
+    assert.equal(reported.summary, explanationMessages.preferredNode({ ...onPve3, rule: homeRule }));
     assert.deepEqual(reported.rules, [
       {
         name: 'home',
         kind: 'rule',
-        effect: 'decides',
+        effect: 'restricts',
         text: explanationMessages.rulePrefers({
           rule: homeRule,
           nodes: [
@@ -91,7 +91,7 @@ describe('the placement explanation', () => {
       },
     ]);
     assert.deepEqual(
-      reported.nodes.map(({ node, verdict, priority, why }) => [node, verdict, priority, why]),
+      reported.nodes.map(({ node, verdict, priority, reason: why }) => [node, verdict, priority, why]),
       [
         [
           'pve1',
@@ -104,9 +104,9 @@ describe('the placement explanation', () => {
       ],
     );
     const strict = explain({ rules: [prefer({ pve3: 0 }, { strict: true })] });
-    assert.equal(strict.answer, explanationMessages.onlyAllowedNode({ ...onPve3, rule: homeRule }));
+    assert.equal(strict.summary, explanationMessages.onlyAllowedNode({ ...onPve3, rule: homeRule }));
     assert.deepEqual(
-      strict.nodes[0]?.why,
+      strict.nodes[0]?.reason,
       explanationMessages.ruleAllowsOnly({ rule: homeRule, nodes: 'pve3' }),
     );
   });
@@ -119,7 +119,7 @@ describe('the placement explanation', () => {
       reported.rules[0]?.text,
       explanationMessages.ruleForbids({ rule: homeRule, nodes: 'pve1, pve2' }),
     );
-    assert.equal(reported.unknowns[0], missingDataMessages.avoidanceUnsupported({ rule: 'home' }));
+    assert.equal(reported.missingInputs[0], missingDataMessages.avoidanceUnsupported({ rule: 'home' }));
     assert.deepEqual(
       reported.nodes.map(({ verdict }) => verdict),
       ['excluded', 'excluded', 'candidate'],
@@ -136,12 +136,15 @@ describe('the placement explanation', () => {
     const resources = [service(103, 'pve3', { group: 'front' })];
     const moves = explain({ groups: [group], resources });
     assert.deepEqual(
-      [moves.movement, moves.outlook, moves.failback, moves.best],
+      [moves.movement, moves.moveConditions, moves.failback, moves.bestNode],
       ['moves', [explanationMessages.movesSoon({ node: 'pve1' })], true, 'pve1'],
     );
     const stays = explain({ groups: [{ ...group, nofailback: true }], resources });
-    assert.equal(stays.answer, explanationMessages.failbackDisabled({ ...onPve3, candidates: 'pve1' }));
-    assert.deepEqual([stays.movement, stays.outlook], ['later', [explanationMessages.movesOnlyManually()]]);
+    assert.equal(stays.summary, explanationMessages.failbackDisabled({ ...onPve3, candidates: 'pve1' }));
+    assert.deepEqual(
+      [stays.movement, stays.moveConditions],
+      ['later', [explanationMessages.movesOnlyManually()]],
+    );
   });
 
   it("predicts no move if a group's restricted or failback setting is unknown", () => {
@@ -154,15 +157,15 @@ describe('the placement explanation', () => {
     const resources = [service(103, 'pve3', { group: 'front' })];
     const unreported = explain({ groups: [{ ...group, nofailback: null }], resources });
     assert.deepEqual(
-      [unreported.movement, unreported.failback, unreported.isExact, unreported.outlook],
+      [unreported.movement, unreported.failback, unreported.isExact, unreported.moveConditions],
       ['unknown', null, false, [predictionMessages.failbackMissing()]],
     );
-    assert.doesNotMatch(unreported.answer, messagePattern(explanationMessages.failbackDisabled));
+    assert.doesNotMatch(unreported.summary, messagePattern(explanationMessages.failbackDisabled));
     const limit = explain({ groups: [{ ...group, restricted: null }], resources });
-    assert.deepEqual([limit.movement, limit.isExact, limit.best], ['unknown', false, null]);
+    assert.deepEqual([limit.movement, limit.isExact, limit.bestNode], ['unknown', false, null]);
     assert.match(limit.rules[0]?.text ?? '', messagePattern(explanationMessages.ruleStrictnessMissing));
     assert.match(
-      limit.unknowns.join(),
+      limit.missingInputs.join(),
       messagePattern(missingDataMessages.groupRestrictedMissing, { group: 'front' }),
     );
   });
@@ -171,13 +174,15 @@ describe('the placement explanation', () => {
     const rules = [prefer({ pve1: 2, pve3: 1 })];
     const off = explain({ rules, nodes: nodesAs('pve1', { online: false, haState: 'unknown' }) });
     assert.deepEqual(
-      [off.movement, off.outlook],
+      [off.movement, off.moveConditions],
       ['later', [explanationMessages.movesWhenOnline({ node: 'pve1' })]],
     );
-    assert.equal(off.nodes[0]?.why, explanationMessages.nodeOffline());
+    assert.equal(off.nodes[0]?.reason, explanationMessages.nodeOffline());
     const maintained = explain({ rules, nodes: nodesAs('pve1', { haState: 'maintenance' }) });
-    assert.deepEqual(maintained.outlook, [explanationMessages.movesAfterMaintenance({ node: 'pve1' })]);
-    assert.equal(maintained.nodes[0]?.why, explanationMessages.nodeInMaintenance());
+    assert.deepEqual(maintained.moveConditions, [
+      explanationMessages.movesAfterMaintenance({ node: 'pve1' }),
+    ]);
+    assert.equal(maintained.nodes[0]?.reason, explanationMessages.nodeInMaintenance());
   });
 
   it('names the resources that it is kept together with and apart from', () => {
@@ -195,11 +200,11 @@ describe('the placement explanation', () => {
       ],
     });
     assert.equal(
-      reported.answer,
+      reported.summary,
       explanationMessages.keptTogether({ sid: 'vm:103', node: 'pve2', others: 'vm:102' }),
     );
     assert.deepEqual(
-      reported.nodes.map(({ verdict, why }) => [verdict, why]),
+      reported.nodes.map(({ verdict, reason: why }) => [verdict, why]),
       [
         ['lower', explanationMessages.colocatedElsewhere({ others: 'vm:102', node: 'pve2' })],
         ['candidate', explanationMessages.eligible()],
@@ -252,19 +257,19 @@ describe('the placement explanation', () => {
   it('explains resources that are stopped, in error, moving or without a node', () => {
     const state = (crmState: string, fields: object = {}) =>
       explain({ resources: [service(103, 'pve3', { crmState, ...fields })] });
-    assert.match(state('stopped').answer, messagePattern(explanationMessages.stopped, onPve3));
-    const outlookOf = (requestState: string) => state('stopped', { requestState }).outlook.join();
+    assert.match(state('stopped').summary, messagePattern(explanationMessages.stopped, onPve3));
+    const outlookOf = (requestState: string) => state('stopped', { requestState }).moveConditions.join();
     assert.match(outlookOf('stopped'), messagePattern(explanationMessages.stoppedOutlook));
     assert.match(outlookOf('disabled'), messagePattern(explanationMessages.disabledOutlook));
     assert.match(outlookOf('started'), messagePattern(explanationMessages.startingOutlook));
     assert.match(
-      state('', { crmState: null, requestState: 'ignored' }).answer,
+      state('', { crmState: null, requestState: 'ignored' }).summary,
       messagePattern(explanationMessages.ignored),
     );
-    assert.match(state('error').answer, messagePattern(explanationMessages.inError, onPve3));
-    assert.match(state('freeze').answer, messagePattern(explanationMessages.frozen, onPve3));
+    assert.match(state('error').summary, messagePattern(explanationMessages.inError, onPve3));
+    assert.match(state('freeze').summary, messagePattern(explanationMessages.frozen, onPve3));
     assert.deepEqual(
-      [state('migrate').answer, state('migrate').movement],
+      [state('migrate').summary, state('migrate').movement],
       [explanationMessages.migratingToUnknownNode(onPve3), 'moves'],
     );
     const stuck = explain({
@@ -273,7 +278,7 @@ describe('the placement explanation', () => {
       nodes: nodesAs('pve3', { online: false, haState: 'unknown' }),
     });
     assert.deepEqual(
-      [stuck.answer, stuck.best, stuck.movement],
+      [stuck.summary, stuck.bestNode, stuck.movement],
       [
         explanationMessages.noEligibleNode({
           sid: 'vm:103',
@@ -287,7 +292,7 @@ describe('the placement explanation', () => {
 
   it('explains fencing and recovery after a node failure', () => {
     const lost = (crmState: string) => {
-      const { answer, movement } = explain({
+      const { summary: answer, movement } = explain({
         resources: [service(101, 'pve1'), service(103, 'pve3', { crmState })],
         nodes: nodesAs('pve3', { online: false, haState: 'fence' }),
       });
@@ -300,7 +305,7 @@ describe('the placement explanation', () => {
   it('names the rule that is about to move a resource', () => {
     const strict = explain({ rules: [prefer({ pve1: 0 }, { strict: true })] });
     assert.deepEqual(
-      [strict.answer, strict.outlook],
+      [strict.summary, strict.moveConditions],
       [
         explanationMessages.nodeNotAllowed({ ...onPve3, rule: homeRule }),
         [explanationMessages.movesSoon({ node: 'pve1' })],
@@ -310,11 +315,11 @@ describe('the placement explanation', () => {
       resources: [service(101, 'pve1'), service(102, 'pve3'), service(103, 'pve3')],
       rules: [rule('far', { affinity: 'negative', resources: ['vm:102', 'vm:103'] })],
     });
-    assert.equal(apart.answer, explanationMessages.violatesSeparation(onPve3));
+    assert.equal(apart.summary, explanationMessages.violatesSeparation(onPve3));
   });
 
   it('does not count a node as eligible if its online or HA state is unknown', () => {
-    const pve1 = (fields: object) => explain({ nodes: nodesAs('pve1', fields) }).nodes[0]?.why;
+    const pve1 = (fields: object) => explain({ nodes: nodesAs('pve1', fields) }).nodes[0]?.reason;
     assert.deepEqual(
       [pve1({}), pve1({ online: null }), pve1({ haState: 'unknown' })],
       [
@@ -328,13 +333,13 @@ describe('the placement explanation', () => {
   it('predicts no move without quorum or while HA is disarmed', () => {
     const rules = [prefer({ pve1: 1 })];
     const lost = explain({ rules, cluster: buildCluster('prod', { quorum: { state: 'notQuorate' } }) });
-    assert.deepEqual([lost.movement, lost.outlook], ['stays', [readinessMessages.noQuorumToMove()]]);
+    assert.deepEqual([lost.movement, lost.moveConditions], ['stays', [readinessMessages.noQuorumToMove()]]);
     const disarmed = explain({
       rules,
       cluster: buildCluster('prod', { fencing: buildFencing({ state: 'disarmed' }) }),
     });
     assert.deepEqual([disarmed.movement], ['stays']);
-    assert.match(disarmed.outlook.join(), messagePattern(explanationMessages.disarmedOutlook));
+    assert.match(disarmed.moveConditions.join(), messagePattern(explanationMessages.disarmedOutlook));
   });
 
   it('selects the best node by static load', () => {
@@ -347,7 +352,7 @@ describe('the placement explanation', () => {
         guest(103, 'pve3'),
       ],
     });
-    assert.deepEqual([reported.best, reported.isExact], ['pve3', true]);
+    assert.deepEqual([reported.bestNode, reported.isExact], ['pve3', true]);
     assert.deepEqual(
       reported.nodes.map(({ node, resources }) => [node, resources]),
       [
@@ -361,12 +366,12 @@ describe('the placement explanation', () => {
   it('selects no best node if the load data is incomplete', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'dynamic' }) });
     const reported = explain({ cluster });
-    assert.deepEqual([reported.best, reported.isExact, reported.scheduler], [null, false, 'dynamic']);
+    assert.deepEqual([reported.bestNode, reported.isExact, reported.scheduler], [null, false, 'dynamic']);
     assert.match(
-      reported.unknowns.join(' '),
+      reported.missingInputs.join(' '),
       messagePattern(explanationMessages.bestNodeUnknown, { nodes: 'pve1, pve2, pve3' }),
     );
-    assert.equal(explain({ cluster, rules: [prefer({ pve3: 1 })] }).best, 'pve3');
+    assert.equal(explain({ cluster, rules: [prefer({ pve3: 1 })] }).bestNode, 'pve3');
   });
 
   it('reports an unknown movement if an input is missing', () => {
@@ -409,8 +414,8 @@ describe('the placement explanation', () => {
         messagePattern(movesWhenOnline),
         messagePattern(movesAfterMaintenance),
       ])
-        assert.doesNotMatch(reported.outlook.join(), new RegExp(source), name);
-      assert.notEqual(reported.answer, '', name);
+        assert.doesNotMatch(reported.moveConditions.join(), new RegExp(source), name);
+      assert.notEqual(reported.summary, '', name);
     }
   });
 });
@@ -428,7 +433,11 @@ describe('the placement explanation compared with the engine', () => {
       const whole = snapshot(play([start]));
       for (const { sid } of whole.resources) {
         const reported = explainPlacement(whole, sid);
-        assert.notEqual(reported.movement, 'moves', `${sid} is at rest: ${reported.outlook.join(' ')}`);
+        assert.notEqual(
+          reported.movement,
+          'moves',
+          `${sid} is at rest: ${reported.moveConditions.join(' ')}`,
+        );
       }
       const death = [start, [], [], [`power ${lost} off`]];
       const without = play(death);
@@ -445,12 +454,12 @@ describe('the placement explanation compared with the engine', () => {
         ),
       };
       for (const sid of sids.filter((candidate) => !waiting.has(candidate))) {
-        const { outlook, answer } = explainPlacement(dead, sid);
-        const goesBack = outlook.includes(explanationMessages.movesWhenOnline({ node: lost }));
+        const { moveConditions, summary: answer } = explainPlacement(dead, sid);
+        const goesBack = moveConditions.includes(explanationMessages.movesWhenOnline({ node: lost }));
         assert.equal(
           goesBack ? lost : without.get(sid),
           back.get(sid),
-          `${sid}: ${answer} ${outlook.join(' ')}`,
+          `${sid}: ${answer} ${moveConditions.join(' ')}`,
         );
       }
     });
@@ -476,12 +485,12 @@ describe('the placement explanation compared with the engine', () => {
         })),
       };
       for (const sid of sids) {
-        const { outlook, answer } = explainPlacement(maintained, sid);
-        const comesBack = outlook.includes(explanationMessages.movesAfterMaintenance({ node }));
+        const { moveConditions, summary: answer } = explainPlacement(maintained, sid);
+        const comesBack = moveConditions.includes(explanationMessages.movesAfterMaintenance({ node }));
         assert.equal(
           comesBack ? node : drained.get(sid),
           back.get(sid),
-          `${sid}: ${answer} ${outlook.join(' ')}`,
+          `${sid}: ${answer} ${moveConditions.join(' ')}`,
         );
       }
     });

@@ -26,7 +26,7 @@ const usual = [
 ];
 
 interface Case {
-  readonly ties: Partial<GuestLocalResources> | null;
+  readonly localResources: Partial<GuestLocalResources> | null;
   readonly storages?: readonly NodeStorage[] | null;
   readonly kind?: Guest['kind'];
   readonly isTemplate?: boolean;
@@ -38,7 +38,7 @@ interface Case {
 function check(
   operation: 'start' | 'move',
   name: string,
-  { ties, storages = usual, kind, isTemplate = false, can, reasonPattern, notes }: Case,
+  { localResources, storages = usual, kind, isTemplate = false, can, reasonPattern, notes }: Case,
 ): void {
   it(name, () => {
     const checker = new LocalResourceChecker({
@@ -46,7 +46,7 @@ function check(
         guest(101, 'pve1', {
           kind: kind ?? 'qemu',
           template: isTemplate,
-          ties: ties === null ? null : buildLocalResources(ties),
+          localResources: localResources === null ? null : buildLocalResources(localResources),
         }),
       ],
       nodes: [
@@ -66,31 +66,34 @@ const device = (key: string, mapping: string | null = null) => ({ key, mapping }
 
 describe('starting a guest on another node', () => {
   const cases: Record<string, Case> = {
-    'works without local resources': { ties: {}, can: true },
-    'works from shared storage that the node has': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works without local resources': { localResources: {}, can: true },
+    'works from shared storage that the node has': {
+      localResources: { storages: [disk('ceph', true)] },
+      can: true,
+    },
     'works from a replica, with a note on its age': {
-      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
+      localResources: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
       can: true,
       notes: messagePattern(localResourceMessages.startsFromReplica),
     },
     'works with a local cloud-init drive, which is regenerated': {
-      ties: { storages: [{ ...disk('local-lvm', false), use: 'cloudInit' }] },
+      localResources: { storages: [{ ...disk('local-lvm', false), use: 'cloudInit' }] },
       can: true,
     },
     'fails if its disk exists on one node only': {
-      ties: { storages: [disk('local-lvm', false)] },
+      localResources: { storages: [disk('local-lvm', false)] },
       can: false,
       reasonPattern: new RegExp(
         `^${messagePattern(localResourceMessages.diskOnlyOnSource, { storage: 'local-lvm', node: 'pve1' }).source}$`,
       ),
     },
     'fails if it is replicated only to a different node': {
-      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve3')] },
+      localResources: { storages: [disk('tank', false)], replicas: [buildReplica('pve3')] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskOnlyOnSource, { node: 'pve1' }),
     },
     'fails if the node lacks the shared storage': {
-      ties: { storages: [disk('ceph', true)] },
+      localResources: { storages: [disk('ceph', true)] },
       storages: [],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
@@ -99,7 +102,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'fails if the storage is unavailable on the node': {
-      ties: { storages: [disk('ceph', true)] },
+      localResources: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, false)],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.storageUnavailable, {
@@ -108,7 +111,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'fails with an unmapped PCI device': {
-      ties: { hostDevices: [device('hostpci0')] },
+      localResources: { hostDevices: [device('hostpci0')] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.unmappedDevice, {
         device: 'hostpci0',
@@ -116,28 +119,28 @@ describe('starting a guest on another node', () => {
       }),
     },
     'is uncertain if its configuration was not loaded': {
-      ties: null,
+      localResources: null,
       can: null,
       reasonPattern: messagePattern(localResourceMessages.configNotLoaded),
     },
     'is uncertain if replication was not loaded': {
-      ties: { storages: [disk('tank', false)], replicatedTo: null, replicas: null },
+      localResources: { storages: [disk('tank', false)], replicatedTo: null, replicas: null },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.replicationUnknown, { node: 'pve2' }),
     },
     'is uncertain if the storage may not be shared': {
-      ties: { storages: [disk('ceph', null)] },
+      localResources: { storages: [disk('ceph', null)] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
     "is uncertain if the node's storages were not reported": {
-      ties: { storages: [disk('ceph', true)] },
+      localResources: { storages: [disk('ceph', true)] },
       storages: null,
       can: null,
       reasonPattern: messagePattern(localResourceMessages.storagesMissing, { node: 'pve2' }),
     },
     'is uncertain if the storage state was not reported': {
-      ties: { storages: [disk('ceph', true)] },
+      localResources: { storages: [disk('ceph', true)] },
       storages: [has('ceph', true, null)],
       can: null,
       reasonPattern: messagePattern(localResourceMessages.storageStateMissing, {
@@ -146,7 +149,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'is uncertain with a mapped device': {
-      ties: { hostDevices: [device('hostpci0', 'gpu')] },
+      localResources: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, {
         mapping: 'gpu',
@@ -154,7 +157,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'is uncertain with a USB device': {
-      ties: { hostDevices: [device('usb0')] },
+      localResources: { hostDevices: [device('usb0')] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, {
         device: 'usb0',
@@ -162,7 +165,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'is uncertain with a file on local storage': {
-      ties: { storages: [{ ...disk('local', false), use: 'file' }] },
+      localResources: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, {
         storage: 'local',
@@ -170,7 +173,7 @@ describe('starting a guest on another node', () => {
       }),
     },
     'is uncertain with a host path': {
-      ties: { hostPaths: ['/srv/data'] },
+      localResources: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: null,
       reasonPattern: messagePattern(localResourceMessages.pathMayBeAbsent, {
@@ -179,11 +182,11 @@ describe('starting a guest on another node', () => {
       }),
     },
     'fails if there is both a blocker and an uncertainty': {
-      ties: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
+      localResources: { storages: [disk('local-lvm', false)], hostPaths: ['/srv'] },
       can: false,
     },
     'is uncertain with an unrecognized kind of volume': {
-      ties: { storages: [{ ...disk('ceph', null), use: 'unknown' }] },
+      localResources: { storages: [{ ...disk('ceph', null), use: 'unknown' }] },
       can: null,
     },
   };
@@ -191,7 +194,9 @@ describe('starting a guest on another node', () => {
 
   it('always works on its current node', () => {
     const checker = new LocalResourceChecker({
-      guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
+      guests: [
+        guest(101, 'pve1', { localResources: buildLocalResources({ storages: [disk('local-lvm', false)] }) }),
+      ],
       nodes: [buildNode('pve1', { storages: [...usual] })],
     });
     assert.equal(checker.start('vm:101', 'pve1').isPossible, true);
@@ -201,34 +206,38 @@ describe('starting a guest on another node', () => {
 
 describe('migrating a running guest', () => {
   const cases: Record<string, Case> = {
-    'works from shared storage': { ties: { storages: [disk('ceph', true)] }, can: true },
+    'works from shared storage': { localResources: { storages: [disk('ceph', true)] }, can: true },
     'works with local disks, which are copied': {
-      ties: { storages: [disk('local-lvm', false)] },
+      localResources: { storages: [disk('local-lvm', false)] },
       can: true,
       notes: messagePattern(localResourceMessages.copiesDisks, { storages: 'local-lvm', node: 'pve2' }),
     },
     'works with a replica, copying only the changes': {
-      ties: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
+      localResources: { storages: [disk('tank', false)], replicas: [buildReplica('pve2')] },
       can: true,
       notes: messagePattern(localResourceMessages.copiesChanges),
     },
     'works for a container with local disks, while it is stopped': {
-      ties: { storages: [disk('local-lvm', false)] },
+      localResources: { storages: [disk('local-lvm', false)] },
       kind: 'lxc',
       can: true,
       notes: messagePattern(localResourceMessages.copiesWhileStopped, { node: 'pve2' }),
     },
     'fails for a linked clone on local storage': {
-      ties: { storages: [disk('local-lvm', false)], isLinkedClone: true },
+      localResources: { storages: [disk('local-lvm', false)], isLinkedClone: true },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.linkedClone, { storages: 'local-lvm' }),
     },
     'works for a linked clone with snapshots on shared storage': {
-      ties: { storages: [disk('ceph', true)], isLinkedClone: true, hasSnapshot: true },
+      localResources: { storages: [disk('ceph', true)], isLinkedClone: true, hasSnapshot: true },
       can: true,
     },
     'fails with a snapshot on local disks that are not replicated to the target': {
-      ties: { storages: [disk('tank', false)], hasSnapshot: true, replicas: [buildReplica('pve3')] },
+      localResources: {
+        storages: [disk('tank', false)],
+        hasSnapshot: true,
+        replicas: [buildReplica('pve3')],
+      },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.snapshotNotReplicated, {
         storages: 'tank',
@@ -236,11 +245,15 @@ describe('migrating a running guest', () => {
       }),
     },
     'works with a snapshot on local disks that are replicated to the target': {
-      ties: { storages: [disk('tank', false)], hasSnapshot: true, replicas: [buildReplica('pve2')] },
+      localResources: {
+        storages: [disk('tank', false)],
+        hasSnapshot: true,
+        replicas: [buildReplica('pve2')],
+      },
       can: true,
     },
     'fails for a container with a snapshot on LVM-thin': {
-      ties: { storages: [disk('local-lvm', false)], hasSnapshot: true },
+      localResources: { storages: [disk('local-lvm', false)], hasSnapshot: true },
       kind: 'lxc',
       can: false,
       reasonPattern: messagePattern(localResourceMessages.snapshotCannotMigrate, {
@@ -249,14 +262,14 @@ describe('migrating a running guest', () => {
       }),
     },
     'works for a container with a snapshot on ZFS': {
-      ties: { storages: [disk('tank', false)], hasSnapshot: true },
+      localResources: { storages: [disk('tank', false)], hasSnapshot: true },
       storages: [has('tank', false, true, 'zfspool')],
       kind: 'lxc',
       can: true,
       notes: messagePattern(localResourceMessages.copiesWhileStopped),
     },
     'fails with a disk on a storage type that cannot migrate': {
-      ties: { storages: [disk('san', false)] },
+      localResources: { storages: [disk('san', false)] },
       storages: [has('san', false, true, 'iscsidirect')],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.storageCannotMigrate, {
@@ -265,29 +278,29 @@ describe('migrating a running guest', () => {
       }),
     },
     'is uncertain with a disk on a local storage of unknown type': {
-      ties: { storages: [disk('san', false)] },
+      localResources: { storages: [disk('san', false)] },
       storages: [has('san', false, true, null)],
       can: null,
       reasonPattern: messagePattern(localResourceMessages.storageTypeMissing),
     },
     'is uncertain for a template on local storage': {
-      ties: { storages: [disk('local-lvm', false)] },
+      localResources: { storages: [disk('local-lvm', false)] },
       isTemplate: true,
       can: null,
       reasonPattern: messagePattern(localResourceMessages.templateMayHaveClones, { storages: 'local-lvm' }),
     },
     'fails with a passed-through device': {
-      ties: { hostDevices: [device('usb0')] },
+      localResources: { hostDevices: [device('usb0')] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.passthroughBlocksMigration, { device: 'usb0' }),
     },
     'fails with a virtiofs share': {
-      ties: { hostDevices: [device('virtiofs0', 'share')] },
+      localResources: { hostDevices: [device('virtiofs0', 'share')] },
       can: false,
       reasonPattern: /virtiofs0/,
     },
     'fails if the target lacks the storage': {
-      ties: { storages: [disk('tank', false)] },
+      localResources: { storages: [disk('tank', false)] },
       storages: [],
       can: false,
       reasonPattern: messagePattern(localResourceMessages.diskStorageAbsent, {
@@ -296,18 +309,18 @@ describe('migrating a running guest', () => {
       }),
     },
     'fails with a bind mount': {
-      ties: { hostPaths: ['/srv/data'] },
+      localResources: { hostPaths: ['/srv/data'] },
       kind: 'lxc',
       can: false,
       reasonPattern: messagePattern(localResourceMessages.bindMount, { path: '/srv/data' }),
     },
     'fails with a host disk': {
-      ties: { hostPaths: ['/dev/sdb'] },
+      localResources: { hostPaths: ['/dev/sdb'] },
       can: false,
       reasonPattern: messagePattern(localResourceMessages.hostDisk, { path: '/dev/sdb' }),
     },
     'is uncertain for a container with a host device': {
-      ties: { hostDevices: [device('dev0')] },
+      localResources: { hostDevices: [device('dev0')] },
       kind: 'lxc',
       can: null,
       reasonPattern: messagePattern(localResourceMessages.deviceMayBeAbsent, {
@@ -316,22 +329,22 @@ describe('migrating a running guest', () => {
       }),
     },
     'is uncertain with a mapped device': {
-      ties: { hostDevices: [device('hostpci0', 'gpu')] },
+      localResources: { hostDevices: [device('hostpci0', 'gpu')] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.mappingMayBeAbsent, { mapping: 'gpu' }),
     },
     'is uncertain with a file on local storage': {
-      ties: { storages: [{ ...disk('local', false), use: 'file' }] },
+      localResources: { storages: [{ ...disk('local', false), use: 'file' }] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.fileMayBeAbsent, { storage: 'local' }),
     },
     'is uncertain if the storage may not be shared': {
-      ties: { storages: [disk('ceph', null)] },
+      localResources: { storages: [disk('ceph', null)] },
       can: null,
       reasonPattern: messagePattern(localResourceMessages.sharedFlagMissing, { storage: 'ceph' }),
     },
     'is uncertain if its configuration was not loaded': {
-      ties: null,
+      localResources: null,
       can: null,
       reasonPattern: messagePattern(localResourceMessages.configNotLoaded),
     },

@@ -44,10 +44,10 @@ describe('maintenance readiness', () => {
       }),
       'pve3',
     );
-    assert.deepEqual([reported.answer, reported.reasons, reported.unknowns], ['ready', [], []]);
+    assert.deepEqual([reported.verdict, reported.reasons, reported.missingInputs], ['ready', [], []]);
     assert.equal(reported.isExact, true);
     assert.deepEqual(
-      reported.resources.map(({ sid, fate, to, why }) => [sid, fate, to, why]),
+      reported.resources.map(({ sid, outcome, to, reason: why }) => [sid, outcome, to, why]),
       [['vm:103', 'moves', 'pve4', readinessMessages.liveMigration()]],
     );
     assert.deepEqual(reported.quorum, {
@@ -90,17 +90,22 @@ describe('maintenance readiness', () => {
       }),
       'pve3',
     );
-    assert.equal(reported.resources[0]?.why, readinessMessages.restartMigration());
+    assert.equal(reported.resources[0]?.reason, readinessMessages.restartMigration());
   });
 
   it('is blocked by a local disk or device that prevents a migration', () => {
-    const checker = (ties: Partial<GuestLocalResources> | null, fields: Partial<ClusterSnapshot> = {}) =>
+    const checker = (
+      localResources: Partial<GuestLocalResources> | null,
+      fields: Partial<ClusterSnapshot> = {},
+    ) =>
       maintenanceReadiness(
         five({
           guests: [
             guest(101, 'pve1'),
             guest(102, 'pve2'),
-            guest(103, 'pve3', { ties: ties === null ? null : buildLocalResources(ties) }),
+            guest(103, 'pve3', {
+              localResources: localResources === null ? null : buildLocalResources(localResources),
+            }),
           ],
           ...fields,
         }),
@@ -108,23 +113,26 @@ describe('maintenance readiness', () => {
       );
     const passed = { hostDevices: [{ key: 'hostpci0', mapping: null }] };
     const blocked = checker(passed);
-    assert.equal(blocked.answer, 'blocked');
+    assert.equal(blocked.verdict, 'blocked');
     const reason = predictionMessages.moveBlocked({
       node: 'pve4',
       reason: localResourceMessages.passthroughBlocksMigration({ device: 'hostpci0' }),
     });
     assert.equal(blocked.reasons[0], readinessMessages.resourceCannotMove({ sid: 'vm:103', reason }));
-    assert.equal(blocked.resources[0]?.fate, 'stuck');
+    assert.equal(blocked.resources[0]?.outcome, 'stuck');
     const draining = checker(passed, {
       nodes: five().nodes.map((node) => (node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node)),
     });
-    assert.deepEqual([draining.drain.left, draining.drain.stuck], [1, 1]);
+    assert.deepEqual([draining.drain.remainingCount, draining.drain.stuckCount], [1, 1]);
     const unread = checker(null);
     assert.deepEqual(
-      [unread.answer, unread.isExact, unread.resources[0]?.fate],
+      [unread.verdict, unread.isExact, unread.resources[0]?.outcome],
       ['unknown', false, 'unknown'],
     );
-    assert.match(unread.unknowns.join(), messagePattern(predictionMessages.configsNotLoaded, { count: 1 }));
+    assert.match(
+      unread.missingInputs.join(),
+      messagePattern(predictionMessages.configsNotLoaded, { count: 1 }),
+    );
   });
 
   it('is blocked on a standalone node', () => {
@@ -134,8 +142,8 @@ describe('maintenance readiness', () => {
       resources: [],
       guests: [guest(200, 'pve3', { haManaged: 'notManaged' })],
     };
-    const { answer, reasons, unknowns, drain } = maintenanceReadiness(five(alone), 'pve3');
-    assert.deepEqual([answer, unknowns, drain.state], ['blocked', [], 'inUse']);
+    const { verdict: answer, reasons, missingInputs, drain } = maintenanceReadiness(five(alone), 'pve3');
+    assert.deepEqual([answer, missingInputs, drain.state], ['blocked', [], 'inUse']);
     assert.equal(reasons[0], readinessMessages.standalone({ node: 'pve3' }));
   });
 
@@ -180,11 +188,11 @@ describe('maintenance readiness', () => {
     for (const [fields, why] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
       assert.deepEqual(
-        [reported.answer, reported.reasons],
+        [reported.verdict, reported.reasons],
         ['blocked', [readinessMessages.resourceCannotMove({ sid: 'vm:103', reason: why })]],
       );
       assert.deepEqual(
-        reported.resources.map(({ fate }) => fate),
+        reported.resources.map(({ outcome }) => outcome),
         ['stuck'],
       );
     }
@@ -212,21 +220,21 @@ describe('maintenance readiness', () => {
       }),
       'pve3',
     );
-    assert.equal(reported.answer, 'attention');
-    assert.deepEqual(reported.staying, [
-      { sid: 'vm:103', name: 'guest-103', why: readinessMessages.inError() },
-      { sid: 'vm:105', name: 'guest-105', why: readinessMessages.ignored() },
-      { sid: 'vm:106', name: 'guest-106', why: readinessMessages.frozen() },
-      { sid: 'vm:200', name: 'guest-200', why: readinessMessages.notManaged() },
+    assert.equal(reported.verdict, 'attention');
+    assert.deepEqual(reported.remainingGuests, [
+      { sid: 'vm:103', name: 'guest-103', reason: readinessMessages.inError() },
+      { sid: 'vm:105', name: 'guest-105', reason: readinessMessages.ignored() },
+      { sid: 'vm:106', name: 'guest-106', reason: readinessMessages.frozen() },
+      { sid: 'vm:200', name: 'guest-200', reason: readinessMessages.notManaged() },
     ]);
     assert.deepEqual(reported.reasons, [readinessMessages.guestsWillStop({ count: 4, node: 'pve3' })]);
-    assert.deepEqual([reported.resources, reported.unknowns], [[], []]);
+    assert.deepEqual([reported.resources, reported.missingInputs], [[], []]);
   });
 
   it('is blocked if quorum would be lost, and warns if no votes are left to spare', () => {
     const three = maintenanceReadiness(snapshotWith(), 'pve3');
     assert.deepEqual(
-      [three.answer, three.reasons],
+      [three.verdict, three.reasons],
       ['attention', [readinessMessages.noSpareVotes({ node: 'pve3' })]],
     );
     const two = snapshotWith();
@@ -240,7 +248,7 @@ describe('maintenance readiness', () => {
       },
       'pve2',
     );
-    assert.equal(reported.answer, 'blocked');
+    assert.equal(reported.verdict, 'blocked');
     assert.match(
       reported.reasons[0] ?? '',
       messagePattern(readinessMessages.losesQuorum, { votes: 1, needed: 2 }),
@@ -262,9 +270,9 @@ describe('maintenance readiness', () => {
     ];
     for (const [fields, why] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
-      assert.equal(reported.answer, 'blocked', why.source);
+      assert.equal(reported.verdict, 'blocked', why.source);
       assert.deepEqual(
-        reported.resources.map(({ sid, fate }) => [sid, fate]),
+        reported.resources.map(({ sid, outcome }) => [sid, outcome]),
         [['vm:103', 'waits']],
       );
       assert.match(reported.reasons.join(' '), why);
@@ -277,7 +285,7 @@ describe('maintenance readiness', () => {
       five({ nodes: full, resources: [service(101, 'pve1')], guests: [guest(101, 'pve1')] }),
       'pve1',
     );
-    assert.equal(reported.answer, 'attention');
+    assert.equal(reported.verdict, 'attention');
     assert.deepEqual(reported.reasons, [
       failoverStepMessages.insufficientMemory({ node: 'pve2' }),
       readinessMessages.isMaster({ node: 'pve1' }),
@@ -287,7 +295,7 @@ describe('maintenance readiness', () => {
   it('warns about a locked guest, and is blocked while HA is disarmed', () => {
     const locked = maintenanceReadiness(five({ guests: [guest(103, 'pve3', { lock: 'backup' })] }), 'pve3');
     assert.deepEqual(
-      [locked.answer, locked.reasons],
+      [locked.verdict, locked.reasons],
       ['attention', [readinessMessages.guestLocked({ sid: 'vm:103', lock: 'backup' })]],
     );
     const moving = five({
@@ -305,7 +313,7 @@ describe('maintenance readiness', () => {
       }),
       'pve3',
     );
-    assert.equal(empty.answer, 'blocked');
+    assert.equal(empty.verdict, 'blocked');
     assert.match(empty.reasons.join(), messagePattern(readinessMessages.disarmed));
   });
 
@@ -382,11 +390,11 @@ describe('maintenance readiness', () => {
     ];
     for (const [name, fields, expected] of cases) {
       const reported = maintenanceReadiness(five(fields), 'pve3');
-      assert.equal(reported.answer, 'unknown', `${name}: ${reported.answer} ${reported.reasons.join(' ')}`);
-      assert.match(reported.unknowns.join(' '), expected, name);
+      assert.equal(reported.verdict, 'unknown', `${name}: ${reported.verdict} ${reported.reasons.join(' ')}`);
+      assert.match(reported.missingInputs.join(' '), expected, name);
     }
-    assert.equal(maintenanceReadiness(five(), 'pve9').answer, 'unknown');
-    assert.equal(maintenanceReadiness(five({ nodes: [], resources: [] }), 'pve3').answer, 'unknown');
+    assert.equal(maintenanceReadiness(five(), 'pve9').verdict, 'unknown');
+    assert.equal(maintenanceReadiness(five({ nodes: [], resources: [] }), 'pve3').verdict, 'unknown');
   });
 
   it('is ready but not exact with the dynamic scheduler', () => {
@@ -395,8 +403,8 @@ describe('maintenance readiness', () => {
       five({ cluster: { ...cluster, master: { ...cluster.master, scheduler: 'dynamic' } } }),
       'pve3',
     );
-    assert.deepEqual([reported.answer, reported.isExact], ['ready', false]);
-    assert.match(reported.unknowns.join(), messagePattern(missingDataMessages.dynamicLoadApproximated));
+    assert.deepEqual([reported.verdict, reported.isExact], ['ready', false]);
+    assert.match(reported.missingInputs.join(), messagePattern(missingDataMessages.dynamicLoadApproximated));
   });
 });
 
@@ -427,7 +435,10 @@ describe('drain progress', () => {
         }),
       ],
     });
-    assert.deepEqual([drain.state, drain.left, drain.underway, drain.stuck], ['draining', 3, 1, 1]);
+    assert.deepEqual(
+      [drain.state, drain.remainingCount, drain.migratingCount, drain.stuckCount],
+      ['draining', 3, 1, 1],
+    );
   });
 
   it('counts moved resources only while the manager status is current', () => {
@@ -437,7 +448,7 @@ describe('drain progress', () => {
       service(103, 'pve3', { maintenanceNode: 'pve3' }),
     ];
     const read = (managerStatus: object) =>
-      progress({ resources, cluster: buildCluster('prod', { sections: { managerStatus } }) }).moved;
+      progress({ resources, cluster: buildCluster('prod', { sections: { managerStatus } }) }).movedCount;
     assert.equal(read({}), 1);
     assert.equal(read({ readAtMs: 1 }), null);
     assert.equal(read({ state: 'failed' }), null);
@@ -469,7 +480,7 @@ describe('maintenance readiness compared with the engine', () => {
       const node = nodes[pick(nodes.length)] ?? '';
       const after = play([start, [], [], [`crm ${node} enable-node-maintenance`]]);
       const reported = maintenanceReadiness(snapshot(before), node);
-      assert.equal(reported.isExact, true, reported.unknowns.join());
+      assert.equal(reported.isExact, true, reported.missingInputs.join());
       const outcomes = new Map(reported.resources.map(({ sid, to }) => [sid, to]));
       for (const sid of sids)
         assert.equal(

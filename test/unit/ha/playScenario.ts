@@ -24,9 +24,9 @@ export function play(fields: Readonly<Record<string, unknown>>): string[] {
 }
 
 /** Returns the events in a time range. */
-export function between(events: readonly string[], fromS: number, untilS = Infinity): string[] {
+export function between(events: readonly string[], fromSeconds: number, untilSeconds = Infinity): string[] {
   return events.filter((text) => {
     const t = Number.parseInt(text, 10);
-    return t >= fromS && t < untilS;
+    return t >= fromSeconds && t < untilSeconds;
   });
 }

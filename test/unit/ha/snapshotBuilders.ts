@@ -48,7 +48,7 @@ export function guest(vmid: number, node: string, fields: Partial<Guest> = {}): 
     memoryBytes: gib,
     maxMemoryBytes: 4 * gib,
     maxDiskBytes: null,
-    ties: buildLocalResources(),
+    localResources: buildLocalResources(),
     ...fields,
   };
 }

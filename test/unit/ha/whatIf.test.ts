@@ -32,26 +32,28 @@ describe('the node failure prediction', () => {
       ['pve3'],
     );
     assert.deepEqual(
-      reported.resources.map(({ sid, fate, to }) => [sid, fate, to]),
+      reported.resources.map(({ sid, outcome, to }) => [sid, outcome, to]),
       [
         ['vm:103', 'recovers', 'pve2'],
         ['vm:104', 'recovers', 'pve1'],
       ],
     );
-    assert.equal(reported.staying, 1);
-    assert.equal(reported.isExact, true, reported.unknowns.join());
+    assert.equal(reported.unaffectedCount, 1);
+    assert.equal(reported.isExact, true, reported.missingInputs.join());
     assert.deepEqual(reported.quorum, { votesBefore: 3, votesAfter: 2, neededVotes: 2, holds: true });
   });
 
   it('predicts for the quorate partition only if the data is known to come from it', () => {
-    const outcomeWith = (answeringNode: string, endpoint: string, online = false) => {
+    const outcomeWith = (respondingNode: string, endpoint: string, online = false) => {
       const views = [
         { endpoint: 'a', node: 'pve1', quorate: true, atMs: 0, error: null },
         { endpoint, node: 'pve3', quorate: false, atMs: 0, error: null },
       ];
       const { resources, isExact } = whatIf(
         snapshotWith({
-          cluster: buildCluster('prod', { quorum: { state: 'split', votes: 2, answeringNode, views } }),
+          cluster: buildCluster('prod', {
+            quorum: { state: 'split', votes: 2, respondingNode, views },
+          }),
           nodes: [buildNode('pve1'), buildNode('pve2'), buildNode('pve3', { online })],
           resources: [service(103, 'pve3')],
           guests: [guest(103, 'pve3')],
@@ -59,7 +61,7 @@ describe('the node failure prediction', () => {
         ['pve3'],
       );
       assert.equal(isExact, false);
-      return resources[0]?.fate;
+      return resources[0]?.outcome;
     };
     assert.equal(outcomeWith('pve1', 'b'), 'recovers');
     assert.equal(outcomeWith('pve3', 'b'), 'unknown');
@@ -72,9 +74,9 @@ describe('the node failure prediction', () => {
       snapshotWith({ guests: [guest(101, 'pve1'), guest(201, 'pve1', { haManaged: 'notManaged' })] }),
       ['pve2', 'pve3'],
     );
-    assert.equal(reported.quorum.holds, false);
-    assert.deepEqual(reported.resets, [{ node: 'pve1', atS: 60 }]);
-    assert.ok(reported.resources.every(({ fate }) => fate === 'waits'));
+    assert.equal(reported.quorum.remainsQuorate, false);
+    assert.deepEqual(reported.watchdogResets, [{ node: 'pve1', atSeconds: 60 }]);
+    assert.ok(reported.resources.every(({ outcome }) => outcome === 'waits'));
     assert.deepEqual(
       reported.unmanaged.map(({ vmid }) => vmid),
       [201],
@@ -96,21 +98,21 @@ describe('the node failure prediction', () => {
         ['pve2', 'pve3'],
       );
     const idle = left({ state: 'idle' });
-    assert.deepEqual([idle.resets, idle.unmanaged, idle.isExact], [[], [], true]);
-    assert.deepEqual(left({ state: 'maintenance' }).resets, []);
+    assert.deepEqual([idle.watchdogResets, idle.unmanaged, idle.isExact], [[], [], true]);
+    assert.deepEqual(left({ state: 'maintenance' }).watchdogResets, []);
     const draining = [service(101, 'pve1')];
     assert.deepEqual(
-      left({ state: 'maintenance' }, draining).resets.map(({ node }) => node),
+      left({ state: 'maintenance' }, draining).watchdogResets.map(({ node }) => node),
       ['pve1'],
     );
     const unreported = left(null, draining);
     assert.match(
-      unreported.unknowns.join(),
+      unreported.missingInputs.join(),
       messagePattern(predictionMessages.nodesMaySelfFence, { nodes: 'pve1' }),
     );
-    assert.deepEqual([unreported.resets, unreported.resources[0]?.fate], [[], 'unknown']);
+    assert.deepEqual([unreported.watchdogResets, unreported.resources[0]?.outcome], [[], 'unknown']);
     const unclear = left({ state: 'active' }, [service(101, 'pve1', { requestState: null })]);
-    assert.equal(unclear.resources[0]?.fate, 'unknown');
+    assert.equal(unclear.resources[0]?.outcome, 'unknown');
   });
 
   it('warns that the fencing order can matter, unless the master fails too', () => {
@@ -119,11 +121,11 @@ describe('the node failure prediction', () => {
       nodes: [1, 2, 3, 4, 5].map((number) => buildNode(`pve${number}`, { haState: 'online', votes: 1 })),
     });
     assert.match(
-      whatIf(five, ['pve2', 'pve3']).unknowns.join(),
+      whatIf(five, ['pve2', 'pve3']).missingInputs.join(),
       messagePattern(predictionMessages.staggeredFencing),
     );
-    assert.deepEqual(whatIf(five, ['pve1', 'pve3']).unknowns, []);
-    assert.deepEqual(whatIf(five, ['pve3', 'pve4']).unknowns, []);
+    assert.deepEqual(whatIf(five, ['pve1', 'pve3']).missingInputs, []);
+    assert.deepEqual(whatIf(five, ['pve3', 'pve4']).missingInputs, []);
   });
 
   it('also recovers resources from an earlier failure, and omits those that were already stuck', () => {
@@ -153,7 +155,7 @@ describe('the node failure prediction', () => {
     });
     const reported = whatIf(snapshot, ['pve4']);
     assert.deepEqual(
-      reported.resources.map(({ sid, fate, to }) => [sid, fate, to]),
+      reported.resources.map(({ sid, outcome, to }) => [sid, outcome, to]),
       [
         ['vm:103', 'recovers', 'pve1'],
         ['vm:105', 'recovers', 'pve2'],
@@ -164,7 +166,7 @@ describe('the node failure prediction', () => {
   it('counts no memory for a resource that is reassigned without being started', () => {
     const stopped = service(103, 'pve3', { crmState: 'stopped', requestState: 'stopped' });
     const { targets, resources } = whatIf(snapshotWith({ resources: [stopped] }), ['pve3']);
-    assert.equal(resources[0]?.fate, 'takenOver');
+    assert.equal(resources[0]?.outcome, 'reassigned');
     assert.ok(targets.every(({ beforeBytes, afterBytes }) => beforeBytes === afterBytes));
   });
 
@@ -172,11 +174,11 @@ describe('the node failure prediction', () => {
     for (const crmState of ['error', 'freeze'])
       for (const lost of [['pve3'], ['pve2', 'pve3']]) {
         const left = snapshotWith({ resources: [service(103, 'pve3', { crmState, state: crmState })] });
-        const { resources, staying } = whatIf(left, lost);
+        const { resources, unaffectedCount: staying } = whatIf(left, lost);
         const expected = crmState === 'freeze' && lost.length > 1 ? 'waits' : 'down';
-        assert.deepEqual([resources.map(({ fate }) => fate), staying], [[expected], 0], crmState);
+        assert.deepEqual([resources.map(({ outcome }) => outcome), staying], [[expected], 0], crmState);
         const off = whatIf({ ...left, guests: [guest(103, 'pve3', { status: 'stopped' })] }, ['pve3']);
-        assert.deepEqual([off.resources, off.staying], [[], 1]);
+        assert.deepEqual([off.resources, off.unaffectedCount], [[], 1]);
       }
   });
 
@@ -201,10 +203,10 @@ describe('the node failure prediction', () => {
   });
 
   it('is unknown for a node that is not in the cluster', () => {
-    const { quorum, resources, unknowns } = whatIf(snapshotWith(), ['pve9']);
-    assert.deepEqual([quorum.holds, quorum.votesAfter], [null, null]);
-    assert.ok(resources.every(({ fate }) => fate === 'unknown'));
-    assert.deepEqual(unknowns, [missingDataMessages.nodeNotFound({ node: 'pve9' })]);
+    const { quorum, resources, missingInputs } = whatIf(snapshotWith(), ['pve9']);
+    assert.deepEqual([quorum.remainsQuorate, quorum.votesAfter], [null, null]);
+    assert.ok(resources.every(({ outcome }) => outcome === 'unknown'));
+    assert.deepEqual(missingInputs, [missingDataMessages.nodeNotFound({ node: 'pve9' })]);
   });
 
   it('predicts no recovery for a standalone node', () => {
@@ -218,16 +220,16 @@ describe('the node failure prediction', () => {
       resources: [],
       guests: [guest(200, 'pve1', { haManaged: 'notManaged' })],
     });
-    const { lost, quorum, unmanaged, isExact } = whatIf(alone, ['pve1', 'pve1']);
-    assert.deepEqual([lost, quorum.holds, unmanaged.length, isExact], [['pve1'], false, 1, true]);
+    const { failedNodes: lost, quorum, unmanaged, isExact } = whatIf(alone, ['pve1', 'pve1']);
+    assert.deepEqual([lost, quorum.remainsQuorate, unmanaged.length, isExact], [['pve1'], false, 1, true]);
   });
 
   it('warns that a VM may be too large for its target', () => {
     const guests = [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3', { maxMemoryBytes: 64 * gib })];
     const { resources, isExact } = whatIf(snapshotWith({ guests }), ['pve3']);
-    assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', 'pve1', false]);
+    assert.deepEqual([resources[0]?.outcome, resources[0]?.to, isExact], ['unknown', 'pve1', false]);
     assert.match(
-      resources[0]?.why ?? '',
+      resources[0]?.reason ?? '',
       messagePattern(localResourceMessages.exceedsNodeMemory, {
         memory: '64 GiB',
         node: 'pve1',
@@ -245,16 +247,20 @@ describe('the node failure prediction', () => {
     });
     const [stuck] = whatIf(snapshotWith({ rules: [strict] }), ['pve3']).resources;
     assert.deepEqual(
-      [stuck?.fate, stuck?.why],
+      [stuck?.outcome, stuck?.reason],
       ['stuck', predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })],
     );
     const off = service(103, 'pve3', { requestState: 'stopped', crmState: 'stopped' });
     const without = whatIf(snapshotWith({ rules: [strict], resources: [off] }), ['pve3']);
-    assert.deepEqual([without.resources, without.staying], [[], 1], 'a stopped resource is unaffected');
+    assert.deepEqual(
+      [without.resources, without.unaffectedCount],
+      [[], 1],
+      'a stopped resource is unaffected',
+    );
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
     const [waiting] = whatIf(snapshotWith({ rules: [apart] }), ['pve3']).resources;
     assert.deepEqual(
-      [waiting?.fate, waiting?.why],
+      [waiting?.outcome, waiting?.reason],
       ['stuck', predictionMessages.separatedOnAllNodes({ rule: 'apart' })],
     );
   });
@@ -271,12 +277,15 @@ describe('the node failure prediction', () => {
     const rejected = only('gpu', 'pve3', { errors: { resources: ['a reason that only Proxmox knows'] } });
     for (const rules of [[rejected], [only('gpu', 'pve3'), only('home', 'pve3')]]) {
       const { resources, brokenRules, isExact } = whatIf(snapshotWith({ rules }), ['pve3']);
-      assert.deepEqual([resources[0]?.fate, resources[0]?.to], ['recovers', 'pve1']);
+      assert.deepEqual([resources[0]?.outcome, resources[0]?.to], ['recovers', 'pve1']);
       assert.deepEqual([brokenRules, isExact], [[], true]);
     }
     const apart = rule('apart', { affinity: 'negative', resources: ['vm:101', 'vm:102', 'vm:103'] });
     const [stuck] = whatIf(snapshotWith({ rules: [rejected, apart] }), ['pve3']).resources;
-    assert.match(stuck?.why ?? '', messagePattern(predictionMessages.separatedOnAllNodes, { rule: 'apart' }));
+    assert.match(
+      stuck?.reason ?? '',
+      messagePattern(predictionMessages.separatedOnAllNodes, { rule: 'apart' }),
+    );
   });
 
   it('reports a node that is already offline as such', () => {
@@ -299,18 +308,19 @@ describe('the node failure prediction', () => {
   it('is not exact with a resource on an unknown node or an unrecognized node state', () => {
     const stray = whatIf(snapshotWith({ resources: [service(101, 'pve9'), service(102, 'pve2')] }), ['pve1']);
     assert.deepEqual(
-      [stray.isExact, stray.unknowns],
+      [stray.isExact, stray.missingInputs],
       [false, [missingDataMessages.resourcesOnUnknownNodes({ count: 1, nodes: 'pve9' })]],
     );
     const nodes = snapshotWith().nodes.map((node) =>
       node.name === 'pve3' ? { ...node, haState: 'banana' } : node,
     );
     const odd = whatIf(snapshotWith({ nodes }), ['pve1']);
-    assert.deepEqual(odd.unknowns, [missingDataMessages.nodeHaStateUnrecognized({ nodes: 'pve3' })]);
+    assert.deepEqual(odd.missingInputs, [missingDataMessages.nodeHaStateUnrecognized({ nodes: 'pve3' })]);
   });
 
   it('takes longer if the master fails', () => {
-    const ends = (lost: string): number | undefined => whatIf(snapshotWith(), [lost]).timeline.at(-1)?.atS;
+    const ends = (lost: string): number | undefined =>
+      whatIf(snapshotWith(), [lost]).timeline.at(-1)?.atSeconds;
     assert.equal(ends('pve3'), 120);
     assert.equal(ends('pve1'), 180);
   });
@@ -355,7 +365,7 @@ describe('the node failure prediction', () => {
       ['pve3'],
     );
     assert.deepEqual(
-      [reported.resources, reported.unknowns, reported.unmanaged.map(({ vmid }) => vmid)],
+      [reported.resources, reported.missingInputs, reported.unmanaged.map(({ vmid }) => vmid)],
       [[], [], [103]],
     );
   });
@@ -366,7 +376,7 @@ describe('the node failure prediction', () => {
       ['pve3'],
     );
     assert.deepEqual(
-      reported.resources.map(({ sid, fate }) => [sid, fate]),
+      reported.resources.map(({ sid, outcome }) => [sid, outcome]),
       [['vm:103', 'waits']],
     );
   });
@@ -375,7 +385,7 @@ describe('the node failure prediction', () => {
     const reported = whatIf(snapshotWith({ resources: [service(103, 'pve3', { configured: false })] }), [
       'pve3',
     ]);
-    assert.deepEqual([reported.resources, reported.staying], [[], 0]);
+    assert.deepEqual([reported.resources, reported.unaffectedCount], [[], 0]);
   });
 
   it('predicts recovery but no failback if the failback setting is unknown', () => {
@@ -391,7 +401,7 @@ describe('the node failure prediction', () => {
         snapshotWith({ groups: [{ ...group, nofailback }], resources }),
         ['pve3'],
       );
-      return [isExact, ...outcomes.map(({ sid, fate, to }) => `${sid} ${fate} ${to}`)];
+      return [isExact, ...outcomes.map(({ sid, outcome, to }) => `${sid} ${outcome} ${to}`)];
     };
     const recovered = 'vm:103 recovers pve2';
     assert.deepEqual(outcomesWith(true), [true, recovered]);
@@ -406,7 +416,10 @@ describe('the node failure prediction', () => {
     const loadsWith = (rules: HaRule[], maxMemoryBytes = 4 * gib) =>
       whatIf(snapshotWith({ rules, resources, guests: guests.map((one) => ({ ...one, maxMemoryBytes })) }), [
         'pve3',
-      ]).targets.map(({ arriving, afterBytes }) => [arriving, afterBytes === null ? null : afterBytes / gib]);
+      ]).targets.map(({ incomingCount: arriving, afterBytes }) => [
+        arriving,
+        afterBytes === null ? null : afterBytes / gib,
+      ]);
     const nodeBySid = [{ name: 'pve1', priority: 0 }];
     assert.deepEqual(loadsWith([]), [
       [1, 12],
@@ -432,7 +445,7 @@ describe('the node failure prediction', () => {
       ];
       const resources = [service(101, 'pve1'), service(102, 'pve1'), service(103, 'pve3')];
       const { resources: outcomes, brokenRules } = whatIf(snapshotWith({ rules, resources }), ['pve3']);
-      return [outcomes.find(({ sid }) => sid === 'vm:103')?.fate, brokenRules];
+      return [outcomes.find(({ sid }) => sid === 'vm:103')?.outcome, brokenRules];
     };
     assert.equal(reported(false)[0], 'stuck');
     assert.deepEqual(reported(null), ['unknown', []]);
@@ -470,10 +483,10 @@ describe('the node failure prediction', () => {
         messagePattern(predictionMessages.rulesNotLoaded),
       ],
     ];
-    for (const [fields, why] of cases) {
+    for (const [fields, reason] of cases) {
       const { resources, isExact, timeline } = whatIf(snapshotWith(fields), ['pve3']);
-      assert.deepEqual([resources[0]?.fate, resources[0]?.to, isExact], ['unknown', null, false]);
-      assert.match(resources[0]?.why ?? '', why);
+      assert.deepEqual([resources[0]?.outcome, resources[0]?.to, isExact], ['unknown', null, false]);
+      assert.match(resources[0]?.reason ?? '', reason);
       assert.match(
         timeline.at(-1)?.text ?? '',
         messagePattern(failoverStepMessages.timelineUnpredictable, { count: 1 }),
@@ -481,7 +494,7 @@ describe('the node failure prediction', () => {
     }
     const master = buildMaster({ state: 'unknown', node: null });
     assert.match(
-      whatIf(snapshotWith({ cluster: buildCluster('prod', { master }) }), ['pve3']).unknowns.join(),
+      whatIf(snapshotWith({ cluster: buildCluster('prod', { master }) }), ['pve3']).missingInputs.join(),
       messagePattern(missingDataMessages.masterMissing),
     );
   });
@@ -516,14 +529,14 @@ describe('the node failure prediction', () => {
       ['node', {}, messagePattern(missingDataMessages.nodeNotFound, { node: 'pve9' })],
       [
         'manager',
-        { cluster: buildCluster('prod', { master: buildMaster({ state: 'silent' }) }) },
+        { cluster: buildCluster('prod', { master: buildMaster({ state: 'unresponsive' }) }) },
         messagePattern(missingDataMessages.masterUnresponsive),
       ],
       [
         'local manager',
         {
           nodes: snapshotWith().nodes.map((node) =>
-            node.name === 'pve1' ? { ...node, lrm: buildLrm({ state: 'silent' }) } : node,
+            node.name === 'pve1' ? { ...node, lrm: buildLrm({ state: 'unresponsive' }) } : node,
           ),
         },
         messagePattern(missingDataMessages.lrmUnresponsive, { nodes: 'pve1' }),
@@ -537,14 +550,14 @@ describe('the node failure prediction', () => {
     for (const [name, fields, expected] of cases) {
       const reported = whatIf(snapshotWith(fields), name === 'node' ? ['pve9'] : ['pve3']);
       assert.equal(reported.isExact, false, name);
-      assert.match(reported.unknowns.join(' '), expected, name);
+      assert.match(reported.missingInputs.join(' '), expected, name);
     }
     const silent = whatIf(
       snapshotWith({ nodes: snapshotWith().nodes.map((node) => ({ ...node, votes: null })) }),
       ['pve3'],
     );
-    assert.equal(silent.quorum.holds, null);
-    assert.ok(silent.resources.every(({ fate }) => fate === 'unknown'));
+    assert.equal(silent.quorum.remainsQuorate, null);
+    assert.ok(silent.resources.every(({ outcome }) => outcome === 'unknown'));
   });
 });
 
@@ -564,8 +577,8 @@ describe('the prediction with the static load scheduler', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ scheduler: 'static' }) });
     const caveats = (fields: Partial<ClusterSnapshot>): string => {
       const reported = whatIf(snapshotWith({ cluster, ...fields }), ['pve3']);
-      assert.equal(reported.isExact, reported.unknowns.length === 0);
-      return reported.unknowns.join(' ');
+      assert.equal(reported.isExact, reported.missingInputs.length === 0);
+      return reported.missingInputs.join(' ');
     };
     const { nodes, guests } = snapshotWith();
     assert.equal(caveats({}), '');
@@ -596,10 +609,10 @@ describe('the prediction with the static load scheduler', () => {
         ['pve3'],
       );
     assert.match(
-      reported(16).unknowns.join(),
+      reported(16).missingInputs.join(),
       messagePattern(missingDataMessages.coreLimitUnknown, { count: 1 }),
     );
-    assert.deepEqual([reported(8).unknowns, reported(8).isExact], [[], true]);
+    assert.deepEqual([reported(8).missingInputs, reported(8).isExact], [[], true]);
   });
 });
 
@@ -620,13 +633,13 @@ describe('the node failure prediction compared with the engine', () => {
       const lost = seed % 3 === 0 ? [other] : nodes.length < 5 ? [master] : [master, other];
       const after = play([start, [], [], lost.map((name) => `power ${name} off`)]);
       const reported = whatIf(snapshot(before), lost);
-      assert.equal(reported.quorum.holds, true);
+      assert.equal(reported.quorum.remainsQuorate, true);
       const isUncertain =
         scheduler === 'dynamic' ||
-        messagePattern(predictionMessages.movesMayOverlap).test(reported.unknowns.join());
-      assert.equal(reported.isExact, !isUncertain, reported.unknowns.join());
+        messagePattern(predictionMessages.movesMayOverlap).test(reported.missingInputs.join());
+      assert.equal(reported.isExact, !isUncertain, reported.missingInputs.join());
       const outcomes = new Map(
-        reported.resources.map(({ sid, fate, to }) => [sid, fate === 'stuck' ? null : to]),
+        reported.resources.map(({ sid, outcome, to }) => [sid, outcome === 'stuck' ? null : to]),
       );
       for (const sid of sids)
         assert.equal(
@@ -648,11 +661,11 @@ describe('a guest that HA places where it cannot start', () => {
       ...(node.name === 'pve2' ? [] : [{ name: 'nfs', shared: true, available: true, type: null }]),
     ],
   }));
-  const reported = (ties: GuestLocalResources | null, fields: Partial<ClusterSnapshot> = {}) => {
+  const reported = (localResources: GuestLocalResources | null, fields: Partial<ClusterSnapshot> = {}) => {
     const answer = whatIf(
       snapshotWith({
         nodes: nodesWithStorage,
-        guests: guests.map((one) => (one.vmid === 103 ? { ...one, ties } : one)),
+        guests: guests.map((one) => (one.vmid === 103 ? { ...one, localResources } : one)),
         ...fields,
       }),
       ['pve3'],
@@ -662,10 +675,10 @@ describe('a guest that HA places where it cannot start', () => {
 
   it('stays down after all attempts if its disk was on the failed node', () => {
     const { fated: outcome, timeline, isExact, targets } = reported(local());
-    assert.deepEqual([outcome?.fate, outcome?.from, outcome?.to], ['fails', 'pve3', 'pve2']);
+    assert.deepEqual([outcome?.outcome, outcome?.from, outcome?.to], ['fails', 'pve3', 'pve2']);
     const reason = localResourceMessages.diskOnlyOnSource({ storage: 'local-lvm', node: 'pve3' });
     assert.equal(
-      outcome?.why,
+      outcome?.reason,
       `${predictionMessages.firstStartFails({ node: 'pve1', reason: '' })}${predictionMessages.startBlocked({ node: 'pve2', reason })}`,
     );
     assert.equal(isExact, true);
@@ -682,9 +695,12 @@ describe('a guest that HA places where it cannot start', () => {
   it('starts from a replica, with a note on the age of its data', () => {
     const lastSyncMs = (snapshotWith().cluster.freshness.lastSuccessMs ?? 0) - 3 * 3_600_000;
     const { fated: outcome } = reported(local({ replicas: [buildReplica('pve1', { lastSyncMs })] }));
-    assert.deepEqual([outcome?.fate, outcome?.to, outcome?.dataLossS], ['recovers', 'pve1', 3 * 3_600]);
+    assert.deepEqual(
+      [outcome?.outcome, outcome?.to, outcome?.dataLossSeconds],
+      ['recovers', 'pve1', 3 * 3_600],
+    );
     assert.equal(
-      outcome?.why,
+      outcome?.reason,
       localResourceMessages.startsFromReplicaWithAge({ storages: 'local-lvm', age: '3h' }),
     );
   });
@@ -692,31 +708,35 @@ describe('a guest that HA places where it cannot start', () => {
   it('is tried on other nodes up to its relocation limit', () => {
     const nfs = buildLocalResources({ storages: [{ name: 'nfs', shared: true, use: 'disk' }] });
     const crowded = [...snapshotWith().resources, service(104, 'pve1')];
-    const guestsThen = [...guests.slice(0, 2), guest(104, 'pve1'), guest(103, 'pve3', { ties: nfs })];
+    const guestsThen = [
+      ...guests.slice(0, 2),
+      guest(104, 'pve1'),
+      guest(103, 'pve3', { localResources: nfs }),
+    ];
     const { fated: outcome } = reported(null, { resources: crowded, guests: guestsThen });
-    assert.deepEqual([outcome?.fate, outcome?.to], ['recovers', 'pve1']);
+    assert.deepEqual([outcome?.outcome, outcome?.to], ['recovers', 'pve1']);
     const reason = localResourceMessages.diskStorageAbsent({ storage: 'nfs', node: 'pve2' });
-    assert.equal(outcome?.why, predictionMessages.firstStartFails({ node: 'pve2', reason }));
+    assert.equal(outcome?.reason, predictionMessages.firstStartFails({ node: 'pve2', reason }));
     const stays = reported(null, {
       resources: crowded.map((one) => (one.sid === 'vm:103' ? { ...one, maxRelocate: 0 } : one)),
       guests: guestsThen,
     });
-    assert.deepEqual([stays.fated?.fate, stays.fated?.to], ['fails', 'pve2']);
+    assert.deepEqual([stays.fated?.outcome, stays.fated?.to], ['fails', 'pve2']);
     const unreported = reported(null, {
       resources: crowded.map((one) => (one.sid === 'vm:103' ? { ...one, maxRelocate: null } : one)),
       guests: guestsThen,
     });
-    assert.deepEqual([unreported.fated?.fate, unreported.isExact], ['unknown', false]);
-    assert.match(unreported.fated?.why ?? '', messagePattern(predictionMessages.relocationLimitMissing));
+    assert.deepEqual([unreported.fated?.outcome, unreported.isExact], ['unknown', false]);
+    assert.match(unreported.fated?.reason ?? '', messagePattern(predictionMessages.relocationLimitMissing));
   });
 
   it('has an unknown outcome if its disks were not loaded', () => {
-    const { fated: outcome, isExact, unknowns } = reported(null);
-    assert.deepEqual([outcome?.fate, outcome?.to, isExact], ['unknown', 'pve1', false]);
-    assert.equal(unknowns.join(), predictionMessages.configsNotLoaded({ count: 1 }));
-    assert.equal(reported(local({ replicatedTo: null, replicas: null })).fated?.fate, 'unknown');
+    const { fated: outcome, isExact, missingInputs } = reported(null);
+    assert.deepEqual([outcome?.outcome, outcome?.to, isExact], ['unknown', 'pve1', false]);
+    assert.equal(missingInputs.join(), predictionMessages.configsNotLoaded({ count: 1 }));
+    assert.equal(reported(local({ replicatedTo: null, replicas: null })).fated?.outcome, 'unknown');
     assert.match(
-      reported(local({ replicatedTo: null, replicas: null })).unknowns.join(),
+      reported(local({ replicatedTo: null, replicas: null })).missingInputs.join(),
       messagePattern(predictionMessages.startsUncertain, { count: 1 }),
     );
   });
@@ -724,8 +744,8 @@ describe('a guest that HA places where it cannot start', () => {
   it('is unaffected if HA reassigns it without starting it', () => {
     const stopped = service(103, 'pve3', { crmState: 'stopped', requestState: 'stopped' });
     assert.deepEqual(
-      reported(null, { resources: [stopped] }).resources.map(({ fate }) => fate),
-      ['takenOver'],
+      reported(null, { resources: [stopped] }).resources.map(({ outcome }) => outcome),
+      ['reassigned'],
     );
   });
 });

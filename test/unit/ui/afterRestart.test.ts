@@ -41,26 +41,29 @@ describe('a node that went offline before monitoring started', () => {
 });
 
 describe('the age of an LRM report', () => {
-  const stateOf = (reports: readonly number[], masterS: number): string | undefined => {
-    const nodes = reports.map((timestampS, index) =>
+  const stateOf = (reports: readonly number[], masterSeconds: number): string | undefined => {
+    const nodes = reports.map((timestampSeconds, index) =>
       buildNode(`pve${index + 1}`, {
-        lrm: buildLrm({ timestampS, state: index === 0 ? 'maintenance' : 'active' }),
+        lrm: buildLrm({ timestampSeconds, state: index === 0 ? 'maintenance' : 'active' }),
       }),
     );
-    const cluster = { master: buildMaster({ timestampS: masterS }) };
+    const cluster = { master: buildMaster({ timestampSeconds: masterSeconds }) };
     const { model } = openModel({ server: { ...buildFleet('prod', cluster), nodes, resources: [] } });
     const page = new HaStatusHarness(model, 'cluster:server.prod').whole(builtAtMs);
     return page.tables.nodes.rows.find(({ id }) => id.endsWith('/pve1'))?.cells.lrm?.text;
   };
-  const nowS = builtAtMs / 1000;
+  const nowSeconds = builtAtMs / 1000;
 
   it('is measured against the newest other report, not the local clock', () => {
-    const behind = nowS - 3_600;
-    assert.equal(stateOf([nowS, nowS], nowS), haStackStateMessages.lrmMaintenance());
+    const behind = nowSeconds - 3_600;
+    assert.equal(stateOf([nowSeconds, nowSeconds], nowSeconds), haStackStateMessages.lrmMaintenance());
     assert.equal(stateOf([behind, behind - 3], behind + 2), haStackStateMessages.lrmMaintenance());
   });
 
   it('marks an LRM as unresponsive if its report is much older than the others', () => {
-    assert.notEqual(stateOf([nowS - 45, nowS - 3], nowS), haStackStateMessages.lrmMaintenance());
+    assert.notEqual(
+      stateOf([nowSeconds - 45, nowSeconds - 3], nowSeconds),
+      haStackStateMessages.lrmMaintenance(),
+    );
   });
 });

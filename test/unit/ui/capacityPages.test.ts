@@ -27,7 +27,7 @@ import { assertIncludes, fullStorageHeadline } from './expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from './support.ts';
 
 const gib = 2 ** 30;
-const dayS = 86_400;
+const daySeconds = 86_400;
 
 function open(about: string, fixture: ModelFixture): PageController {
   const page = openCapacityPage(about, {
@@ -106,7 +106,7 @@ describe('the Capacity page', () => {
       openModel({
         demo: {
           ...buildFleet('prod'),
-          clusters: [buildCluster('prod', { missingRights: [privilege] })],
+          clusters: [buildCluster('prod', { missingReadPrivileges: [privilege] })],
           storages: [buildStorage('ceph', { node: null, usedRatio: 0.2 })],
         },
       }),
@@ -173,7 +173,7 @@ describe('the Capacity page', () => {
 describe('the storage page', () => {
   const points = (perDay: number, days = 7) =>
     Array.from({ length: days + 1 }, (_, day) => ({
-      timeS: builtAtMs / 1000 - (days - day) * dayS,
+      timeSeconds: builtAtMs / 1000 - (days - day) * daySeconds,
       usedBytes: day === 3 ? null : 500 * gib + day * perDay,
       totalBytes: 1000 * gib,
     }));
@@ -244,8 +244,8 @@ describe('the storage page', () => {
         growth: points(20 * gib),
         growthTimeframe: 'week',
         guests: [{ vmid: 101, sizeBytes: 32 * gib }],
-        guestsAsked: 5,
-        guestsRead: requests.length === 1 ? 3 : 5,
+        totalGuests: 5,
+        loadedGuests: requests.length === 1 ? 3 : 5,
       };
     };
     const page = open('storage:demo.prod/local-lvm@pve1', fixture);

@@ -63,7 +63,7 @@ describe('the capacity of a cluster', () => {
       privilege: 'Datastore.Audit',
       path: '/storage',
     } as const;
-    const clusters = [buildCluster('prod', { missingRights: [privilege] })];
+    const clusters = [buildCluster('prod', { missingReadPrivileges: [privilege] })];
     assert.deepEqual(capacity({ clusters, nodes: [node('pve1')], storages }), [
       cpuUsage('50%', 8),
       freeSpace('8 GiB', '32 GiB'),

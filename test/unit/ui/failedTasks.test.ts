@@ -21,8 +21,8 @@ const task = {
   type: 'vzdump',
   vmid: 101,
   user: 'root@pam',
-  startS: builtAtMs / 1000 - 7_200,
-  endS: builtAtMs / 1000 - 7_140,
+  startSeconds: builtAtMs / 1000 - 7_200,
+  endSeconds: builtAtMs / 1000 - 7_140,
   status: 'job errors',
 };
 

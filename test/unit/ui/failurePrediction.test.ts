@@ -91,7 +91,7 @@ describe('node failure tolerance', () => {
   });
 
   it('is unknown while the HA manager is not responding', () => {
-    const cluster = buildCluster('prod', { master: buildMaster({ state: 'silent' }) });
+    const cluster = buildCluster('prod', { master: buildMaster({ state: 'unresponsive' }) });
     assert.equal(stateOf(snapshotWith({ cluster })).tone, 'unknown');
   });
 
@@ -158,10 +158,10 @@ describe('node failure tolerance', () => {
 
   it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
     const snapshot = snapshotWith();
-    const withLocalResources = (ties: GuestLocalResources | null) =>
+    const withLocalResources = (localResources: GuestLocalResources | null) =>
       stateOf({
         ...snapshot,
-        guests: snapshot.guests.map((each) => (each.vmid === 103 ? { ...each, ties } : each)),
+        guests: snapshot.guests.map((each) => (each.vmid === 103 ? { ...each, localResources } : each)),
       });
     const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(
@@ -203,7 +203,7 @@ describe('node failure tolerance', () => {
     await clock.advance(3_000);
     assert.equal(model.failureTolerance(id)?.label, notTolerated(noEligibleNode('pve3')));
     const local = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
-    connection.change({ guests: [guest(102, 'pve2', { ties: local })] });
+    connection.change({ guests: [guest(102, 'pve2', { localResources: local })] });
     await clock.advance(3_000);
     assert.equal(
       model.failureTolerance(id)?.label,
@@ -225,7 +225,7 @@ describe('node failure tolerance', () => {
 
 describe('predictions for a cluster that is slow to evaluate', () => {
   /** Counts the calculations while guests change constantly and each step of the work takes a second. */
-  async function runsInTwoMinutes(ties: GuestLocalResources | null): Promise<number> {
+  async function runsInTwoMinutes(localResources: GuestLocalResources | null): Promise<number> {
     const clock = new FakeClock(builtAtMs);
     const busy: Clock = {
       now: () => clock.now(),
@@ -244,7 +244,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
       clusters: [cluster],
       nodes: [...nodes],
       resources: [...resources],
-      guests: guests.map((each) => (each.vmid === 101 ? { ...each, ties } : each)),
+      guests: guests.map((each) => (each.vmid === 101 ? { ...each, localResources } : each)),
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const watch = new PredictionMonitor(model, busy);
@@ -411,7 +411,7 @@ describe('a cluster with stale data', () => {
     };
     assert.equal(predict().isExact, true);
     await clock.advance(10 * 60_000);
-    assert.deepEqual(predict().unknowns, [dataGapMessages.stale()]);
+    assert.deepEqual(predict().missingInputs, [dataGapMessages.stale()]);
     model.dispose();
   });
 });
@@ -440,12 +440,17 @@ describe('the records that invalidate a prediction', () => {
       assert.ok(reported.length > 0);
       return reported.flat();
     };
-    const ties = buildLocalResources({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
+    const localResources = buildLocalResources({
+      storages: [{ name: 'local-lvm', shared: false, use: 'disk' }],
+    });
     assert.deepEqual(await invalidatedBy({ cpuRatio: 0.5 }), []);
-    assert.deepEqual(await invalidatedBy({ ties }), [id]);
-    assert.deepEqual(await invalidatedBy({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);
-    assert.deepEqual(await invalidatedBy({ ties: null }), [id]);
-    assert.deepEqual(await invalidatedBy({ ties: null, maxCpu: 16 }), [id]);
+    assert.deepEqual(await invalidatedBy({ localResources }), [id]);
+    assert.deepEqual(
+      await invalidatedBy({ cpuRatio: 0.9, localResources: { ...localResources, readAtMs: builtAtMs + 1 } }),
+      [],
+    );
+    assert.deepEqual(await invalidatedBy({ localResources: null }), [id]);
+    assert.deepEqual(await invalidatedBy({ localResources: null, maxCpu: 16 }), [id]);
     // Load, timestamps and status texts change with every poll.
     const [busyNode] = nodes;
     assert.ok(busyNode);

@@ -106,7 +106,7 @@ describe('watching for findings', () => {
     await advance(50_000, { clusters: [disarmed] });
     assert.deepEqual(codes(), []);
     await advance(10_000, { clusters: [disarmed] });
-    assert.deepEqual(codes(), ['disarmed-long']);
+    assert.deepEqual(codes(), ['disarmed-too-long']);
     close();
   });
 

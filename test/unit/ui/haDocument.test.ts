@@ -148,7 +148,7 @@ describe('problems', () => {
     assert.deepEqual(
       problems({ cluster, guests }).map(({ code, at, severity }) => [code, at, severity]),
       [
-        ['disarmed-long', 'ha-stack disarmed', 'error'],
+        ['disarmed-too-long', 'ha-stack disarmed', 'error'],
         ['not-checked', 'cluster: prod', 'unknown'],
         ['two-votes', 'expected-votes 2', 'information'],
         ['unmanaged-guests', `# ${haDocumentMessages.unmanagedGuests()}`, 'information'],

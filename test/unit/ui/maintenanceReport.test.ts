@@ -84,10 +84,10 @@ describe('the maintenance report', () => {
   it('shows drain progress and distinguishes a drained node from a failed one', () => {
     const drain = (fields: Partial<DrainProgress>): DrainProgress => ({
       state: 'draining',
-      left: 5,
-      underway: 1,
-      stuck: 1,
-      moved: null,
+      remainingCount: 5,
+      migratingCount: 1,
+      stuckCount: 1,
+      movedCount: null,
       ...fields,
     });
     assert.equal(
@@ -99,11 +99,11 @@ describe('the maintenance report', () => {
       ].join(', '),
     );
     assert.equal(
-      drainCountsText(drain({ moved: 2, underway: 0, stuck: 0 })),
+      drainCountsText(drain({ movedCount: 2, migratingCount: 0, stuckCount: 0 })),
       drainStatusMessages.moved({ moved: 2, total: 7 }),
     );
     assert.equal(
-      drainCountsText(drain({ left: null, underway: 0, stuck: null })),
+      drainCountsText(drain({ remainingCount: null, migratingCount: 0, stuckCount: null })),
       drainStatusMessages.remainingUnknown(),
     );
     const statusText = (state: DrainProgress['state']): string | null =>
@@ -111,7 +111,7 @@ describe('the maintenance report', () => {
     assert.equal(statusText('inUse'), null);
     assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
     assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
-    assert.equal(statusText('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
+    assert.equal(statusText('failed'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
     assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
     const [first, ...others] = snapshotWith().nodes;
     const off = page(

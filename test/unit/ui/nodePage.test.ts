@@ -125,7 +125,7 @@ describe('the node page', () => {
   it('says on every tab that an older server lacks the data', async () => {
     const { text, input, connection } = await showNodePage();
     connection.responder = () => {
-      throw new ClientError(buildError({ code: 'notOffered' }));
+      throw new ClientError(buildError({ code: 'unsupported' }));
     };
     for (const tab of nodeTabs.filter((name) => name !== 'guests').reverse()) {
       await input('tab', tab);

@@ -39,9 +39,11 @@ describe('the lists of the highest usage', () => {
       const rankings = new Rankings(model, { location: 'cluster', lists: [{ name: 'guestCpu' }] });
       return JSON.stringify(rankings.block(model.clusters(), builtAtMs));
     };
-    const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
+    const missingReadPrivileges = [
+      { part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const,
+    ];
     assert.ok(emptyText({}).includes(rankingMessages.noGuests()));
-    assert.ok(emptyText({ missingRights }).includes(rankingMessages.noData()));
+    assert.ok(emptyText({ missingReadPrivileges }).includes(rankingMessages.noData()));
   });
 
   it('omit guests whose usage is not current', () => {

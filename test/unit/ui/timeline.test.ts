@@ -552,7 +552,7 @@ describe('timeline page', () => {
     a.timeline = async () => buildEvents([buildEvent({ atMs: ago(10) })]);
     b.timeline = async () =>
       buildEvents([buildEvent({ atMs: ago(20), cluster: 'lab' })], {
-        recorded: [{ cluster: 'lab', sinceMs: 0 }],
+        recordingStarts: [{ cluster: 'lab', sinceMs: 0 }],
       });
     const page = await pageOf(fixture, { ...defaultFilter, cluster: allClusters });
     assert.deepEqual(
@@ -588,7 +588,7 @@ describe('timeline page', () => {
   it('reports a server without a timeline and shows all states as unknown', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     onlyConnection(fixture).timeline = () =>
-      Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
+      Promise.reject(new ClientError(fleetError('unsupported', 'Not Found')));
     const page = await pageOf(fixture);
     assert.match(
       page.banners.at(-1)?.summary ?? '',
@@ -598,7 +598,7 @@ describe('timeline page', () => {
   });
 
   it("shows the server's notice", async () => {
-    const fixture = fixtureWith([], { kept: 'memory', notice: 'This server has no store.' });
+    const fixture = fixtureWith([], { persistence: 'memory', caveat: 'This server has no store.' });
     assert.match((await pageOf(fixture)).banners.at(-1)?.summary ?? '', /demo: This server has no store\./);
   });
 

@@ -15,9 +15,9 @@ const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 function rowsOf(
   events: readonly FleetEvent[],
   guest: number | null = null,
-  missingRights: MissingPrivilege[] = [],
+  missingReadPrivileges: MissingPrivilege[] = [],
 ): readonly TableRow[] {
-  const { model } = openModel({ demo: buildFleet('prod', { missingRights }) });
+  const { model } = openModel({ demo: buildFleet('prod', { missingReadPrivileges }) });
   return eventTable({
     model,
     filter: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },

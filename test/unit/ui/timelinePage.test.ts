@@ -58,7 +58,7 @@ describe('an open timeline page', () => {
   ] as const)
     it(`draws ${drawnMinutes} minutes of the last hour if ${recordedMinutes} were recorded`, async () => {
       const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
-      onlyConnection(fixture).timeline = async () => buildEvents([], { recorded });
+      onlyConnection(fixture).timeline = async () => buildEvents([], { recordingStarts: recorded });
       page.setVisible?.(true);
       await settle();
       const parts = page

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
@@ -48,7 +49,7 @@ export async function applyItem(
     finishItem(item, clock, status, reason, message);
   const { diff } = planned;
   if ('problem' in diff)
-    return diff.problem.code === 'firewall_not_offered'
+    return diff.problem.code === reasonCodes.firewallUnsupported
       ? finish('not_implemented', diff.problem.code, diff.problem.message)
       : finish('failed', diff.problem.code, diff.problem.message);
   if (planned.verdict.verdict === 'blocked')
@@ -63,7 +64,7 @@ export async function applyItem(
       replanned.verdict.message ?? applyResultMessages.blocked(),
     );
   if (options.fingerprint !== null && fingerprintOf(replanned) !== options.fingerprint)
-    return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
+    return finish('failed', reasonCodes.planOutdated, applyResultMessages.guestChangedSincePlan());
   if (replanned.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
     const existingRequest = await options.withStoreRetry(() =>

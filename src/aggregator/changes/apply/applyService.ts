@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { isSameActor } from '../../actorNames.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentPlanRow } from '../../database/schema.ts';
@@ -182,7 +183,7 @@ function requireSameState(cluster: IntentCluster, storedPlan: IntentPlanRow, pla
   const staleChanges = plan.changes.filter((change, index) => fingerprintOf(change) !== fingerprints[index]);
   throw new ChangeRejectedError(
     409,
-    'plan_state_moved',
+    reasonCodes.planOutdated,
     applyResultMessages.clusterChangedSincePlan({
       cluster: cluster.key,
       plan: storedPlan.plan_hash.slice(0, 6),

@@ -49,7 +49,7 @@ export function toWireApprovalRequest(
       ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),
       at: seconds(step.at_ms),
     })),
-    may: {
+    allowedActions: {
       approve: withBlocker(canApprove(record, actor, settings)),
       reject: canReject(record, actor),
       execute: withBlocker(canExecute(record, actor, settings)),

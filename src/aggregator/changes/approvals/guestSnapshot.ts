@@ -142,18 +142,18 @@ export function approvalFingerprint(snapshot: GuestSnapshot): string {
 /** Returns one row per key that differs between two recorded states. */
 export function snapshotChanges(
   requested: GuestSnapshot,
-  now: GuestSnapshot,
-): { key: string; when_asked: string | null; now: string | null }[] {
-  const rows: { key: string; when_asked: string | null; now: string | null }[] = [];
+  current: GuestSnapshot,
+): { key: string; requestedValue: string | null; currentValue: string | null }[] {
+  const rows: { key: string; requestedValue: string | null; currentValue: string | null }[] = [];
   const add = (key: string, before: string | null, after: string | null): void => {
-    if (before !== after) rows.push({ key, when_asked: before, now: after });
+    if (before !== after) rows.push({ key, requestedValue: before, currentValue: after });
   };
-  add('name', requested.name, now.name);
-  add('node', requested.node, now.node);
-  const keys = [...new Set([...Object.keys(requested.config), ...Object.keys(now.config)])].sort();
+  add('name', requested.name, current.name);
+  add('node', requested.node, current.node);
+  const keys = [...new Set([...Object.keys(requested.config), ...Object.keys(current.config)])].sort();
   for (const key of keys) {
     if (key === 'name' || key === 'hostname' || key === 'digest' || key === 'tags') continue;
-    add(key, requested.config[key] ?? null, now.config[key] ?? null);
+    add(key, requested.config[key] ?? null, current.config[key] ?? null);
   }
   const ha = (snapshot: GuestSnapshot): string =>
     snapshot.ha
@@ -169,6 +169,6 @@ export function snapshotChanges(
       )
       .sort()
       .join();
-  if (fingerprint(requested) !== fingerprint(now)) add('HA', ha(requested) || null, ha(now) || null);
+  if (fingerprint(requested) !== fingerprint(current)) add('HA', ha(requested) || null, ha(current) || null);
   return rows;
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { LatestBackup, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -73,8 +74,8 @@ export class LiveGuests {
   /** Compares the guest with its state at the time of the request. */
   async compare(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<RequestComparison> {
     const emptyDetails = {
-      ...{ changes: [], material: null, status: null, node: null, ha: [] },
-      ...{ along: null, last_backup: null },
+      ...{ changes: [], isSignificant: null, status: null, node: null, ha: [] },
+      ...{ sideEffects: null, last_backup: null },
     };
     // Shared, so that an unreachable cluster is queried only once.
     const probe = new ClusterProbe(cluster.api);
@@ -84,7 +85,7 @@ export class LiveGuests {
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       return {
-        live: 'unknown',
+        liveState: 'unknown',
         message: guestUnreadable(cluster, record.vmid, error).detail,
         ...emptyDetails,
         last_backup: await findBackupElsewhere(cluster, record.vmid, probe),
@@ -92,7 +93,7 @@ export class LiveGuests {
     }
     if ('isDeleted' in live)
       return {
-        live: 'gone',
+        liveState: 'deleted',
         message: changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: record.cluster }),
         ...emptyDetails,
       };
@@ -103,20 +104,20 @@ export class LiveGuests {
       readLastBackup(cluster.api, record.vmid, live.facts),
     ]);
     const details = {
-      ...{ changes, material: isSignificant, status: live.status, node: live.node, ha: live.snapshot.ha },
-      ...{ along: sideEffects, last_backup: backup },
+      ...{ changes, isSignificant, status: live.status, node: live.node, ha: live.snapshot.ha },
+      ...{ sideEffects, last_backup: backup },
     };
     const replacementText = replacementReason(record, live);
     if (replacementText !== null)
       return {
-        live: 'replaced',
+        liveState: 'replaced',
         message: `${replacementText} ${approvalRequestMessages.rejectRequest()}`,
         ...details,
       };
     return changes.length === 0
-      ? { live: 'same', message: null, ...details }
+      ? { liveState: 'same', message: null, ...details }
       : {
-          live: 'changed',
+          liveState: 'changed',
           message: (isSignificant
             ? approvalRequestMessages.significantDifferences
             : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
@@ -139,7 +140,7 @@ export class LiveGuests {
     if (live === null)
       throw new ChangeRejectedError(
         409,
-        'guest_gone',
+        reasonCodes.guestDeleted,
         [
           changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: cluster.key }),
           notPerformed,

@@ -150,11 +150,11 @@ export class RequestTask {
     if (call.state === 'ok') {
       const { clock } = this.#options;
       const actionResult = {
-        get elapsedS() {
+        get elapsedSeconds() {
           return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
         },
         warnings: call.warnings,
-        sinceFinishedS: elapsedMs / 1000,
+        sinceFinishedSeconds: elapsedMs / 1000,
       };
       return (await action.successResult(record, actionResult, this.#cluster)) ?? 'pending';
     }

@@ -7,7 +7,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** The part of an operation that decides whether it conflicts with other work. */
 export interface GuardedStep {
-  readonly verb: string;
+  readonly operation: string;
   readonly vmid?: number | null | undefined;
   readonly node?: string | null | undefined;
   readonly options?: unknown;
@@ -17,9 +17,9 @@ export interface GuardedStep {
 export async function snapshotInUseBlocker(
   store: Pick<ApprovalRequestStore, 'findOpen'>,
   cluster: string,
-  { verb, vmid, options }: GuardedStep,
+  { operation, vmid, options }: GuardedStep,
 ): Promise<ApprovalBlocker | null> {
-  if (verb !== 'delete_snapshot' || vmid == null) return null;
+  if (operation !== 'delete_snapshot' || vmid == null) return null;
   if (typeof options !== 'object' || options === null || !('name' in options)) return null;
   const open = await store.findOpen(cluster, vmid);
   if (open?.target == null || open.target.name !== options.name) return null;
@@ -35,13 +35,13 @@ export async function snapshotInUseBlocker(
 
 /** Marks the choices that an approval request blocks, so that a list shows the reason before the user picks one. */
 export async function withApprovalBlockers(
-  { obstacle: blocker, choices }: OptionChoices,
+  { unavailableReason: blocker, choices }: OptionChoices,
   blockerOf: (value: string) => Promise<object | null>,
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
-    choice.obstacle === null && (await blockerOf(choice.value)) !== null
-      ? { ...choice, obstacle: approvalRequestMessages.choiceRequiredByRollback() }
+    choice.unavailableReason === null && (await blockerOf(choice.value)) !== null
+      ? { ...choice, unavailableReason: approvalRequestMessages.choiceRequiredByRollback() }
       : choice,
   );
-  return { obstacle: blocker, choices: await Promise.all(marked) };
+  return { unavailableReason: blocker, choices: await Promise.all(marked) };
 }

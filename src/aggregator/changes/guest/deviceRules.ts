@@ -1,5 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { optionFormats } from './deviceOptions.ts';
 import type { DesiredDevice } from './devices.ts';
 import { desiredDisks, desiredNics, desiredRoot } from './guestParams.ts';
@@ -50,10 +51,10 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
   const validate = ({ key, value, ignored }: DesiredDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
-      blocked('device_not_offered', invalidKeyMessage(kind, field, truncate(key)), field);
+      blocked(reasonCodes.deviceUnsupported, invalidKeyMessage(kind, field, truncate(key)), field);
       return;
     }
-    if (seen.has(key)) blocked('device_twice', guestSettingMessages.duplicate({ key }), field);
+    if (seen.has(key)) blocked(reasonCodes.duplicateDevice, guestSettingMessages.duplicate({ key }), field);
     seen.add(key);
     const formats = optionFormats(kind, key);
     for (const name of ignored)

@@ -1,5 +1,6 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from './deviceRules.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
@@ -21,7 +22,7 @@ function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
     ? []
     : [
         {
-          code: 'cloud_init_drive_twice',
+          code: reasonCodes.duplicateCloudInitDrive,
           verdict: 'blocked',
           message: guestSettingMessages.duplicateCloudInitDrive({ first: first ?? '', second }),
           field: 'disks',
@@ -44,7 +45,7 @@ function interfaceNameFindings(settings: PveParams): PlanFinding[] {
     if (other === undefined) byName.set(name, key);
     else
       findings.push({
-        code: 'card_name_taken',
+        code: reasonCodes.interfaceNameInUse,
         verdict: 'blocked',
         message: guestSettingMessages.duplicateInterfaceName({ key, other, name }),
         field: 'nics',

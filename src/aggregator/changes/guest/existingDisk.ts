@@ -1,5 +1,6 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { type DesiredDevice, parseGib, sourceOf } from './devices.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 
@@ -25,7 +26,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
   const unchanged: DiskChangePlan = { findings: [], newSizeGib: null };
   const replacementBlocked = (target: string): DiskChangePlan =>
     finding(
-      'disk_move_not_offered',
+      reasonCodes.diskMoveUnsupported,
       guestSettingMessages.replaceUnsupported({
         disk: disk.key,
         volume: head ?? guestSettingMessages.noVolume(),
@@ -52,7 +53,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
     case 'new': {
       if (source.storage !== null && !source.isDefault && source.storage !== storage)
         return finding(
-          'disk_move_not_offered',
+          reasonCodes.diskMoveUnsupported,
           guestSettingMessages.moveUnsupported({
             disk: disk.key,
             storage: storage ?? guestSettingMessages.noStorage(),

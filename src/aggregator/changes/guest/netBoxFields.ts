@@ -2,6 +2,7 @@ import { redactFreeText } from '../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
 import { isPlaceholderDescription, notesOf } from '../../../netbox/notes.ts';
 import { isSyncTag } from '../../../netbox/sharedObjects.ts';
@@ -37,7 +38,7 @@ export function resolveNetBoxFields(
     if (guestNameSchema.safeParse(netBoxName).success) payload.name = netBoxName;
     else
       findings.push({
-        code: 'name_kept',
+        code: reasonCodes.nameUnchanged,
         verdict: 'warning',
         message: guestSettingMessages.nameKept({ vmid: payload.vmid, name: currentName, netBoxName }),
         field: 'name',
@@ -52,7 +53,7 @@ export function resolveNetBoxFields(
     if (cpus % sockets === 0) payload.cores = cpus / sockets;
     else
       findings.push({
-        code: 'cores_unclear',
+        code: reasonCodes.coresAmbiguous,
         verdict: 'blocked',
         message: guestSettingMessages.cpusNotDivisible({ cpus, sockets, vmid: payload.vmid }),
         field: 'cores',

@@ -2,6 +2,7 @@ import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { cloudInitParams } from './cloudInit.ts';
 import { desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
@@ -31,7 +32,7 @@ export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pla
       if (isAddress(server)) continue;
       if (dnsName.test(server) && !/^[\d.]+$/.test(server))
         findings.push({
-          code: 'dns_server_by_name',
+          code: reasonCodes.dnsServerNotAnAddress,
           verdict: 'warning',
           message: guestSettingMessages.dnsServerIsHostName({ server }),
           field: 'cloud_init.dns_servers',

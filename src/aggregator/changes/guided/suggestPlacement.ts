@@ -72,7 +72,7 @@ function toSuggestion({ node, findings, freeMemoryBytes, resources }: Candidate)
     value: node,
     detail: [...freeMemoryText, ...warnings].join(' · ') || null,
     is_doubtful: warnings.length > 0,
-    obstacle: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
+    unavailableReason: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
     ...resources,
   };
 }

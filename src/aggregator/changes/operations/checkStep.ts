@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
@@ -90,7 +91,8 @@ export async function checkStep(
       operation.subjectKind.read(api, step.subject, isOffline),
       probe.privileges(),
     ]);
-    if (subject === null) return rejectStep('guest_gone', operationStepMessages.subjectNotFound(target));
+    if (subject === null)
+      return rejectStep(reasonCodes.guestDeleted, operationStepMessages.subjectNotFound(target));
     if (expectedName !== null && subject.name !== expectedName)
       return rejectStep(
         'guest_renamed',
@@ -103,10 +105,15 @@ export async function checkStep(
       return {
         ...noOpResult(operation, subject, options),
         status: 'skipped',
-        reason: 'already_so',
+        reason: reasonCodes.alreadyInState,
         rejectedSubject: subject,
       };
-    const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, node: subject.node, options };
+    const guardedStep: GuardedStep = {
+      operation: step.name,
+      vmid: subject.vmid,
+      node: subject.node,
+      options,
+    };
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined

@@ -13,7 +13,7 @@ const haConcurrency = 10;
 /** Returns the number of concurrent steps for a request that does not specify one. */
 export function defaultConcurrency(steps: readonly OperateStep[]): number {
   const areIndependent =
-    steps.every(({ verb: operation }) => haMembershipOperations.has(operation)) &&
+    steps.every(({ operation }) => haMembershipOperations.has(operation)) &&
     new Set(steps.map(({ vmid }) => vmid)).size === steps.length;
   return areIndependent ? Math.min(steps.length, haConcurrency) : 1;
 }

@@ -20,7 +20,7 @@ import { type CheckedTarget, isRisk, isRiskOrUnknown, rankTargets } from './targ
 /** Decides what happens to each guest when its node is drained. */
 
 /** What a drain does with one guest. */
-export type DrainDecision = Pick<DrainStep, 'verb' | 'target' | 'reason' | 'possible_target'>;
+export type DrainDecision = Pick<DrainStep, 'action' | 'target' | 'reason' | 'possible_target'>;
 
 interface Candidate extends CheckedTarget {
   readonly query: PlacementQuery;
@@ -65,7 +65,7 @@ export class DrainAssignment {
     const targets = this.#guests.get(sid)?.targets ?? [];
     const candidates = rankTargets(targets.map((target) => this.#check(sid, target)));
     const [best] = candidates;
-    if (best === undefined) return { verb: 'shutdown', target: null, reason: messages.noOtherNode() };
+    if (best === undefined) return { action: 'shutdown', target: null, reason: messages.noOtherNode() };
     if (blockersOf(best.findings).length === 0) return this.#migrate(sid, best);
     // In maintenance mode, HA no longer moves the guest back.
     const afterMaintenance = candidates
@@ -77,10 +77,10 @@ export class DrainAssignment {
     const reason = explainBlockers(candidates);
     if (afterMaintenance.length > 0) return this.#delegateToHa(sid, afterMaintenance, candidates, reason);
     if (candidates.some(({ findings }) => blockersOf(findings).every(isAvoidable)))
-      return { verb: 'undecided', target: null, reason };
+      return { action: 'undecided', target: null, reason };
     return candidates.some(canRelocate)
-      ? { verb: 'undecided', target: null, reason: joinSentences(messages.relocateOrShutDown(), reason) }
-      : { verb: 'shutdown', target: null, reason };
+      ? { action: 'undecided', target: null, reason: joinSentences(messages.relocateOrShutDown(), reason) }
+      : { action: 'shutdown', target: null, reason };
   }
 
   #check(sid: string, target: MigrationTarget): Candidate {
@@ -125,9 +125,9 @@ export class DrainAssignment {
     const { node, findings } = candidate;
     const risks = findings.filter(isRisk);
     if (risks.length > 0)
-      return { verb: 'undecided', target: null, possible_target: node, reason: summarize(risks) };
+      return { action: 'undecided', target: null, possible_target: node, reason: summarize(risks) };
     const reason = summarize(findings.filter(isRiskOrUnknown)) || null;
-    return this.#assign(sid, candidate, { verb: 'migrate', target: node, reason });
+    return this.#assign(sid, candidate, { action: 'migrate', target: node, reason });
   }
 
   /** Leaves the migration to HA maintenance mode. HA tries only one target node, so only that node is checked. */
@@ -140,12 +140,12 @@ export class DrainAssignment {
     const node = this.#haTarget(sid);
     const selected = eligibleCandidates.find((candidate) => candidate.node === node);
     if (selected !== undefined && !selected.findings.some(isRisk))
-      return this.#assign(sid, selected, { verb: 'maintenance', target: null, reason });
+      return this.#assign(sid, selected, { action: 'maintenance', target: null, reason });
     const problems = (allCandidates.find((candidate) => candidate.node === node)?.findings ?? []).filter(
       (found) => found.topic !== 'haFailback' && (found.level === 'blocker' || isRisk(found)),
     );
     return {
-      verb: 'undecided',
+      action: 'undecided',
       target: null,
       reason:
         node === null || problems.length === 0

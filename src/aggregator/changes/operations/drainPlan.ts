@@ -83,7 +83,7 @@ export async function assessDrain(
         vmid,
         name,
         kind,
-        verb: 'undecided',
+        action: 'undecided',
         target: null,
         reason: found ?? migrationCheckMessages.targetsNotReported(),
       };
@@ -94,17 +94,17 @@ export async function assessDrain(
         vmid,
         name,
         kind,
-        verb: action,
+        action,
         target: null,
         reason: guestBlocker(vmid, found)?.message ?? null,
       };
     }
     return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid)) };
   });
-  const migrated = steps.filter(({ verb }) => verb !== 'shutdown').map(sidOf);
+  const migrated = steps.filter(({ action }) => action !== 'shutdown').map(sidOf);
   const plan = {
     node,
-    steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
+    steps: steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action)),
     stopped: guestsOnNode.length - running.length,
     warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node, new Set(migrated)),
   };

@@ -18,7 +18,7 @@ export interface GuestSubject extends Subject {
   readonly isTemplate: boolean;
   /** Whether HA starts, stops and moves it; `null` when not reported. */
   readonly isManaged: boolean | null;
-  readonly uptimeS: number | null;
+  readonly uptimeSeconds: number | null;
 }
 
 /** Thrown when a guest cannot be read because its node is offline. */
@@ -63,7 +63,7 @@ export async function readGuestSubject(
     lock: data.lock,
     isTemplate: data.template === true || row.template === true,
     isManaged: data.ha === null ? null : data.ha.managed === true,
-    uptimeS: data.uptime,
+    uptimeSeconds: data.uptime,
   };
 }
 

@@ -47,7 +47,7 @@ function sections<Entry extends { readonly digest: string | null }>({
         vmid: null,
         node: null,
         name,
-        state: entry === null ? 'missing' : 'there',
+        state: entry === null ? 'missing' : 'present',
         statusText: (entry === null ? haStepMessages.sectionMissing : haStepMessages.sectionExists)({
           section: sectionType,
           name,

@@ -7,7 +7,7 @@ import type { Subject, SubjectKind } from './subject.ts';
 export interface NodeSubject extends Subject {
   readonly node: string;
   readonly isOnline: boolean | null;
-  readonly uptimeS: number | null;
+  readonly uptimeSeconds: number | null;
 }
 
 /** Nodes as subjects, identified by name. */
@@ -29,7 +29,7 @@ export const nodes: SubjectKind<NodeSubject> = {
       statusText: operationStepMessages.nodeStatus({ state }),
       target: `node/${found.name}`,
       isOnline: found.online,
-      uptimeS: found.uptimeS,
+      uptimeSeconds: found.uptimeSeconds,
     };
   },
 };

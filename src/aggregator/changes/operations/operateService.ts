@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
+import { toWireStep } from '../../../contract/operate/operateRoutes.ts';
 import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type {
@@ -92,10 +94,12 @@ export class OperateService {
     const { runUuid, concurrency, drainNode = null } = command;
     requireOneOf(
       actor,
-      command.steps.map(({ verb: operation }) => operationByName(operation).subjectKind.permission),
+      command.steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
     );
     const requestHash = createHash('sha256')
-      .update(JSON.stringify(['operate', cluster.key, actor.actor, concurrency, command.steps]))
+      .update(
+        JSON.stringify(['operate', cluster.key, actor.actor, concurrency, command.steps.map(toWireStep)]),
+      )
       .update(drainNode ?? '')
       .digest('hex');
     const existingRun = await runs.findExisting(runUuid, requestHash);
@@ -111,7 +115,7 @@ export class OperateService {
         actor,
         requestHash,
         planHash: null,
-        items: command.steps.map(({ verb: operation, vmid = null, node = null, name, options }, index) =>
+        items: command.steps.map(({ operation, vmid = null, node = null, name, options }, index) =>
           queuedItem({
             ...{ run_uuid: runUuid, item_index: index, op: operation, vmid, node },
             name: name == null ? null : plainText(name, 255),
@@ -202,13 +206,13 @@ export class OperateService {
       if (guest === null)
         throw new ChangeRejectedError(
           404,
-          'guest_gone',
+          reasonCodes.guestDeleted,
           changeServiceMessages.guestNoLongerExists({ vmid, cluster: cluster.key }),
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
         this.#options.conflictBlocker(cluster.key, {
-          verb: operation,
+          operation,
           vmid,
           options: { ...chosen, [option]: value },
         }),
@@ -222,7 +226,7 @@ export class OperateService {
   check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
     requireOneOf(
       actor,
-      steps.map(({ verb: operation }) => operationByName(operation).subjectKind.permission),
+      steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
     );
     const parsed = steps.map((step) =>
       step.options === undefined ? withOptions(step, undefined) : parseStep(step),
@@ -297,7 +301,7 @@ async function mapReadErrors<T>(cluster: IntentCluster, request: Promise<T>): Pr
 function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ParsedStep {
   if (!isOperationName(op)) throw new Error(`${op} is not an operation`);
   return parseStep({
-    verb: op,
+    operation: op,
     ...(vmid === null ? {} : { vmid }),
     ...(node === null ? {} : { node }),
     ...(name === null ? {} : { name }),
@@ -306,11 +310,11 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
 }
 
 function parseStep(step: OperateStep): ParsedStep {
-  const parsed = parseWithinLimits(operationOptionsSchema(step.verb), step.options ?? {});
+  const parsed = parseWithinLimits(operationOptionsSchema(step.operation), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
     const option = issue?.path.join('.') ?? '';
-    const params = { operation: step.verb, problem: issue?.message.replace(/\.$/, '') ?? '' };
+    const params = { operation: step.operation, problem: issue?.message.replace(/\.$/, '') ?? '' };
     throw new ChangeRejectedError(
       422,
       'options_invalid',
@@ -323,14 +327,14 @@ function parseStep(step: OperateStep): ParsedStep {
 }
 
 function withOptions(step: OperateStep, options: unknown): ParsedStep {
-  const operation = operationByName(step.verb);
+  const operation = operationByName(step.operation);
   const kind = options === undefined ? null : (operation.newGuestKind?.(options) ?? null);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null, kind };
   if (operation.subjectKind.label(subject) === null)
     throw new ChangeRejectedError(
       422,
       'subject_missing',
-      operationStepMessages.subjectMissing({ operation: step.verb }),
+      operationStepMessages.subjectMissing({ operation: step.operation }),
     );
-  return { name: step.verb, operation, options, subject, expectedName: step.name ?? null };
+  return { name: step.operation, operation, options, subject, expectedName: step.name ?? null };
 }

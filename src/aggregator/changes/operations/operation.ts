@@ -23,7 +23,7 @@ export interface ChoiceContext {
 /** The details of an operation after its call was sent. */
 export interface SentOperation {
   /** Seconds since the call was sent, recomputed on each access. */
-  readonly elapsedS: number;
+  readonly elapsedSeconds: number;
   /** The run state of the guest before the call; `null` if it is not known. */
   readonly statusBefore: string | null;
   /** The VMID that was reserved for the call, if any. */

@@ -191,7 +191,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const { sentMs, statusBefore, newVmid } = this.#options.record();
     const { clock } = this.#options;
     return {
-      get elapsedS() {
+      get elapsedSeconds() {
         return sentMs === null ? 0 : (clock.now() - sentMs) / 1000;
       },
       statusBefore,

@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { CallResult } from '../tasks/taskJob.ts';
@@ -31,7 +32,7 @@ export function noOpResult<Target extends Subject, Options>(
 ): ChangeResult {
   const message =
     operation.noOpMessage?.(options) ?? operationStepMessages.alreadyInState({ state: subject.state });
-  return { outcome: null, status: 'skipped', reason: 'already_so', message };
+  return { outcome: null, status: 'skipped', reason: reasonCodes.alreadyInState, message };
 }
 
 /** The result of an operation that failed for a known reason. With a `recoveryHint`, it counts as partly done. */

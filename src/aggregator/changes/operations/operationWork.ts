@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../contract/operate/guest/guestOperationMessages.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
@@ -117,7 +118,7 @@ function skipIfAlreadyMigrated(
       movedItem,
       clock,
       'skipped',
-      'already_so',
+      reasonCodes.alreadyInState,
       guestOperationMessages.alreadyOnNode({ target: guest.node }),
     );
   };

@@ -27,7 +27,7 @@ export async function listStorages(
     (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
   );
   return {
-    obstacle: eligible.length === 0 ? noStorageMessages[content]({ node }) : null,
+    unavailableReason: eligible.length === 0 ? noStorageMessages[content]({ node }) : null,
     choices: storageChoices(eligible, neededBytes),
   };
 }
@@ -54,7 +54,7 @@ export function storageChoices(
                 })
               : guestStepMessages.storageFree({ free: formatBytes(freeBytes) }),
         is_doubtful: isTooSmall,
-        obstacle: null,
+        unavailableReason: null,
       };
     });
 }

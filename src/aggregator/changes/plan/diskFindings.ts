@@ -1,6 +1,7 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
@@ -38,7 +39,9 @@ export async function newDiskFindings(
   switch (source.kind) {
     case 'new':
       if (parsePropertyString(disk.options).pairs.get('media') === 'cdrom')
-        return [blocked('disk_as_drive', planFindingMessages.newDiskAsCdrom({ disk: disk.key }), field)];
+        return [
+          blocked(reasonCodes.newDiskAsCdrom, planFindingMessages.newDiskAsCdrom({ disk: disk.key }), field),
+        ];
       if (source.storage === null)
         return [
           blocked('disk_without_storage', planFindingMessages.diskStorageMissing({ disk: disk.key }), field),
@@ -58,7 +61,7 @@ export async function newDiskFindings(
     case 'existing':
       return [
         blocked(
-          'volume_not_offered',
+          reasonCodes.volumeUnsupported,
           planFindingMessages.existingVolume({ disk: disk.key, volume: source.volid }),
           field,
         ),

@@ -56,20 +56,20 @@ export async function failoverCapacityFindings(
       const guest = current.get(vmid);
       const outcome = guest === undefined ? undefined : outcomes.get(sidOf(guest));
       if (
-        outcome?.fate === 'fails' &&
-        before.resources.find(({ sid }) => sid === outcome.sid)?.fate !== 'fails'
+        outcome?.outcome === 'fails' &&
+        before.resources.find(({ sid }) => sid === outcome.sid)?.outcome !== 'fails'
       )
         report(
           vmid,
           Number.POSITIVE_INFINITY,
           warning(
             'failover_capacity',
-            planFindingMessages.cannotFailOver({ failed: failedNode, reason: outcome.why ?? '' }),
+            planFindingMessages.cannotFailOver({ failed: failedNode, reason: outcome.reason ?? '' }),
             'cores',
           ),
         );
       const target = after.targets.find((candidate) => candidate.node === (outcome?.to ?? node));
-      if (target === undefined || target.arriving === 0) continue;
+      if (target === undefined || target.incomingCount === 0) continue;
       if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknownFinding);
       else if (hasMemoryShortage(target)) {
         const shortageBytes = target.afterBytes - target.maxBytes;
@@ -90,7 +90,7 @@ function shortageFinding(target: TargetNode, shortageBytes: number, before: What
     ? planFindingMessages.failoverShortfallIncreased
     : planFindingMessages.usesFailoverCapacity;
   const message = describe({
-    failedNode: before.lost.join(', '),
+    failedNode: before.failedNodes.join(', '),
     node: target.node,
     size: formatBytes(shortageBytes),
   });
@@ -126,7 +126,10 @@ function withPlannedSizes(
           : guest.memoryBytes + growthBytes,
       maxMemoryBytes: memoryBytes,
       maxCpu: vcpus ?? guest.maxCpu,
-      ties: guest.ties === null || vcpus === null ? guest.ties : { ...guest.ties, vcpus },
+      localResources:
+        guest.localResources === null || vcpus === null
+          ? guest.localResources
+          : { ...guest.localResources, vcpus },
     });
   }
   return {

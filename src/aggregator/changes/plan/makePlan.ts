@@ -5,6 +5,7 @@ import {
   parseDiff,
 } from '../../../contract/intent/diff.ts';
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
@@ -214,7 +215,11 @@ async function prepare(
   if (first === undefined) indexByVmid.set(vmid, diff.index);
   else
     earlyFindings.push(
-      blocked('vmid_twice', planFindingMessages.duplicateVmid({ position: first + 1, vmid }), 'vmid'),
+      blocked(
+        reasonCodes.duplicateVmid,
+        planFindingMessages.duplicateVmid({ position: first + 1, vmid }),
+        'vmid',
+      ),
     );
   if (connectionError !== null)
     return blockedChange(

@@ -1,4 +1,5 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
@@ -83,7 +84,7 @@ export class MemoryBudget {
     if (problem !== undefined)
       return [
         warning(
-          'memory_short',
+          reasonCodes.insufficientMemory,
           planFindingMessages.memoryInsufficient({ node, gib: formatGib(-freeBytes) }),
           'memory_mib',
         ),
@@ -91,7 +92,7 @@ export class MemoryBudget {
     return freeBytes < (target.maxMemoryBytes ?? 0) * 0.1
       ? [
           warning(
-            'memory_tight',
+            reasonCodes.lowMemory,
             planFindingMessages.lowMemory({ node, gib: formatGib(freeBytes) }),
             'memory_mib',
           ),

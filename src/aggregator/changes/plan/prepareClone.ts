@@ -1,6 +1,7 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -200,7 +201,11 @@ export async function prepareClone(
   const resolvedDiff = withBootDisk(diff, config.values);
   if (resolvedDiff === null)
     findings.push(
-      blocked('disk_unclear', planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }), 'disk_gb'),
+      blocked(
+        reasonCodes.diskAmbiguous,
+        planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }),
+        'disk_gb',
+      ),
     );
   const resized = new Map<string, number>();
   for (const disk of desiredDisks(kind, resolvedDiff?.payload ?? { ...payload, disk_gb: undefined })) {

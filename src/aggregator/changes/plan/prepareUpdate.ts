@@ -1,6 +1,7 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
@@ -104,7 +105,11 @@ export async function prepareUpdate(
   const diff = withBootDisk(netBoxResolved.diff, state.next);
   if (diff === null)
     findings.push(
-      blocked('disk_unclear', planFindingMessages.diskAmbiguous({ vmid: payload.vmid }), 'disk_gb'),
+      blocked(
+        reasonCodes.diskAmbiguous,
+        planFindingMessages.diskAmbiguous({ vmid: payload.vmid }),
+        'disk_gb',
+      ),
     );
   const resolvedDiff = diff ?? {
     ...netBoxResolved.diff,

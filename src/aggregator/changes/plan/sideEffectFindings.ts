@@ -55,9 +55,7 @@ function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]
       (key.replace('net', 'ipconfig') in state.next && differs(update, key, ['macaddr'])),
   );
   if (keys.length === 0) return [];
-  return [
-    warning('cloud_init_runs_again', planFindingMessages.cloudInitWillRerun({ keys: keys.join(', ') })),
-  ];
+  return [warning('cloud_init_reruns', planFindingMessages.cloudInitWillRerun({ keys: keys.join(', ') }))];
 }
 
 async function pendingFindings(

@@ -1,5 +1,6 @@
 import { maxDiskGib } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { isThin, storageOf } from '../../../ha/localResources/checkStorages.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -61,7 +62,9 @@ export class StorageBudget {
       return [];
     }
     if (problem.level === 'unknown')
-      return [warning('storage_room_unknown', planFindingMessages.freeSpaceUnknown({ storage }), field)];
+      return [
+        warning(reasonCodes.freeSpaceUnknown, planFindingMessages.freeSpaceUnknown({ storage }), field),
+      ];
     const space = { storage, node, free: formatGib(found.freeBytes ?? 0) };
     if (problem.level === 'warning')
       return [

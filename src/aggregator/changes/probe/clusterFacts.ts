@@ -26,7 +26,7 @@ export interface NodeFacts {
   readonly memoryUsedBytes: number | null;
   /** Number of logical CPUs. */
   readonly cpus: number | null;
-  readonly uptimeS: number | null;
+  readonly uptimeSeconds: number | null;
 }
 
 export interface GuestFacts {
@@ -140,7 +140,7 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
         memoryBytes: load?.maxmem ?? null,
         memoryUsedBytes: load?.mem ?? null,
         cpus: load?.maxcpu ?? null,
-        uptimeS: load?.uptime ?? null,
+        uptimeSeconds: load?.uptime ?? null,
       };
     }),
     guests: new Map(

@@ -40,7 +40,7 @@ export async function newGuestFindings(
   const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
   const notInBackupMessage =
     listEntry.kind === 'qemu' ? restoreMessages.disksNotInBackup : restoreMessages.mountsNotInBackup;
-  if (keys !== '') findings.push(warning('disks_not_saved', notInBackupMessage({ keys })));
+  if (keys !== '') findings.push(warning('disks_not_in_backup', notInBackupMessage({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
   if (listEntry.vmid !== null && facts.guests.has(listEntry.vmid) && options.disconnect_network !== true) {

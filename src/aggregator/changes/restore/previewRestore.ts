@@ -1,4 +1,5 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { RestorePreview, RestorePreviewRequest } from '../../../contract/operate/restore.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -34,7 +35,7 @@ export async function previewRestore(
   if (request.overwrite === true && original?.node == null)
     throw new ChangeRejectedError(
       409,
-      'guest_gone',
+      reasonCodes.guestDeleted,
       changeServiceMessages.guestNoLongerExists({ vmid: owner, cluster: key }),
     );
   const nodesWithAccess = locations.map(({ node }) => node).sort();

@@ -30,7 +30,7 @@ export interface TaskCandidates {
 }
 
 /** How far a node's clock may have been adjusted since the call. */
-const clockToleranceS = 30;
+const clockToleranceSeconds = 30;
 
 /**
  * Finds the tasks that an unconfirmed call may have started. A task is never a candidate if it belongs to another Proxmox user or
@@ -42,9 +42,10 @@ export async function findTaskCandidates(
   { cluster, clock, isClaimed }: TaskSearch,
 ): Promise<TaskCandidates> {
   const { api, users } = cluster;
-  const nodeTimeS = await readPastNodeTime(api, query.node, 0);
-  const ageS = (clock.now() - sentMs) / 1000;
-  const sentAtS = nodeTimeS === null || ageS < -1 ? null : Math.floor(nodeTimeS - ageS);
+  const nodeTimeSeconds = await readPastNodeTime(api, query.node, 0);
+  const ageSeconds = (clock.now() - sentMs) / 1000;
+  const sentAtSeconds =
+    nodeTimeSeconds === null || ageSeconds < -1 ? null : Math.floor(nodeTimeSeconds - ageSeconds);
   const filterUnclaimed = async (tasks: readonly ListedTask[]): Promise<ListedTask[]> => {
     const found: ListedTask[] = [];
     for (const task of tasks)
@@ -53,21 +54,25 @@ export async function findTaskCandidates(
   };
   const listed = await listRecentTasks(api, query);
   const recent = await filterUnclaimed(
-    listed.filter(({ upid, startS, endS }) => {
+    listed.filter(({ upid, startSeconds, endSeconds }) => {
       // The list from before the call is exact, and does not depend on any clock.
       if (earlierTasks !== null) return !earlierTasks.includes(upid);
-      return sentAtS === null ? endS === null : startS === null || startS >= sentAtS - clockToleranceS;
+      return sentAtSeconds === null
+        ? endSeconds === null
+        : startSeconds === null || startSeconds >= sentAtSeconds - clockToleranceSeconds;
     }),
   );
-  if (sentAtS === null)
+  if (sentAtSeconds === null)
     return {
       upids: recent.map(({ upid }) => upid),
       uncertainty: taskRunnerMessages.clocksNotComparable({ node: query.node }),
     };
-  const candidates = recent.filter(({ endS }) => earlierTasks !== null || endS === null || endS >= sentAtS);
+  const candidates = recent.filter(
+    ({ endSeconds }) => earlierTasks !== null || endSeconds === null || endSeconds >= sentAtSeconds,
+  );
   if (candidates.length === 0) {
-    const isUnlisted = ({ upid, startS }: ListedTask): boolean =>
-      (startS ?? 0) >= sentAtS && !listed.some((task) => task.upid === upid);
+    const isUnlisted = ({ upid, startSeconds }: ListedTask): boolean =>
+      (startSeconds ?? 0) >= sentAtSeconds && !listed.some((task) => task.upid === upid);
     candidates.push(...(await filterUnclaimed((await listLoggedTasks(api, query)).filter(isUnlisted))));
   }
   return {

@@ -24,20 +24,23 @@ export const haWorkerTaskTypes = [...startTaskTypes, ...stopTaskTypes, ...migrat
  * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never
  * reports the cause of a failure. Rejects with `HttpFailure` if the tasks cannot be read.
  *
- * @param sent the time since the operation was sent. `elapsedS` is read after the node's clock, so that a slow response
+ * @param sent the time since the operation was sent. `elapsedSeconds` is read after the node's clock, so that a slow response
  * does not move the cutoff past the task's start.
  */
 export async function findFailedHaTask(
   api: ClusterApi,
   { node, vmid }: { readonly node: string; readonly vmid: number },
   types: readonly string[],
-  sent: { readonly elapsedS: number },
+  sent: { readonly elapsedSeconds: number },
 ): Promise<OperationFailure | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
-  if (task === undefined || task.endS === null) return null;
-  const nodeTimeS = await readPastNodeTime(api, node, 0);
+  if (task === undefined || task.endSeconds === null) return null;
+  const nodeTimeSeconds = await readPastNodeTime(api, node, 0);
   // Nodes report whole seconds.
-  if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.elapsedS - 1))
+  if (
+    nodeTimeSeconds === null ||
+    (task.startSeconds ?? nodeTimeSeconds) < Math.floor(nodeTimeSeconds - sent.elapsedSeconds - 1)
+  )
     return null;
   const result = await readTaskResult(api, task.upid);
   return result === null || result.state === 'ok'

@@ -18,9 +18,9 @@ export interface TaskQuery {
 /** A task as a node lists it. Times are by the node's clock, in seconds. */
 export interface ListedTask {
   readonly upid: string;
-  readonly startS: number | null;
+  readonly startSeconds: number | null;
   /** `null` while it is running. */
-  readonly endS: number | null;
+  readonly endSeconds: number | null;
 }
 
 /** Lists the running and the most recent tasks, newest first. Rejects with `HttpFailure`. */
@@ -30,7 +30,7 @@ export function listRecentTasks(api: ClusterApi, query: TaskQuery): Promise<List
 
 /** Lists the running tasks, newest first. Rejects with `HttpFailure`. */
 export async function listRunningTasks(api: ClusterApi, query: TaskQuery): Promise<ListedTask[]> {
-  return (await list(api, query, 'source=active')).filter(({ endS }) => endS === null);
+  return (await list(api, query, 'source=active')).filter(({ endSeconds }) => endSeconds === null);
 }
 
 async function list(
@@ -43,8 +43,8 @@ async function list(
     throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidTaskList());
   return parsePveRows(pveTaskRow, data)
     .rows.filter(({ type }) => types.includes(type))
-    .map(({ upid, starttime, endtime }) => ({ upid, startS: starttime, endS: endtime }))
-    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0));
+    .map(({ upid, starttime, endtime }) => ({ upid, startSeconds: starttime, endSeconds: endtime }))
+    .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0));
 }
 
 const logRow = z.object({ msg: pveText });
@@ -65,8 +65,8 @@ export async function listLoggedTasks(api: ClusterApi, query: TaskQuery): Promis
   return parsePveRows(logRow, Array.isArray(data) ? data : []).rows.flatMap(({ msg }) => {
     const upid = /^starting task (UPID:\S+)$/.exec(msg ?? '')?.[1];
     if (upid === undefined) return [];
-    const { node, id, type, startS } = parseUpid(upid);
+    const { node, id, type, startSeconds } = parseUpid(upid);
     const matches = node === query.node && id === String(query.vmid) && query.types.includes(type);
-    return matches ? [{ upid, startS, endS: null }] : [];
+    return matches ? [{ upid, startSeconds, endSeconds: null }] : [];
   });
 }

@@ -2,7 +2,7 @@
 export interface Upid {
   readonly node: string;
   /** The start time by the node's clock, in seconds since the epoch. */
-  readonly startS: number;
+  readonly startSeconds: number;
   readonly type: string;
   /** The VMID, for tasks of a guest. */
   readonly id: string;
@@ -19,7 +19,7 @@ export function nodeOfUpid(upid: unknown): string | null {
 /** Splits a task id. Missing parts are empty. */
 export function parseUpid(upid: string): Upid {
   const [, node = '', , , start = '', type = '', id = '', user = ''] = upid.split(':');
-  return { node, startS: Number.parseInt(start, 16), type, id, user };
+  return { node, startSeconds: Number.parseInt(start, 16), type, id, user };
 }
 
 /** Returns the API path of a task. */

@@ -70,7 +70,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     ...enteredEndpoint,
     fingerprint: null,
     caFile: null,
-    clusterCa: addresses.authority?.pem ?? null,
+    clusterCa: addresses.ca?.pem ?? null,
   };
   const isSameCluster = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
     const { error, clusterName } = await probeEndpoint(endpoint, callDeadlineMs);
@@ -146,13 +146,13 @@ async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<
   const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
   if (
     !nodes.some(
-      ({ answered, address }) =>
+      ({ isResponding: answered, address }) =>
         answered && resolved.some((resolvedAddress) => resolvedAddress.address === address),
     )
   )
     return [];
   const port = /:\d+$/.exec(url)?.[0] ?? '';
-  return nodes.flatMap(({ answered, address, names: [host = address] }) =>
+  return nodes.flatMap(({ isResponding: answered, address, names: [host = address] }) =>
     answered || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
   );
 }

@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import { type Route, routePath } from '../../../contract/routes.ts';
+import { parseWire } from '../../../contract/wireNames.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { type ServerConnection, ServerUnreachableError } from '../serverConnection.ts';
@@ -48,7 +49,7 @@ export function createRollingApi(connection: ServerConnection): RollingApi {
         isMissingRoute ? messages.notSupported({ server }) : connection.rejectionText(reply),
       );
     }
-    const parsed = route.reply.safeParse(json);
+    const parsed = parseWire(route.reply, json);
     if (!parsed.success) throw new CommandError(serverConnectionMessages.invalidReply({ server }));
     return parsed.data;
   };

@@ -97,7 +97,7 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
  * alarms are raised only after a grace period.
  */
 function errorOf(
-  { freshness, sections, quorum, missingRights }: Cluster,
+  { freshness, sections, quorum, missingReadPrivileges }: Cluster,
   alarms: readonly FleetAlarm[],
 ): string | null {
   const failure = freshness.error ?? Object.values(sections).find(({ state }) => state === 'failed')?.error;
@@ -109,7 +109,7 @@ function errorOf(
   )
     return statusMessages.notLoaded();
   if (quorum.state === 'unknown') return statusMessages.quorumUnknown();
-  const missingGuestPrivilege = missingRights?.find(
+  const missingGuestPrivilege = missingReadPrivileges?.find(
     ({ part, extent }) => part === 'guests' && extent === 'all',
   );
   return missingGuestPrivilege === undefined ? null : statusMessages.guestsHidden(missingGuestPrivilege);
@@ -117,5 +117,5 @@ function errorOf(
 
 /** Whether an alarm only says that a cluster has not been read completely since polling started. */
 export function isDataPendingAlarm({ kind }: FleetAlarm): boolean {
-  return kind === 'notRead';
+  return kind === 'dataPending';
 }

@@ -2,6 +2,7 @@ import type * as z from 'zod';
 import { delay, systemClock } from '../../../base/clock.ts';
 import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
+import { parseWire } from '../../../contract/wireNames.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { ServerConnection, type ServerOptions } from '../serverConnection.ts';
@@ -25,7 +26,7 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
     if (reply.status === 404) throw new CommandError(statusMessages.notSupported({ server }));
     if (reply.status !== 200) throw new CommandError(connection.rejectionText(reply));
     const rows = isJsonObject(reply.json) ? reply.json[list] : null;
-    const { data } = route.reply.safeParse(reply.json);
+    const { data } = parseWire(route.reply, reply.json);
     if (data === undefined || !Array.isArray(rows) || rows.length !== data[list].length)
       throw new CommandError(serverConnectionMessages.invalidReply({ server }));
     return data;

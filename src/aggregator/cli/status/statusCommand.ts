@@ -24,7 +24,7 @@ interface StatusOptions extends ServerOptions {
   readonly timeout?: string;
 }
 
-const defaultTimeoutS = 30;
+const defaultTimeoutSeconds = 30;
 
 /** Runs `aggregator status …`. Every failure, even a wrong argument, is reported as UNKNOWN on standard output. */
 export async function runStatusCommand(args: readonly string[]): Promise<number> {
@@ -45,14 +45,14 @@ function parseStatusOptions(args: readonly string[]): StatusOptions | null {
     .usage('(--url URL | --config FILE) [options]')
     .option('--config <FILE>', statusMessages.configOption())
     .option('--cluster <NAME>', statusMessages.clusterOption(), collect)
-    .option('--timeout <SECONDS>', statusMessages.timeoutOption({ seconds: defaultTimeoutS }))
+    .option('--timeout <SECONDS>', statusMessages.timeoutOption({ seconds: defaultTimeoutSeconds }))
     .option('--json', cliHelpMessages.json())
     .addHelpText('after', `\n${statusMessages.exitCodes()}`);
   return parseOptions<StatusOptions>(command, args);
 }
 
 async function readWithTimeout(options: StatusOptions): Promise<FleetData> {
-  const { timeout = String(defaultTimeoutS) } = options;
+  const { timeout = String(defaultTimeoutSeconds) } = options;
   const seconds = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
   if (seconds < 1) throw new UsageError(cliMessages.invalidTimeout());
   let timer: NodeJS.Timeout | undefined;

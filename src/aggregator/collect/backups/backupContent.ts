@@ -126,9 +126,11 @@ export class BackupContent {
   selectNodes({ nodes, storages }: FleetRecords): void {
     const online = new Set(nodes.flatMap(({ name, online: isOnline }) => (isOnline === true ? [name] : [])));
     const keys = new Map<string, (string | null)[]>();
-    for (const { name, content, nodes: candidates, silentNodes } of storages) {
+    for (const { name, content, nodes: candidates, unresponsiveNodes } of storages) {
       if (!content.includes('backup')) continue;
-      const node = candidates.find((candidate) => online.has(candidate) && !silentNodes.includes(candidate));
+      const node = candidates.find(
+        (candidate) => online.has(candidate) && !unresponsiveNodes.includes(candidate),
+      );
       keys.set(name, [...(keys.get(name) ?? []), node === undefined ? null : `${node}/${name}`]);
     }
     this.#keys = keys;

@@ -46,7 +46,7 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
     };
     const failed = hasFailed ? failedGuests(index, run) : null;
     if (failed === null) {
-      if (!isSuperseded(index, run)) failures.push({ ...failure, guests: null, mayBeFewer: false });
+      if (!isSuperseded(index, run)) failures.push({ ...failure, guests: null, isUpperBound: false });
       continue;
     }
     const guests = failed.filter(
@@ -55,8 +55,9 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
         !isResolved(index, run, guest.vmid),
     );
     for (const guest of guests) reported.set(guest.vmid, [...(reported.get(guest.vmid) ?? []), storage]);
-    const mayBeFewer = vmid === null && !log?.command && guests.some((guest) => !log?.failed.has(guest.vmid));
-    if (guests.length > 0) failures.push({ ...failure, guests, mayBeFewer });
+    const isUpperBound =
+      vmid === null && !log?.command && guests.some((guest) => !log?.failed.has(guest.vmid));
+    if (guests.length > 0) failures.push({ ...failure, guests, isUpperBound });
   }
   return failures.reverse();
 }

@@ -298,7 +298,7 @@ export class BackupTracker implements Disposable {
       history: this.#history,
       jobs: this.#jobs.value(clusterKey),
       guests,
-      hasAllGuests: clusters[0]?.missingRights?.some(({ part }) => part === 'guests') !== true,
+      hasAllGuests: clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'guests') !== true,
       timeZoneOf: (node) => this.#nodeClocks.value(node)?.timeZone ?? null,
       nowMs: this.#options.clock.now(),
     });
@@ -367,7 +367,7 @@ export class BackupTracker implements Disposable {
 function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
   const settings = ({ clusters: [cluster], nodes }: FleetRecords): unknown => [
     cluster?.thresholds.backupAgeHours,
-    cluster?.missingRights,
+    cluster?.missingReadPrivileges,
     // Proxmox lists the nodes in random order.
     nodes.flatMap(({ name, online }) => (online === true ? [name] : [])).sort(),
   ];

@@ -85,7 +85,7 @@ export class CephPoller implements Disposable {
     this.#isNeeded =
       this.#shouldPollWithoutStorage ||
       cephStorages.size > 0 ||
-      cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
+      cluster?.missingReadPrivileges?.some(({ part }) => part === 'storages') === true;
     if (!this.#isNeeded && !wasNeeded) return;
     const online = nodes
       .filter((node) => node.online === true)

@@ -41,7 +41,7 @@ const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
   timeout: 15_000,
   error: 30_000,
   forbidden: 3 * minuteMs,
-  notOffered: 5 * minuteMs,
+  unsupported: 5 * minuteMs,
   notInstalled: 10 * minuteMs,
 };
 

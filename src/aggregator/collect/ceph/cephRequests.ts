@@ -93,7 +93,7 @@ export class CephRequests {
         continue;
       }
       this.#failing.add(`${prefix}/${name}`);
-      if (result.kind === 'notOffered') {
+      if (result.kind === 'unsupported') {
         unsupported = result;
         continue;
       }
@@ -115,7 +115,7 @@ function classify(thrown: unknown): CephFailure {
   const { code, httpStatus } = thrown;
   const error = plainText(thrown.message, 300);
   if (code === 'forbidden' || code === 'timeout') return { kind: code, error };
-  if (httpStatus === 501) return { kind: 'notOffered', error };
+  if (httpStatus === 501) return { kind: 'unsupported', error };
   if (isCephNotInstalled(error)) return { kind: 'notInstalled', error };
   if (connectionCodes.has(code)) return { kind: 'connection', error };
   return { kind: timeoutPattern.test(error) ? 'timeout' : 'error', error };

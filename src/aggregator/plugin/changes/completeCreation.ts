@@ -1,4 +1,5 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
 import { mbToGib } from '../../changes/normalizeNetBoxDiff.ts';
@@ -72,7 +73,11 @@ function buildDiskFields(
   }
   const invalidDiskNames = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
   if (isClone && invalidDiskNames.length > 0 && second !== undefined)
-    throw new ChangeRejectedError(422, 'disk_unclear', branchChangeMessages.cloneDiskNames({ vm: vm.name }));
+    throw new ChangeRejectedError(
+      422,
+      reasonCodes.diskAmbiguous,
+      branchChangeMessages.cloneDiskNames({ vm: vm.name }),
+    );
   if (invalidDiskNames.length > 0)
     warnings.push(branchChangeMessages.renameDisks({ disks: invalidDiskNames.join(', ') }));
   if (isClone && invalidDiskNames.length > 0) return { disk_gb: first.size };

@@ -1,5 +1,6 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/notes.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
@@ -88,7 +89,7 @@ function changedDisk(
   if (key === undefined)
     throw new ChangeRejectedError(
       422,
-      'disk_unclear',
+      reasonCodes.diskAmbiguous,
       branchChangeMessages.diskNotFound({
         disk: name,
         vm: vm.name,

@@ -71,7 +71,7 @@ export const stopGuests: Step = async (context) => {
   const message = messages.shuttingDown.message(guestParams(guest));
   return startOperation(
     context,
-    { verb: 'shutdown', vmid: guest.vmid },
+    { operation: 'shutdown', vmid: guest.vmid },
     message,
     trackGuestOperation(guest, 'evacuating'),
   );
@@ -97,7 +97,7 @@ export const returnGuests: Step = async (context) => {
   if (location === node.name)
     return startOperation(
       context,
-      { verb: 'start', vmid: guest.vmid },
+      { operation: 'start', vmid: guest.vmid },
       messages.starting.message(params),
       trackGuestOperation(guest, 'returning'),
     );
@@ -216,7 +216,7 @@ function migrate(
   const message = messages.migrating.message({ ...guestParams(guest), node: target });
   return startOperation(
     context,
-    { verb: 'migrate', vmid: guest.vmid, options: { target } },
+    { operation: 'migrate', vmid: guest.vmid, options: { target } },
     message,
     trackGuestOperation(guest, state),
   );

@@ -116,7 +116,7 @@ export const reboot: Step = async (context) => {
     return { kind: 'pause', message: message.message(params) };
   }
   if (isRebooted === null) return waitFor(gateMessages.nodeOffline.message(params));
-  const uptimeS = await readUptime(cluster.api, node.name);
+  const uptimeSeconds = await readUptime(cluster.api, node.name);
   const blocker = await findRebootBlocker(context);
   if (blocker !== null) return blocker;
   if (node.reboot?.status === 'overdue')
@@ -126,10 +126,10 @@ export const reboot: Step = async (context) => {
     };
   return startOperation(
     context,
-    { verb: 'reboot_node', node: node.name },
+    { operation: 'reboot_node', node: node.name },
     messages.rebooting.message(params),
     () => {
-      node.reboot = { requestedMs: cluster.clock.now(), uptimeS, status: 'requested' };
+      node.reboot = { requestedMs: cluster.clock.now(), uptimeSeconds, status: 'requested' };
     },
   );
 };

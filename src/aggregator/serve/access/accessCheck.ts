@@ -45,20 +45,20 @@ export class AccessCheck {
     const client = clientGroup(address);
     const key = presented === undefined || presented === '' ? null : presented;
     const identity = key === null ? null : await this.#keys.verify(key, isWrite);
-    const waitS = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
-    if (waitS !== null) {
-      throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitS} s.`, {
-        'retry-after': String(waitS),
+    const waitSeconds = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
+    if (waitSeconds !== null) {
+      throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitSeconds} s.`, {
+        'retry-after': String(waitSeconds),
       });
     }
     if (identity !== null) {
       this.#lockout.recordSuccess(client);
       return identity;
     }
-    const lockoutS = this.#lockout.remainingLockoutS(client);
-    if (lockoutS !== null) {
-      throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockoutS} s.`, {
-        'retry-after': String(lockoutS),
+    const lockoutSeconds = this.#lockout.remainingLockoutSeconds(client);
+    if (lockoutSeconds !== null) {
+      throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockoutSeconds} s.`, {
+        'retry-after': String(lockoutSeconds),
       });
     }
     if (!this.#keys.isConfigured) {

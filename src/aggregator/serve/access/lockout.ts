@@ -17,7 +17,7 @@ export class Lockout {
   }
 
   /** Returns the remaining lockout in whole seconds, or `null` if the client is not locked out. */
-  remainingLockoutS(address: string): number | null {
+  remainingLockoutSeconds(address: string): number | null {
     const failures = this.#current(address);
     if (failures === undefined || failures.count < threshold) return null;
     return Math.max(1, Math.ceil((failures.firstMs + windowMs - this.#clock.monotonicMs()) / 1000));
@@ -37,7 +37,7 @@ export class Lockout {
 
   /** A valid key resets the count but not an active lockout, which other clients at the same address may have caused. */
   recordSuccess(address: string): void {
-    if (this.remainingLockoutS(address) === null) this.#failures.delete(address);
+    if (this.remainingLockoutSeconds(address) === null) this.#failures.delete(address);
   }
 
   #current(address: string): { count: number; readonly firstMs: number } | undefined {

@@ -2,8 +2,10 @@ import { emptyRecords, type FleetRecords, type FleetSnapshot } from '../../../co
 import {
   type FleetStreamEventName,
   type FleetStreamEvents,
+  fleetStreamSchemas,
   formatEventId,
 } from '../../../contract/stream.ts';
+import { toWire } from '../../../contract/wireNames.ts';
 import { serializeSnapshot } from '../serializeSnapshot.ts';
 
 /** Encodes the server-sent events of the fleet stream. */
@@ -14,7 +16,9 @@ export function eventFrame<Name extends FleetStreamEventName>(
   data: FleetStreamEvents[Name],
 ): Buffer {
   // Serialized JSON contains no line breaks, so one data line is enough.
-  return Buffer.from(`${eventHeader(name, data)}${JSON.stringify(data)}\n\n`);
+  return Buffer.from(
+    `${eventHeader(name, data)}${JSON.stringify(toWire(fleetStreamSchemas[name], data))}\n\n`,
+  );
 }
 
 /** Yields the `snapshot` event in chunks. Nothing else may be written between them. */

@@ -51,10 +51,10 @@ export const snapshot = declareGuestOperation({
   call: {
     path: '{guest}/snapshot',
     parameters: ['snapname', 'description', 'vmstate'],
-    buildParams: ({ name, description, with_memory: withMemory }, { status }) => ({
+    buildParams: ({ name, description, with_memory: includesMemory }, { status }) => ({
       snapname: name,
       ...(description === undefined || description === '' ? {} : { description }),
-      ...(withMemory === true && status !== 'stopped' ? { vmstate: 1 } : {}),
+      ...(includesMemory === true && status !== 'stopped' ? { vmstate: 1 } : {}),
     }),
     taskTypes: ['qmsnapshot', 'vzsnapshot'],
   },

@@ -118,8 +118,7 @@ async function promptToTrustAuthority(
   { key, name, endpoints, addresses }: ProbedCluster,
 ): Promise<ConnectionSetting | null | 'certificate'> {
   const target = setting.clusters.find((cluster) => cluster.name === key);
-  if (target === undefined || addresses?.authority == null || !hasCaSignedNodes(addresses))
-    return 'certificate';
+  if (target === undefined || addresses?.ca == null || !hasCaSignedNodes(addresses)) return 'certificate';
   const isSigned = addresses.nodes.some(
     (node) => node.signedByCluster === true && node.fingerprint256 === certificate.fingerprint256,
   );
@@ -142,12 +141,12 @@ async function promptToTrustAuthority(
   );
   if (typeof answer !== 'object') return null;
   if (answer.value === 'certificate') return 'certificate';
-  if (!(await confirmAuthority(addresses.authority, name))) return null;
+  if (!(await confirmAuthority(addresses.ca, name))) return null;
   const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
   const enteredNodes = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
     ({ isUserEntered }) => isUserEntered,
   );
-  trustAuthority(trusted, enteredNodes, addresses.authority.pem);
+  trustAuthority(trusted, enteredNodes, addresses.ca.pem);
   return {
     ...setting,
     clusters: setting.clusters.map((cluster) =>

@@ -1,6 +1,7 @@
 import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
+import { parseWire, wireName } from '../../../contract/wireNames.ts';
 import { showInfo, withProgressNotification } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
@@ -11,28 +12,29 @@ import { demoConnectionId, postToSimulator, querySimulator } from './simulatorAd
 
 /** The Run Scenario and Simulate Failure commands of the demo. */
 
-/**
- * The scenario status. `playing` is the current scenario, `isOver` means finished, and `said` is its narration so far.
- */
+/** The available scenarios, and the current or most recent one with its narration so far. */
 const scenarioStatusSchema = z.object({
   scenarios: z.array(
     z.object({ id: z.string(), title: z.string(), description: z.string(), clusters: z.array(z.string()) }),
   ),
-  playing: z
-    .object({
-      id: z.string(),
-      cluster: z.string(),
-      isOver: z.boolean(),
-      said: z.array(z.object({ atMs: z.number(), text: z.string() })),
-    })
-    .nullable(),
+  scenario: wireName(
+    'playing',
+    z
+      .object({
+        id: z.string(),
+        cluster: z.string(),
+        isFinished: wireName('isOver', z.boolean()),
+        messages: wireName('said', z.array(z.object({ atMs: z.number(), text: z.string() }))),
+      })
+      .nullable(),
+  ),
 });
 type ScenarioStatus = z.infer<typeof scenarioStatusSchema>;
 
 const pollIntervalMs = 1_000;
 
 async function readStatus(services: Services, connectionId: string): Promise<ScenarioStatus> {
-  const parsed = scenarioStatusSchema.safeParse(await querySimulator(services, connectionId, '/scenario'));
+  const parsed = parseWire(scenarioStatusSchema, await querySimulator(services, connectionId, '/scenario'));
   if (!parsed.success) throw new UserFacingError(demoCommandMessages.unexpectedResponse());
   return parsed.data;
 }
@@ -43,8 +45,8 @@ async function readStatus(services: Services, connectionId: string): Promise<Sce
  */
 export async function simulateFailure(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
-  const { scenarios, playing } = await readStatus(services, connectionId);
-  if (playing?.isOver === false) {
+  const { scenarios, scenario } = await readStatus(services, connectionId);
+  if (scenario?.isFinished === false) {
     void showInfo(demoCommandMessages.scenarioRunning());
     return;
   }
@@ -53,11 +55,11 @@ export async function simulateFailure(services: Services): Promise<void> {
     ...(services.registry.active.get(connectionId)?.connection.store.list('nodes').values() ?? []),
   ];
   const sizeOf = (key: string): number => nodes.filter((node) => node.cluster === key).length;
-  const candidates = scenarios.find((scenario) => scenario.id === id)?.clusters ?? [];
+  const candidates = scenarios.find((candidate) => candidate.id === id)?.clusters ?? [];
   const [cluster] = candidates.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   if (cluster === undefined) throw new UserFacingError(demoCommandMessages.noClusterForScenario());
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
-  const started = (await readStatus(services, connectionId)).playing;
+  const started = (await readStatus(services, connectionId)).scenario;
   if (started === null) return;
   // The narration lasts for minutes, and the page that ran this command must not wait for it.
   showScenarioProgress(services, connectionId, started).catch((error: unknown) =>
@@ -69,8 +71,8 @@ export async function simulateFailure(services: Services): Promise<void> {
 export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
   const read = () => readStatus(services, connectionId);
-  const { scenarios, playing: scenario } = await read();
-  if (scenario?.isOver === false) {
+  const { scenarios, scenario } = await read();
+  if (scenario?.isFinished === false) {
     await showScenarioProgress(services, connectionId, scenario);
     return;
   }
@@ -88,7 +90,7 @@ export async function runScenario(services: Services): Promise<void> {
       : await pickDemoCluster(services, connectionId, clusters, demoCommandMessages.selectCluster());
   if (cluster === undefined) return;
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
-  const started = (await read()).playing;
+  const started = (await read()).scenario;
   if (started !== null) await showScenarioProgress(services, connectionId, started);
 }
 
@@ -96,15 +98,15 @@ export async function runScenario(services: Services): Promise<void> {
 async function showScenarioProgress(
   services: Services,
   connectionId: string,
-  first: NonNullable<ScenarioStatus['playing']>,
+  first: NonNullable<ScenarioStatus['scenario']>,
 ): Promise<void> {
   await withProgressNotification(
     demoCommandMessages.scenarioProgress({
       cluster: plainText(demoClusterName(services, connectionId, first.cluster), 60),
     }),
     async (report, cancellation) => {
-      for (let current: ScenarioStatus['playing'] = first; current !== null && !current.isOver; ) {
-        const message = current.said.at(-1)?.text;
+      for (let current: ScenarioStatus['scenario'] = first; current !== null && !current.isFinished; ) {
+        const message = current.messages.at(-1)?.text;
         if (message !== undefined) report(plainText(message, 200));
         await waitForNextPoll(cancellation);
         if (!services.registry.active.has(connectionId)) return;
@@ -113,7 +115,7 @@ async function showScenarioProgress(
           return;
         }
         current = await readStatus(services, connectionId).then(
-          ({ playing }) => playing,
+          ({ scenario }) => scenario,
           (error: unknown) => {
             // Removing the demo ends its scenario, which is not an error.
             if (services.registry.active.has(connectionId)) throw error;

@@ -67,14 +67,14 @@ export async function adoptInNetBox(
   const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
   const { snapshot, report, subjects } = chosen;
-  const selected = report.questions.filter(
+  const selected = report.possibleMatches.filter(
     ({ subject }) => subjects.length === 0 || subjects.includes(subject),
   );
   // Add the dependencies of the selected objects, transitively, because they must be adopted too.
   const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
   for (const name of needed)
-    needed.add(report.questions.find((possibleMatch) => possibleMatch.name === name)?.after);
-  const possibleMatches = report.questions.filter(({ name }) => needed.has(name));
+    needed.add(report.possibleMatches.find((possibleMatch) => possibleMatch.name === name)?.after);
+  const possibleMatches = report.possibleMatches.filter(({ name }) => needed.has(name));
   const [first, ...others] = possibleMatches;
   if (first === undefined)
     throw new UserFacingError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
@@ -110,7 +110,7 @@ export async function cleanUpNetBox(views: NetBoxViews, argument: unknown): Prom
   const chosen = await chooseReport(views, argument);
   if (chosen === undefined) return;
   const { snapshot, report } = chosen;
-  const { gone: orphans, sweepCode } = report;
+  const { orphans, sweepCode } = report;
   if (sweepCode === null)
     throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
   const unmarked = orphans.filter(({ isMarked }) => !isMarked);

@@ -101,7 +101,7 @@ async function promptForSteps(
   const isHa = isHaOperation(operation);
   const { active, connection } = access;
   const { title, warning } = operationLabels[operation];
-  const subjects = guests.map(({ vmid, name }) => ({ verb: operation, vmid, name }));
+  const subjects = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa
     ? haOptionPrompts(model, clusterId)[operation]
     : createOptionsPrompt(operation);
@@ -111,7 +111,7 @@ async function promptForSteps(
   if (options === undefined) return null;
   const isUnconfirmedBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
-    ? haImpact(model, clusterId, { verb: operation, guests, options }, systemClock.now())
+    ? haImpact(model, clusterId, { operation, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
       operation === 'migrate'
       ? { downtime: migrationDowntime('migrate_with_ha', guests) }

@@ -227,7 +227,7 @@ async function checkPreconditions(
 ): Promise<boolean> {
   const { title } = operationLabels[operation];
   const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
-  if (access !== null) await preflightSteps(access, title, [{ verb: operation, name: 'unnamed' }]);
+  if (access !== null) await preflightSteps(access, title, [{ operation, name: 'unnamed' }]);
   return access !== null;
 }
 
@@ -289,7 +289,7 @@ async function confirmAndSend(
   await startAndTrackRun(views, {
     connection: access.connection,
     cluster: access.cluster,
-    steps: [{ verb: operation, name, options }],
+    steps: [{ operation, name, options }],
     progressTitle,
     targetLabel: target,
     isCancellable: false,

@@ -47,14 +47,14 @@ export async function runHaStackOperation(
   if (clusterId === undefined || entry === undefined) return;
   const name = plainText(clusterDisplayName(model, entry), 60);
   const { fencing } = entry.record;
-  if (fencing.state === 'notOffered')
+  if (fencing.state === 'unsupported')
     throw new UserFacingError(haCommandMessages.disarmUnsupported({ cluster: name }));
   const access = await checkClusterAccess(views, clusterId, title, 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
   let options = {};
   if (operation === 'disarm_ha') {
-    await preflightSteps(access, title, [{ verb: operation }]);
+    await preflightSteps(access, title, [{ operation }]);
     const modes = Object.entries(disarmModes);
     const chosen = await confirmOnCluster(
       views,
@@ -69,7 +69,7 @@ export async function runHaStackOperation(
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: [{ verb: operation, options }],
+    steps: [{ operation, options }],
     progressTitle,
     targetLabel: haCommandMessages.stackLabel({ cluster: name }),
     isCancellable: false,

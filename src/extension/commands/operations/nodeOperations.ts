@@ -87,7 +87,7 @@ export async function runNodeOperation(
   );
   const nodes = [...new Set([node, ...others])];
   if (warning !== null) {
-    await preflightSteps(chosen, title, [{ verb: operation, node, options: {} }]);
+    await preflightSteps(chosen, title, [{ operation, node, options: {} }]);
     const effects = nodeShutdownLines(views.services.model, clusterId, node, operation);
     const isConfirmed = await requestConfirmation({
       kind: 'typed',
@@ -101,7 +101,7 @@ export async function runNodeOperation(
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: nodes.map((name) => ({ verb: operation, node: name })),
+    steps: nodes.map((name) => ({ operation, node: name })),
     concurrency: Math.min(nodes.length, maxConcurrentWakeUps),
     progressTitle,
     targetLabel:
@@ -136,7 +136,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),
-    ...(plan.steps.some(({ verb: operation }) => operation === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ action: operation }) => operation === 'maintenance') ? [terminal] : []),
   );
   if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
@@ -196,7 +196,7 @@ async function promptToRetryDrain(
   const choice = await showWarning(
     text,
     retry,
-    ...(plan.steps.some(({ verb: operation }) => operation === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ action: operation }) => operation === 'maintenance') ? [terminal] : []),
     ...(text.length > maxNotificationLength ? [showAll] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);

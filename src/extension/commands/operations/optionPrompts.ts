@@ -156,7 +156,7 @@ async function fetchChoices(
   const texts = Object.entries(values).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
-  const { obstacle: blocker, choices } = await intent.optionChoices(
+  const { unavailableReason: blocker, choices } = await intent.optionChoices(
     guest,
     operation,
     option,

@@ -46,7 +46,7 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
     knownGuests(model, clusterId, connection.id),
   );
   if (allSteps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
-  if (allSteps.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
+  if (allSteps.some(({ operation }) => operation === 'migrate') && isInMaintenance(model, clusterId, node)) {
     const choice = await showModal(
       operationCommandMessages.stillInMaintenance({ node }),
       operationCommandMessages.stillInMaintenanceDetail(),
@@ -91,7 +91,7 @@ async function confirmSteps(
   );
   if (choice !== choose) return choice === confirm ? steps : [];
   const picked = await showMultiQuickPick(
-    steps.map((step) => ({ label: stepLabel(step), description: step.verb, picked: true, step })),
+    steps.map((step) => ({ label: stepLabel(step), description: step.operation, picked: true, step })),
     { title, placeHolder: operationCommandMessages.deselectGuests() },
   );
   if (picked === undefined || picked.length === 0) return [];
@@ -126,7 +126,7 @@ function knownGuests(model: FleetModel, clusterId: string, connectionId: string)
   if (model.staleReason(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
     return null;
   return {
-    asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagSeconds,
+    asOfSeconds: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagSeconds,
     find: (vmid) => model.guest(model.guestId(clusterId, vmid)),
   };
 }

@@ -106,7 +106,7 @@ async function runRestore(
   const start = (): Promise<void> =>
     startAndTrackRun(views, {
       ...target,
-      steps: [{ verb: 'start', vmid, name }],
+      steps: [{ operation: 'start', vmid, name }],
       progressTitle: operationLabels.start.progressTitle,
       isCancellable: false,
     });
@@ -114,7 +114,7 @@ async function runRestore(
     ...target,
     steps: [
       {
-        verb: 'restore',
+        operation: 'restore',
         vmid,
         node,
         options: { ...optionsOf(backup, flags), ...(storage === null ? {} : { storage }) },

@@ -39,7 +39,7 @@ describe('alarm engine', () => {
     setOnline(east, 'n3', false);
     const alarms = await aggregator.read();
     assert.ok(kindsOf(alarms, 'east').includes('nodeLost'));
-    assert.ok(kindsOf(alarms, 'west').includes('noSpare'));
+    assert.ok(kindsOf(alarms, 'west').includes('noFailureTolerance'));
     assert.ok(kindsOf(alarms, 'west').includes('backupFailed'));
   });
 
@@ -49,13 +49,16 @@ describe('alarm engine', () => {
       clock.setTimeout(() => resolve(resources), 2_500),
     );
     const kinds = kindsOf(await aggregator.read(), 'west');
-    assert.deepEqual([kinds.includes('partUnread'), kinds.includes('noSpare')], [false, true]);
+    assert.deepEqual(
+      [kinds.includes('haStatusIncomplete'), kinds.includes('noFailureTolerance')],
+      [false, true],
+    );
   });
 
   it('reports a cluster that has not responded in replies, but not to channels', async () => {
     west.lists['/cluster/status'] = never;
     west.lists['/cluster/ha/status/current'] = never;
-    assert.deepEqual(kindsOf(await aggregator.read(), 'west'), ['notRead']);
+    assert.deepEqual(kindsOf(await aggregator.read(), 'west'), ['dataPending']);
     assert.deepEqual(kindsOf(aggregator.engine.all(), 'west'), []);
     assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'west', kind: 'nodeLost' }), false);
     assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'nodeLost' }), true);
@@ -67,11 +70,11 @@ describe('alarm engine', () => {
     });
     const first = await aggregator.read();
     assert.deepEqual(
-      first.filter(({ kind }) => kind === 'notRead').map(({ cluster, summary }) => [cluster, summary]),
+      first.filter(({ kind }) => kind === 'dataPending').map(({ cluster, summary }) => [cluster, summary]),
       [['west', alarmEngineMessages.backupsNotLoaded()]],
     );
     await clock.advance(10_000);
-    assert.equal(kindsOf(await aggregator.read(), 'west').includes('notRead'), false);
+    assert.equal(kindsOf(await aggregator.read(), 'west').includes('dataPending'), false);
   });
 
   const rbd = {
@@ -94,13 +97,13 @@ describe('alarm engine', () => {
         '/cluster/resources': [...rowsOf(west.lists['/cluster/resources']), rbd],
         [path]: new Promise((resolve) => clock.setTimeout(() => resolve([]), 8_000)),
       });
-      const notRead = async () =>
+      const dataPending = async () =>
         (await aggregator.read()).flatMap((alarm) =>
-          alarm.kind === 'notRead' ? [[alarm.cluster, alarm.summary]] : [],
+          alarm.kind === 'dataPending' ? [[alarm.cluster, alarm.summary]] : [],
         );
-      assert.deepEqual(await notRead(), [['west', summary]]);
+      assert.deepEqual(await dataPending(), [['west', summary]]);
       await clock.advance(10_000);
-      assert.deepEqual(await notRead(), []);
+      assert.deepEqual(await dataPending(), []);
     });
 
   it('does not report old data as a failure when polling resumes', async () => {
@@ -113,7 +116,7 @@ describe('alarm engine', () => {
     const status = east.lists['/cluster/status'];
     east.lists['/cluster/status'] = new Promise((resolve) => clock.setTimeout(() => resolve(status), 400));
     await aggregator.read();
-    assert.ok(seen.has('noSpare'));
+    assert.ok(seen.has('noFailureTolerance'));
     assert.equal(seen.has('unreachable'), false);
   });
 
@@ -174,9 +177,9 @@ describe('alarm engine', () => {
     };
     aggregator.collector.watch();
     await report(92, 92, 92);
-    assert.equal(aggregator.find('storageAway'), undefined);
+    assert.equal(aggregator.find('storageUnavailable'), undefined);
     await report(92, 92, null);
-    const [away, full] = [aggregator.find('storageAway'), aggregator.find('storageFull')];
+    const [away, full] = [aggregator.find('storageUnavailable'), aggregator.find('storageFull')];
     assert.ok(away !== undefined && full !== undefined);
     assert.equal(aggregator.engine.canConfirmEnd(away), false);
     await report(null, null, null);
@@ -217,8 +220,8 @@ describe('alarm engine', () => {
     aggregator.collector.watch();
     await clock.advance(500);
     const lost = { cluster: 'east', kind: 'nodeLost' };
-    assert.equal(aggregator.find('noSpare'), undefined);
-    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'noSpare' }), false);
+    assert.equal(aggregator.find('noFailureTolerance'), undefined);
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'noFailureTolerance' }), false);
     assert.equal(aggregator.engine.canConfirmEnd(lost), true);
     assert.equal(aggregator.engine.canConfirmEnd({ ...lost, sinceMs: clock.now() }), false);
   });
@@ -236,8 +239,8 @@ describe('alarm engine', () => {
     assert.equal(aggregator.find('evaluationFailed')?.cluster, 'east');
     assert.match(aggregator.find('evaluationFailed')?.explanation ?? '', /broken rule/);
     assert.equal(aggregator.find('nodeLost')?.cluster, 'east');
-    assert.equal(aggregator.find('noSpare')?.cluster, 'west');
-    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'ruleBroken' }), false);
+    assert.equal(aggregator.find('noFailureTolerance')?.cluster, 'west');
+    assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'ruleViolated' }), false);
 
     model.findings = findings;
     await clock.advance(6_000);
@@ -250,7 +253,7 @@ describe('alarm engine', () => {
     };
     assert.deepEqual(
       kindsOf(await aggregator.read(), 'east').filter((kind) =>
-        ['evaluationFailed', 'noSpare'].includes(kind),
+        ['evaluationFailed', 'noFailureTolerance'].includes(kind),
       ),
       ['evaluationFailed'],
     );

@@ -129,10 +129,10 @@ describe('alarms in a simulated incident', () => {
     const prediction = messagePattern(quorumAlarmMessages.watchdogReset);
     setIsolated(node, true);
     await cluster.run(30_000);
-    assert.match(explanationOf('splitView'), prediction);
+    assert.match(explanationOf('partitioned'), prediction);
     await cluster.run(35_000);
-    await cluster.run(3 * minute, () => assert.doesNotMatch(explanationOf('splitView'), prediction));
-    assert.notEqual(explanationOf('splitView'), '');
+    await cluster.run(3 * minute, () => assert.doesNotMatch(explanationOf('partitioned'), prediction));
+    assert.notEqual(explanationOf('partitioned'), '');
   });
 
   it('do not end for degraded Ceph while the outage of a node covers it', async () => {
@@ -256,7 +256,7 @@ describe('alarms in a simulated incident', () => {
   });
 
   for (const [path, kind] of [
-    ['/cluster/ha/rules', 'partUnread'],
+    ['/cluster/ha/rules', 'haStatusIncomplete'],
     ['/cluster/tasks', 'tasksUnavailable'],
   ] as const)
     it(`report ${path} once it has failed for a minute`, async () => {
@@ -283,7 +283,7 @@ describe('alarms in a simulated incident', () => {
     const sinceMs = cluster.clock.now();
     setIsolated(node, true);
     await cluster.run(30_000);
-    await cluster.run(10 * minute, () => assert.deepEqual(shown('splitView'), [['critical', nodeGuests]]));
+    await cluster.run(10 * minute, () => assert.deepEqual(shown('partitioned'), [['critical', nodeGuests]]));
     const { events } = await cluster.history.store.page({ sinceMs, kinds: ['node', 'guest'] }, null, 100);
     assert.deepEqual(events.map(({ subject }) => subject).sort(), [
       ...nodeGuests.map((vmid) => `guest:${vmid}`),
@@ -342,7 +342,7 @@ describe('alarms in a simulated incident', () => {
       assert.deepEqual(await kindsDuring(3 * minute), []);
       crash(105);
       await cluster.run(45_000);
-      assert.deepEqual(shown('guestOff'), [['critical', [105]]]);
+      assert.deepEqual(shown('guestStopped'), [['critical', [105]]]);
     });
 
   it('apply new thresholds to alarms and states at once', async () => {

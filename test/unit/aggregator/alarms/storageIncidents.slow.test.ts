@@ -8,7 +8,7 @@ import { measureStorageRequests, withLocalPools } from '../../../support/alarmSi
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 
 const minuteMs = 60_000;
-const dayS = 86_400;
+const daySeconds = 86_400;
 
 describe('storage incidents', () => {
   let cluster: WatchedCluster;
@@ -114,7 +114,7 @@ describe('storage incidents', () => {
   });
 
   it('report a replica that the scheduler no longer syncs', async () => {
-    const lastSync = job.lastSync - 9 * dayS;
+    const lastSync = job.lastSync - 9 * daySeconds;
     Object.assign(job, { isStalled: true, lastSync, lastTry: lastSync });
     assert.deepEqual(await alarmsAfter(5_000), ['replicationStale warning']);
     assert.deepEqual(
@@ -179,7 +179,7 @@ describe('storage incidents', () => {
   });
 
   it('report a backup that hangs', async () => {
-    cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
+    cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * daySeconds * 1000);
     assert.deepEqual(await alarmsAfter(5_000), ['backupStalled warning']);
   });
 

@@ -404,8 +404,8 @@ describe('an apply run', () => {
       const correctClock = clock;
       clock = new FakeClock(correctClock.now() + 40 * 24 * 3_600_000);
       service = startProcess('two');
-      for (const aheadS of [planTtlMs / 1000, -3_600]) {
-        cluster.setNodeClock('pve1', correctClock, aheadS);
+      for (const aheadSeconds of [planTtlMs / 1000, -3_600]) {
+        cluster.setNodeClock('pve1', correctClock, aheadSeconds);
         await rejected(start([create], { planHash }), 409, 'plan_expired');
       }
       cluster.responses.delete('/nodes/pve1/time');

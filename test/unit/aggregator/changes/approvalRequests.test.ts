@@ -476,7 +476,7 @@ describe('deletion requests', () => {
         await service.approvals.request(cluster, mira, newRequest);
         change();
         const compared = await service.approvals.compare(1);
-        assert.deepEqual([compared.live, compared.material], ['changed', true]);
+        assert.deepEqual([compared.liveState, compared.isSignificant], ['changed', true]);
         const rejection = await rejected(service.approvals.approve(1, tom, target), 409, 'guest_changed');
         assert.deepEqual(rejection.extra.changed, parts);
         assert.equal(await stateOf(), 'pending');
@@ -488,7 +488,7 @@ describe('deletion requests', () => {
       await service.approvals.request(cluster, mira, newRequest);
       configure({ description: 'goes on Friday', tags: 'prod;db;proxbox-pending-deletion;friday' });
       const compared = await service.approvals.compare(1);
-      assert.deepEqual([compared.live, compared.material], ['changed', false]);
+      assert.deepEqual([compared.liveState, compared.isSignificant], ['changed', false]);
       assert.equal((await service.approvals.approve(1, tom, target)).state, 'approved');
     });
 

@@ -30,7 +30,7 @@ describe('the side effects of a destroy', () => {
       { id: 'everything', all: 1 },
     ]);
     assert.deepEqual(
-      (await compare()).along?.map(({ message }) => message),
+      (await compare()).sideEffects?.map(({ message }) => message),
       [
         approvalRequestMessages.replicationJobRemoved({ id: '105-0', target: 'pve2' }),
         approvalRequestMessages.backupJobRemoved({ id: 'nightly' }),
@@ -44,7 +44,7 @@ describe('the side effects of a destroy', () => {
       '/cluster/backup',
       new HttpFailure('forbidden', 'pve1', 'Permission check failed', { httpStatus: 403 }),
     );
-    assert.equal((await compare()).along, null);
+    assert.equal((await compare()).sideEffects, null);
   });
 
   describe('on HA rules', () => {
@@ -115,7 +115,7 @@ describe('the side effects of a destroy', () => {
       harness.cluster.set('/nodes/pve1/qemu/105/status/current', failure);
       backups('pve2', 'pbs', [{ volid: 'a', vmid: 105, ctime: 100 }]);
       backups('pve2', 'dumps', []);
-      const { live, last_backup: backup } = await compare();
+      const { liveState: live, last_backup: backup } = await compare();
       assert.deepEqual([live, backup], ['unknown', { state: 'found', at: 100, storage: 'pbs' }]);
       // The unreachable node may have a backup on its own storage.
       backups('pve2', 'pbs', []);

@@ -18,7 +18,7 @@ describe('a drain plan', () => {
     return cluster;
   };
   const operations = (plan: Awaited<ReturnType<typeof planDrain>>) =>
-    plan?.steps.map(({ vmid, verb: operation, target }) => [vmid, operation, target]);
+    plan?.steps.map(({ vmid, action: operation, target }) => [vmid, operation, target]);
 
   it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();

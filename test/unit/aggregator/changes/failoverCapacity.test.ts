@@ -22,7 +22,7 @@ function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = fal
   const node = (name: string, maxCpu: number) =>
     buildNode(name, { maxMemoryBytes: 64 * gib, memoryBytes: usedBytes, maxCpu });
   const state = isStopped ? 'stopped' : 'started';
-  const ties = buildLocalResources({ storages: [], vcpus: 2 });
+  const localResources = buildLocalResources({ storages: [], vcpus: 2 });
   return {
     cluster: buildCluster(),
     nodes: [node('pve1', 32), node('pve2', 8), node('pve3', 8)],
@@ -34,7 +34,7 @@ function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = fal
         node: 'pve1',
         maxMemoryBytes: 20 * gib,
         maxCpu: 2,
-        ties,
+        localResources,
         status: isStopped ? 'stopped' : 'running',
       }),
       buildGuest(102, { node: 'pve2', maxMemoryBytes: 4 * gib, maxCpu: 2, haManaged: 'notManaged' }),

@@ -153,12 +153,12 @@ export class FakeCluster implements IntentCluster {
     return null;
   }
 
-  /** Makes a node report a time that is `aheadS` seconds ahead of the given clock. */
-  setNodeClock(node: string, clock: Clock, aheadS = 0): void {
+  /** Makes a node report a time that is `aheadSeconds` seconds ahead of the given clock. */
+  setNodeClock(node: string, clock: Clock, aheadSeconds = 0): void {
     this.set('/nodes', [{ node, status: 'online' }]);
     this.set(`/nodes/${node}/time`, {
       get time() {
-        return Math.floor(clock.now() / 1000) + aheadS;
+        return Math.floor(clock.now() / 1000) + aheadSeconds;
       },
     });
   }

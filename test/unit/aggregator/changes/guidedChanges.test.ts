@@ -31,10 +31,10 @@ describe('guided changes', () => {
 
     it('puts a node with enough memory first, and an offline node last', async () => {
       assert.deepEqual(
-        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, obstacle }) => [
+        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, unavailableReason }) => [
           value,
           is_doubtful,
-          obstacle !== null,
+          unavailableReason !== null,
         ]),
         [
           ['pve1', false, false],
@@ -47,7 +47,7 @@ describe('guided changes', () => {
     it('moves on to the next VMID if another user takes the lowest one meanwhile', async () => {
       cluster.hidden.add(140);
       const { vmid, nodes } = await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8 }, null);
-      assert.deepEqual([vmid, nodes[0]?.value, nodes[0]?.obstacle], [141, 'pve1', null]);
+      assert.deepEqual([vmid, nodes[0]?.value, nodes[0]?.unavailableReason], [141, 'pve1', null]);
     });
 
     it('passes over a node whose free memory HA needs for a failover', async () => {
@@ -78,7 +78,7 @@ describe('guided changes', () => {
       assert.equal((await suggest({ disk_gb: 80 }))[0]?.storage, 'local-lvm');
       const [best] = await suggest({ disk_gb: 80, storage: 'ceph' });
       assert.match(
-        best?.obstacle ?? '',
+        best?.unavailableReason ?? '',
         messagePattern(planFindingMessages.storageFull, { storage: 'ceph' }),
       );
     });
@@ -92,7 +92,7 @@ describe('guided changes', () => {
     it('rules out a node that lacks the image', async () => {
       const nodes = await suggest({ iso: 'local:iso/debian-13.iso' });
       assert.deepEqual(
-        nodes.filter(({ obstacle }) => obstacle === null).map(({ value }) => value),
+        nodes.filter(({ unavailableReason }) => unavailableReason === null).map(({ value }) => value),
         ['pve1'],
       );
     });
@@ -101,7 +101,7 @@ describe('guided changes', () => {
       cluster.set('/access/permissions', { '/vms': { 'VM.Audit': 1 } });
       const [best] = await suggest({});
       assert.match(
-        best?.obstacle ?? '',
+        best?.unavailableReason ?? '',
         messagePattern(preflightMessages.privilegeMissing, { privileges: 'VM.Allocate' }),
       );
     });

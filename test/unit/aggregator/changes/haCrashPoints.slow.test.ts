@@ -10,8 +10,8 @@ import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const pinned = { type: 'node-affinity', nodes: [{ name: 'pve1' }], resources: ['vm:105'] };
 const steps = [
-  { verb: 'set_ha_state', vmid: 105, options: { state: 'stopped' } },
-  { verb: 'create_ha_rule', name: 'pinned', options: pinned },
+  { operation: 'set_ha_state', vmid: 105, options: { state: 'stopped' } },
+  { operation: 'create_ha_rule', name: 'pinned', options: pinned },
 ] as const;
 
 /** Returns a fake cluster whose HA manager acts on a request after eight seconds. */
@@ -133,7 +133,7 @@ describe('an HA operation whose response is lost', () => {
     await assert.rejects(service.operate.start(cluster, tom, command), { reason: 'permission_missing' });
     assert.equal(await world.store.runs.find('run-1'), null, 'and nothing is kept of it');
     // An actor who may run only some steps gets a failure for each of the others.
-    const steps = [...command.steps, { verb: 'start', vmid: 105 } as const];
+    const steps = [...command.steps, { operation: 'start', vmid: 105 } as const];
     await service.operate.start(cluster, tom, { ...command, steps });
     await clock.advance(10_000);
     assert.deepEqual(

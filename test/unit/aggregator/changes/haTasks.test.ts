@@ -26,7 +26,7 @@ describe('the task that HA started for an operation', () => {
 
   it('is not one that failed shortly before the operation', async () => {
     failedAgo(25);
-    assert.equal(await findFailedHaTask(cluster.api, guest, ['qmigrate'], { elapsedS: 5 }), null);
+    assert.equal(await findFailedHaTask(cluster.api, guest, ['qmigrate'], { elapsedSeconds: 5 }), null);
   });
 
   it('is found even when the node responds slowly', async () => {
@@ -40,7 +40,7 @@ describe('the task that HA started for an operation', () => {
       },
     };
     const sent = {
-      get elapsedS() {
+      get elapsedSeconds() {
         return (clock.now() - sentMs) / 1000;
       },
     };
@@ -50,7 +50,7 @@ describe('the task that HA started for an operation', () => {
   it('is one that failed afterward, even when HA started it late', async () => {
     failedAgo(5);
     assert.match(
-      (await findFailedHaTask(cluster.api, guest, ['qmigrate'], { elapsedS: 35 }))?.message ?? '',
+      (await findFailedHaTask(cluster.api, guest, ['qmigrate'], { elapsedSeconds: 35 }))?.message ?? '',
       /no route to host/,
     );
   });

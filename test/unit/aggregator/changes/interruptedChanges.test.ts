@@ -190,7 +190,7 @@ describe('an operation interrupted by a crash', () => {
     // The task has ended, and the guest is not up yet.
     cluster.set(`${path}/status`, { status: 'stopped', exitstatus: 'OK' });
     const first = startProcess('first', world, killSwitch);
-    const steps = [{ verb: 'start', vmid: 105 }] as const;
+    const steps = [{ operation: 'start', vmid: 105 }] as const;
     await first.operate.start(first.resolveCluster({ cluster: 'lab' }), actorNamed('mira'), {
       ...{ runUuid: 'run-1', steps, concurrency: 1 },
     });

@@ -10,8 +10,8 @@ import { KillSwitch, runKilledScenario, startProcess, type World } from './killa
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const steps = [
-  { verb: 'start', vmid: 105 },
-  { verb: 'shutdown', vmid: 106 },
+  { operation: 'start', vmid: 105 },
+  { operation: 'shutdown', vmid: 106 },
 ] as const;
 const desired = { 105: 'running', 106: 'stopped' } as const;
 
@@ -69,7 +69,7 @@ describe('a process that is killed during guest operations', () => {
           `${where}: an audit log entry is still open`,
         );
         const rows = cluster.responses.get('/cluster/resources') as { vmid?: number; status?: string }[];
-        for (const { vmid, verb: operation } of steps) {
+        for (const { vmid, operation } of steps) {
           const sent = cluster.writes.filter(({ path }) => path.includes(`/qemu/${vmid}/`)).length;
           assert.ok(sent <= 1, `${where}: ${operation} was sent ${sent} times`);
           const item = run?.items.find((item) => item.vmid === vmid);
@@ -97,9 +97,9 @@ describe('a process that is killed during guest operations', () => {
 
 describe('an operation in progress when the aggregator is killed', () => {
   const mira = actorNamed('mira');
-  const revert = { verb: 'revert', vmid: 106, options: { settings: ['cores'] } } as const;
+  const revert = { operation: 'revert', vmid: 106, options: { settings: ['cores'] } } as const;
 
-  const reset = { verb: 'reset', vmid: 106 } as const;
+  const reset = { operation: 'reset', vmid: 106 } as const;
 
   /** Kills the aggregator while it waits for Proxmox's response, and starts another. */
   const killed = async (
@@ -157,15 +157,15 @@ describe('an operation in progress when the aggregator is killed', () => {
   });
 
   it('verifies a revert by the pending changes, unless the guest has since started', async () => {
-    const runScenario = async (uptimeS: number | null) => {
+    const runScenario = async (uptimeSeconds: number | null) => {
       const world = createWorld(new FakeClock());
       const { cluster, clock } = world;
       const waits = [{ key: 'cores', value: 2, pending: 4 }];
       cluster.set('/nodes/pve1/qemu/106/pending', waits);
       const run = await killed(world, revert, 24 * 3600_000);
-      if (uptimeS !== null) {
+      if (uptimeSeconds !== null) {
         cluster.set('/nodes/pve1/qemu/106/pending', [{ key: 'cores', value: 4 }]);
-        cluster.set('/nodes/pve1/qemu/106/status/current', { status: 'running', uptime: uptimeS });
+        cluster.set('/nodes/pve1/qemu/106/status/current', { status: 'running', uptime: uptimeSeconds });
       }
       await clock.advance(1_000);
       return run.after(15 * 60_000);

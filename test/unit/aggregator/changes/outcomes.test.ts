@@ -266,7 +266,7 @@ describe('the outcome of an operation without a response', () => {
   ) => {
     const { cluster, clock, service, store } = new ApprovalHarness();
     cluster.onWrite = () => Promise.reject(lostResponse());
-    const steps = [{ verb: 'start', vmid: 105 }] as const;
+    const steps = [{ operation: 'start', vmid: 105 }] as const;
     await service.operate.start(cluster, actorNamed('mira'), { runUuid: 'r', steps, concurrency: 1 });
     await clock.advance(waitMs);
     then(cluster);

@@ -51,7 +51,7 @@ describe('a container recreated with the same VMID', () => {
 
   it('cannot be approved, and is shown as replaced', async () => {
     recreate();
-    assert.equal((await harness.service.approvals.compare(1)).live, 'replaced');
+    assert.equal((await harness.service.approvals.compare(1)).liveState, 'replaced');
     await assertRejected(harness.service.approvals.approve(1, tom, container), 409, 'guest_replaced');
   });
 

@@ -32,10 +32,10 @@ describe('the result of a rollback', () => {
       target: { name: 's' },
     } as ApprovalRequestRecord;
   };
-  const observed = (sinceFinishedS: number): TaskSuccess => ({
+  const observed = (sinceFinishedSeconds: number): TaskSuccess => ({
     warnings: 0,
-    elapsedS: sinceFinishedS + 5,
-    sinceFinishedS,
+    elapsedSeconds: sinceFinishedSeconds + 5,
+    sinceFinishedSeconds,
   });
 
   it('waits a limited time for the guest to start', async () => {

@@ -32,7 +32,7 @@ describe('side effects in a plan', () => {
       { cloud_init: { user: 'ops' } },
       { nics: [{ macaddr: 'BC:24:11:00:00:06' }] },
     ])
-      assert.deepEqual(await updateVm(105, payload), ['cloud_init_runs_again']);
+      assert.deepEqual(await updateVm(105, payload), ['cloud_init_reruns']);
     assert.deepEqual(await updateVm(105, { name: 'db-01', tags: ['db'], nics: [{ bridge: 'vmbr1' }] }), []);
     assert.deepEqual(await updateVm(106, { name: 'web-02' }), [], 'no cloud-init drive');
   });

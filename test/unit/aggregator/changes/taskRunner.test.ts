@@ -25,10 +25,15 @@ describe('the task runner', () => {
     });
   });
 
-  const addTask = ({ user = 'root@pam', startedAgoS = 0, endedAgoS = 0 } = {}): string => {
-    const nowS = Math.floor(clock.now() / 1000);
+  const addTask = ({ user = 'root@pam', startedAgoSeconds = 0, endedAgoSeconds = 0 } = {}): string => {
+    const nowSeconds = Math.floor(clock.now() / 1000);
     const upid = `UPID:pve1:000${tasks.length}:0002:69200000:qmreset:105:${user}:`;
-    tasks.push({ upid, type: 'qmreset', starttime: nowS - startedAgoS, endtime: nowS - endedAgoS });
+    tasks.push({
+      upid,
+      type: 'qmreset',
+      starttime: nowSeconds - startedAgoSeconds,
+      endtime: nowSeconds - endedAgoSeconds,
+    });
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, {
       status: 'stopped',
       exitstatus: 'OK',
@@ -112,13 +117,13 @@ describe('the task runner', () => {
   });
 
   it('adopts no task after a restart that had ended before the call', async () => {
-    addTask({ startedAgoS: 20, endedAgoS: 10 });
+    addTask({ startedAgoSeconds: 20, endedAgoSeconds: 10 });
     assert.notEqual((await recovered()).state, 'ok');
     assert.equal(claimed.size, 0);
   });
 
   it('reports after a restart that there is no task when there are only old ones', async () => {
-    addTask({ startedAgoS: 300, endedAgoS: 290 });
+    addTask({ startedAgoSeconds: 300, endedAgoSeconds: 290 });
     assert.equal((await recovered()).state, 'no_task');
   });
 

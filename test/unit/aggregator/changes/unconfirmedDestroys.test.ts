@@ -169,7 +169,7 @@ describe('a guest that the token cannot see', () => {
     harness.cluster.hidden.add(105);
     harness.cluster.change(105, null);
     const comparison = await harness.service.approvals.compare(1);
-    assert.equal(comparison.live, 'unknown');
+    assert.equal(comparison.liveState, 'unknown');
     assert.match(comparison.message ?? '', messagePattern(clusterProbeMessages.guestHidden, { vmid: 105 }));
   });
 });

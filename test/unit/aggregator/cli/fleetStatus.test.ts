@@ -37,7 +37,7 @@ describe('the status for a monitoring system', () => {
       { freshness: { lastSuccessMs: null } },
       { sections: { resources: buildSection({ state: 'failed', error: buildError() }) } },
       { quorum: { state: 'unknown' } },
-      { missingRights: [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' }] },
+      { missingReadPrivileges: [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' }] },
     ];
     for (const gap of gaps) {
       assert.equal(stateOf(reading([alarm('warning')], gap)), 'unknown');

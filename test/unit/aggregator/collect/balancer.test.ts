@@ -39,7 +39,7 @@ describe('a load balancer in front of a cluster', () => {
       'n1 true',
       'n3 false',
     ]);
-    assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
+    assert.equal(cluster.cluster.quorum.respondingNode, 'n1');
   });
 
   it('reports no split while the nodes agree, or once they agree again', async () => {
@@ -99,7 +99,7 @@ describe('a load balancer in front of a cluster', () => {
   it('attributes the data to the side without quorum while the membership comes from there', async () => {
     const mixed = { ...seenBy('n1', 1), '/cluster/status': seenBy('n3', 0)['/cluster/status'] };
     const { cluster, states } = await alternate([mixed], 1);
-    assert.deepEqual([states, cluster.cluster.quorum.answeringNode], [['split'], 'n3']);
+    assert.deepEqual([states, cluster.cluster.quorum.respondingNode], [['split'], 'n3']);
   });
 
   it('reads the guests again if an isolated node lists them before it has sent a status', async () => {

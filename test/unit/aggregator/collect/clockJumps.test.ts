@@ -78,7 +78,7 @@ describe('durations after the system clock is set back by an hour', () => {
       const now = cluster.clock.now();
       const node = cluster.records.nodes.find(({ name }) => name === 'n3');
       return [
-        node?.lostSinceMs,
+        node?.offlineSinceMs,
         node?.lastOnlineMs,
         cluster.records.resources[0]?.stateSinceMs,
         cluster.section('haResources').error?.sinceMs,

@@ -26,7 +26,8 @@ async function watched(count = 1) {
       '/access/permissions': Object.fromEntries(paths.map((path) => [path, privileges])),
     });
   };
-  const missing = () => collector.snapshot().clusters[0]?.missingRights?.map(({ part }) => part) ?? null;
+  const missing = () =>
+    collector.snapshot().clusters[0]?.missingReadPrivileges?.map(({ part }) => part) ?? null;
   const callsOf = (path: string): number => first.calls.filter((call) => call === path).length;
   return { clock, collector, first, give: grant, missing, callsOf };
 }
@@ -96,7 +97,7 @@ describe('certificate expiration', () => {
     const { clock, collector, first, give: grant } = await watched();
     const leftDays = () =>
       Math.round(
-        ((collector.snapshot().clusters[0]?.certificateEndMs ?? 0) - clock.now()) / minuteMs / 60 / 24,
+        ((collector.snapshot().clusters[0]?.certificateExpiryMs ?? 0) - clock.now()) / minuteMs / 60 / 24,
       );
     grant(auditor);
     Object.assign(first.lists, info(clock, -3));
@@ -124,7 +125,7 @@ describe('certificate expiration', () => {
     await collector.refresh();
     const [cluster] = collector.snapshot().clusters;
     assert.equal(cluster?.certificateNode, 'n2');
-    assert.equal(cluster?.certificateEndMs, clock.now() + 2 * 24 * 60 * minuteMs);
+    assert.equal(cluster?.certificateExpiryMs, clock.now() + 2 * 24 * 60 * minuteMs);
     assert.ok(!first.calls.includes('/nodes/n3/certificates/info'), 'offline nodes are skipped');
   });
 });

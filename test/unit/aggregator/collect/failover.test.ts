@@ -95,17 +95,17 @@ describe('failure of the preferred address', () => {
       collector.watch();
       await clock.advance(2 * roundMs + 1);
       const cluster = () => collector.snapshot().clusters[0];
-      assert.equal(cluster()?.quorum.answeringNode, 'n1');
+      assert.equal(cluster()?.quorum.respondingNode, 'n1');
       const diedMs = clock.now();
       die(first, clock);
       await clock.advance(roundMs + 1_000);
-      assert.equal(cluster()?.quorum.answeringNode, 'n2');
+      assert.equal(cluster()?.quorum.respondingNode, 'n2');
       assert.ok((cluster()?.freshness.lastSuccessMs ?? 0) > diedMs);
       assert.equal(cluster()?.freshness.error, null);
       await clock.advance(2 * roundMs);
       assert.deepEqual(
         cluster()?.endpoints.map(({ state }) => state),
-        ['failing', 'answering'],
+        ['failing', 'responding'],
       );
       collector.dispose();
     });
@@ -156,10 +156,10 @@ describe('an address that fails for one path', () => {
     for (const node of all) node.lists['/cluster/ha/rules'] = serverError(500, 'broken configuration');
     for (const node of all) node.calls.length = 0;
     for (let round = 0; round < 5; round += 1) await cluster.round();
-    assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
+    assert.equal(cluster.cluster.quorum.respondingNode, 'n1');
     assert.deepEqual(
       cluster.cluster.endpoints.map(({ state }) => state),
-      ['answering', 'standby', 'standby'],
+      ['responding', 'standby', 'standby'],
     );
     assert.equal(all[1].calls.filter((path) => path === '/cluster/ha/rules').length, 1);
     assert.equal(cluster.section('haRules').error?.httpStatus, 500);
@@ -175,7 +175,7 @@ describe('an address that fails for one path', () => {
     const answering: unknown[] = [];
     for (let round = 0; round < 8; round += 1) {
       await cluster.round();
-      answering.push(cluster.cluster.quorum.answeringNode);
+      answering.push(cluster.cluster.quorum.respondingNode);
     }
     // The first round started at the original address.
     assert.deepEqual(new Set(answering.slice(1)), new Set(['n2']));
@@ -188,7 +188,7 @@ describe('an address that fails for one path', () => {
     first.lists['/cluster/ha/rules'] = serverError(500);
     second.lists['/cluster/ha/rules'] = failure('httpError', 'not implemented', 501);
     await cluster.round();
-    assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
+    assert.equal(cluster.cluster.quorum.respondingNode, 'n1');
   });
 
   it('returns to standby once the path works again', async () => {
@@ -203,7 +203,7 @@ describe('an address that fails for one path', () => {
     for (let round = 0; round < 8; round += 1) await cluster.round();
     assert.deepEqual(
       cluster.cluster.endpoints.map(({ state }) => state),
-      ['standby', 'answering'],
+      ['standby', 'responding'],
     );
   });
 });
@@ -231,7 +231,7 @@ describe('a request for an unresponsive node', () => {
       Object.assign(first.lists, { '/nodes/n3/qemu/100/config': error });
       const { endpoints } = cluster.collector.reader;
       await assert.rejects(endpoints.get('/nodes/n3/qemu/100/config'), error);
-      assert.deepEqual([endpoints.preferredIndex, endpoints.describe()[0]?.state], [0, 'answering']);
+      assert.deepEqual([endpoints.preferredIndex, endpoints.describe()[0]?.state], [0, 'responding']);
       assert.ok(!second.calls.includes('/nodes/n3/qemu/100/config'));
     });
   }

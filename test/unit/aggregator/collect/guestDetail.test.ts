@@ -4,13 +4,13 @@ import { readGuestDetail } from '../../../../src/aggregator/collect/guestDetail.
 import { clusterRecordMessages } from '../../../../src/aggregator/model/clusterRecordMessages.ts';
 import { CollectedCluster, failure, rowsOf } from './harness.ts';
 
-const task = (node: string, startS: number, change: object = {}) => ({
-  upid: `UPID:${node}:0:0:${startS.toString(16)}:qmstart:100:root@pam:`,
+const task = (node: string, startSeconds: number, change: object = {}) => ({
+  upid: `UPID:${node}:0:0:${startSeconds.toString(16)}:qmstart:100:root@pam:`,
   node,
   type: 'qmstart',
   user: 'root@pam',
-  starttime: startS,
-  endtime: startS + 1,
+  starttime: startSeconds,
+  endtime: startSeconds + 1,
   status: 'OK',
   ...change,
 });
@@ -38,7 +38,12 @@ describe('guest details', () => {
       [tasksOf('n2')]: [task('n2', 100), task('n2', 200)],
     });
     assert.deepEqual(
-      detail.tasks.map(({ node, startS, endS, status }) => [node, startS, endS, status]),
+      detail.tasks.map(({ node, startSeconds, endSeconds, status }) => [
+        node,
+        startSeconds,
+        endSeconds,
+        status,
+      ]),
       [
         ['n1', 300, null, null],
         ['n2', 200, 201, 'OK'],
@@ -95,7 +100,7 @@ describe('guest details', () => {
         [detail.configError?.code, detail.configError?.message],
         ['nodeUnreachable', collectMessages.nodeNotResponding({ node: 'n1', reason: error.message })],
       );
-      assert.equal(cluster.collector.reader.endpoints.describe()[0]?.state, 'answering');
+      assert.equal(cluster.collector.reader.endpoints.describe()[0]?.state, 'responding');
     });
   }
 });

@@ -11,6 +11,6 @@ describe('HA state names', () => {
 
   it('are recognized if Proxmox defines them', () => {
     const text = parseHaStatusText('n1 (old timestamp - dead?, Thu Jan  1 00:00:00 2026)');
-    assert.deepEqual([lrmState(text), masterState(text)], ['silent', 'silent']);
+    assert.deepEqual([lrmState(text), masterState(text)], ['unresponsive', 'unresponsive']);
   });
 });

@@ -16,7 +16,7 @@ export const never = new Promise<never>(() => undefined);
 
 /** Returns the responses of a healthy three-node cluster by path. Tests may modify the result. */
 export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n2', 'n3']) {
-  const nowS = Math.floor(new FakeClock().now() / 1000);
+  const nowSeconds = Math.floor(new FakeClock().now() / 1000);
   return {
     '/version': { version: '9.2.1' } as FakeResponse,
     '/cluster/status': [
@@ -58,7 +58,7 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
         type: 'master',
         node: members[0],
         status: `${members[0]} (active, Thu Jan  1 00:00:00 2026)`,
-        timestamp: nowS,
+        timestamp: nowSeconds,
       },
       { id: 'fencing', type: 'fencing', status: 'armed', 'armed-state': 'armed' },
       ...members.map((node) => ({
@@ -66,7 +66,7 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
         type: 'lrm',
         node,
         status: `${node} (active, Thu Jan  1 00:00:00 2026)`,
-        timestamp: nowS,
+        timestamp: nowSeconds,
       })),
       {
         id: 'service:vm:100',

@@ -13,7 +13,7 @@ describe('HA master and fencing states', () => {
     without(cluster, 'master');
     without(cluster, 'fencing');
     await cluster.round();
-    assert.deepEqual([cluster.cluster.master.state, cluster.cluster.fencing.state], ['never', 'notOffered']);
+    assert.deepEqual([cluster.cluster.master.state, cluster.cluster.fencing.state], ['never', 'unsupported']);
   });
 
   for (const type of ['master', 'fencing'] as const) {

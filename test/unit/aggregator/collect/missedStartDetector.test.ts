@@ -16,17 +16,17 @@ async function missed(
   {
     config = { onboot: 1 },
     guest = {},
-    uptimeS = 3_600,
+    uptimeSeconds = 3_600,
     silent,
     guests = [101],
-    missingRights = [],
+    missingReadPrivileges = [],
   }: {
     config?: object;
     guest?: Partial<Guest>;
-    uptimeS?: number;
+    uptimeSeconds?: number;
     silent?: string;
     guests?: readonly number[];
-    missingRights?: MissingPrivilege[];
+    missingReadPrivileges?: MissingPrivilege[];
   } = {},
 ) {
   const clock = new FakeClock();
@@ -52,8 +52,8 @@ async function missed(
   cache.setEnabled(true);
   starts.update({
     ...emptyRecords(),
-    clusters: [buildCluster('prod', { missingRights })],
-    nodes: ['pve1', 'pve2'].map((name) => buildNode(name, { uptimeS })),
+    clusters: [buildCluster('prod', { missingReadPrivileges })],
+    nodes: ['pve1', 'pve2'].map((name) => buildNode(name, { uptimeSeconds })),
     guests: guests.map((vmid) => buildGuest(vmid, { ...off, ...guest })),
   });
   await clock.advance(5_000);
@@ -96,7 +96,7 @@ describe('missed start detection', () => {
 
   it('checks nothing if the token sees only its own tasks', async () => {
     const right = { part: 'load', extent: 'all', privilege: 'Sys.Audit', path: '/nodes' } as const;
-    const { found, calls } = await missed({ pve1: [['qmstart', 3_000]] }, { missingRights: [right] });
+    const { found, calls } = await missed({ pve1: [['qmstart', 3_000]] }, { missingReadPrivileges: [right] });
     assert.deepEqual([found, calls], [[], []]);
   });
 
@@ -112,11 +112,11 @@ describe('missed start detection', () => {
       },
     });
     const starts = new MissedStartDetector(cache);
-    const see = (uptimeS: number): void =>
+    const see = (uptimeSeconds: number): void =>
       starts.update({
         ...emptyRecords(),
         clusters: [buildCluster()],
-        nodes: [buildNode('pve1', { uptimeS })],
+        nodes: [buildNode('pve1', { uptimeSeconds })],
         guests: [buildGuest(101, off)],
       });
     cache.setEnabled(true);
@@ -161,6 +161,6 @@ describe('missed start detection', () => {
       { haManaged: 'unknown' },
     ] as const)
       assert.deepEqual((await missed({}, { guest })).calls, [], JSON.stringify(guest));
-    assert.deepEqual((await missed({}, { uptimeS: 500 })).calls, []);
+    assert.deepEqual((await missed({}, { uptimeSeconds: 500 })).calls, []);
   });
 });

@@ -18,7 +18,7 @@ describe('an address of another cluster', () => {
     const cluster = new CollectedCluster(new FakeProxmox(), other());
     await cluster.round();
     const [first, second] = cluster.cluster.endpoints;
-    assert.deepEqual([first?.state, second?.state], ['answering', 'failing']);
+    assert.deepEqual([first?.state, second?.state], ['responding', 'failing']);
     assert.match(
       second?.error?.message ?? '',
       messagePattern(collectMessages.wrongCluster, {
@@ -54,7 +54,7 @@ describe('an address of another cluster', () => {
     await cluster.round();
     assert.deepEqual(
       cluster.cluster.endpoints.map(({ state }) => state),
-      ['answering', 'failing', 'failing'],
+      ['responding', 'failing', 'failing'],
     );
   });
 
@@ -84,7 +84,7 @@ describe('an address of another cluster', () => {
         cluster.cluster.freshness.error?.message ?? '',
         messagePattern(collectMessages.wrongCluster),
       );
-      assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
+      assert.equal(cluster.cluster.quorum.respondingNode, 'n1');
       assert.deepEqual(
         cluster.records.guests.map(({ vmid, node }) => [vmid, node]),
         [
@@ -186,7 +186,7 @@ describe('an address of an identically configured cluster', () => {
     await cluster.round();
     assert.deepEqual(
       cluster.cluster.endpoints.map(({ state }) => state),
-      ['answering', 'failing'],
+      ['responding', 'failing'],
     );
     assert.match(
       cluster.cluster.endpoints[1]?.error?.message ?? '',

@@ -36,7 +36,7 @@ describe('record reuse across rounds', () => {
     await cluster.collector.ensureLocalResources([100], 1_000);
     const { resources, nodes, guests } = cluster.records;
     assert.deepEqual(
-      guests.map(({ ties }) => ties?.storages.map(({ name }) => name)),
+      guests.map(({ localResources }) => localResources?.storages.map(({ name }) => name)),
       [['ceph'], undefined],
     );
     assert.deepEqual([resources === before.resources, nodes === before.nodes], [true, true]);

@@ -3,8 +3,8 @@ import { detectReplicationDelay } from '../../../../src/aggregator/collect/repli
 import { readReplicationStates } from '../../../../src/pve/clusterRecords.ts';
 
 /** A Monday. */
-const nowS = Date.UTC(2026, 5, 8, 6) / 1000;
-const hoursAgo = (hours: number): number => nowS - hours * 3_600;
+const nowSeconds = Date.UTC(2026, 5, 8, 6) / 1000;
+const hoursAgo = (hours: number): number => nowSeconds - hours * 3_600;
 
 describe('late replication jobs', () => {
   for (const [title, fields, expected] of [
@@ -56,6 +56,6 @@ describe('late replication jobs', () => {
       const [state] =
         readReplicationStates([{ id: '101-0', guest: 101, target: 'pve2', fail_count: 0, ...fields }]) ?? [];
       assert.ok(state);
-      assert.equal(detectReplicationDelay(state, nowS * 1000)?.problem ?? null, expected);
+      assert.equal(detectReplicationDelay(state, nowSeconds * 1000)?.problem ?? null, expected);
     });
 });

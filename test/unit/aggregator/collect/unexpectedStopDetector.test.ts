@@ -99,8 +99,8 @@ describe('unexpected stops', () => {
     beforeEach(() => {
       stops = new UnexpectedStopDetector();
     });
-    const see = (afterS: number, status: string, lock: string | null = null): number => {
-      const nowMs = stopMs + afterS * 1_000;
+    const see = (afterSeconds: number, status: string, lock: string | null = null): number => {
+      const nowMs = stopMs + afterSeconds * 1_000;
       stops.observe([buildGuest(101, { status, lock })], nowMs, nowMs);
       stops.evaluate([job], nowMs);
       return stops.list.length;

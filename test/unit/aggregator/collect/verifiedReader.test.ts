@@ -88,7 +88,7 @@ describe('VerifiedReader', () => {
     }
     const states = async () =>
       (await Promise.all(lists.map((list) => reader.read(list)))).map(({ state }) => state);
-    assert.deepEqual(await states(), ['read', 'notOffered']);
+    assert.deepEqual(await states(), ['read', 'unsupported']);
     await clock.advance(60_000);
     for (const node of nodes) node.lists = healthyLists();
     assert.deepEqual(await states(), ['movedToRules', 'read']);

@@ -208,7 +208,7 @@ describe("a cluster's timeline", () => {
     const device = { votes: 1, algorithm: null, host: null, rawState: null };
     const reported = await eventsAfter(
       cluster({ master: buildMaster({ node: 'pve2' }) }),
-      cluster({ master: buildMaster({ node: 'pve2', state: 'silent' }) }),
+      cluster({ master: buildMaster({ node: 'pve2', state: 'unresponsive' }) }),
       cluster({ fencing: buildFencing({ state: 'disarming', resourceMode: 'freeze' }) }),
       cluster({ quorum: { device: { ...device, state: 'notConnected' } } }),
       cluster({ quorum: { state: 'notQuorate', votes: 1 } }),
@@ -455,7 +455,7 @@ describe("a cluster's timeline", () => {
         clusters: [
           buildCluster('prod', {
             quorum: { state: 'notQuorate', votes: 1 },
-            master: buildMaster({ state: 'silent' }),
+            master: buildMaster({ state: 'unresponsive' }),
           }),
         ],
         nodes: [

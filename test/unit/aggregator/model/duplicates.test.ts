@@ -25,6 +25,6 @@ describe('the comparison key of a cluster', () => {
       before,
     );
     assert.notEqual(keyWith({ guests: [] }), before);
-    assert.notEqual(keyWith({ clusters: [buildCluster('prod', { authority: 'another' })] }), before);
+    assert.notEqual(keyWith({ clusters: [buildCluster('prod', { caFingerprint: 'another' })] }), before);
   });
 });

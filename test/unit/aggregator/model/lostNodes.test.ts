@@ -43,7 +43,7 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
     records = buildRecords(parts, context, records);
   }
   const node = records.nodes.find(({ name }) => name === 'pve2');
-  return [node?.lostSinceMs, node?.lastOnlineMs];
+  return [node?.offlineSinceMs, node?.lastOnlineMs];
 }
 
 describe('the time at which a node went offline', () => {

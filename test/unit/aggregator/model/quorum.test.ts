@@ -13,7 +13,7 @@ function quorum(changes: Partial<QuorumInput>) {
     mode: 'cluster',
     statusQuorate: true,
     haQuorate: true,
-    answeringNode: 'pve1',
+    respondingNode: 'pve1',
     members: members(3),
     device: none,
     views: [],

@@ -41,7 +41,7 @@ describe('storage records', () => {
       row('pve2', 'nas', { shared: 1, disk: 970 }),
       row('pve3', 'nas', { shared: 1, status: 'unknown', disk: undefined, maxdisk: undefined }),
     );
-    assert.deepEqual([nas?.usedRatio, nas?.maxBytes, nas?.silentNodes], [0.97, 1000, ['pve3']]);
+    assert.deepEqual([nas?.usedRatio, nas?.maxBytes, nas?.unresponsiveNodes], [0.97, 1000, ['pve3']]);
   });
 
   it('leave unreported values unknown', () => {
@@ -52,7 +52,10 @@ describe('storage records', () => {
       status: 'unknown',
       maxdisk: 0,
     });
-    assert.deepEqual([odd?.usedRatio, odd?.type, odd?.content, odd?.silentNodes], [null, null, [], ['pve1']]);
+    assert.deepEqual(
+      [odd?.usedRatio, odd?.type, odd?.content, odd?.unresponsiveNodes],
+      [null, null, [], ['pve1']],
+    );
     assert.deepEqual(buildStorages(null, 'prod'), []);
   });
 });

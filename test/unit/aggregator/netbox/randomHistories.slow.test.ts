@@ -12,7 +12,7 @@ for (const [target, count, open] of targets)
   describe(`random histories of manual edits, Proxmox changes and syncs on ${target}`, () => {
     it(`lose no manual value, create no duplicate and need no second run (${count} seeds)`, async function () {
       this.timeout(count === 10 ? 3_600_000 : 600_000);
-      const totals = { syncs: 0, manualValues: 0, questions: 0, deletions: 0 };
+      const totals = { syncs: 0, manualValues: 0, possibleMatches: 0, deletions: 0 };
       for (let seed = 1; seed <= count; seed += 1) {
         const netbox = open();
         await netbox.empty();

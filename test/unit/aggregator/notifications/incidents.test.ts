@@ -52,7 +52,7 @@ describe('the messages about an incident', () => {
       70,
       { ...lost, guests: guests(102) },
       replication,
-      clusterWideAlarm('guestOff', { guests: guests(101) }),
+      clusterWideAlarm('guestStopped', { guests: guests(101) }),
     );
     await show(40, nodeAlarm('pve3', { kind: 'nodeFailing' }), replication);
     await show(120);
@@ -62,10 +62,12 @@ describe('the messages about an incident', () => {
   it('name what is still wrong when an outage ends, and report it if it lasts', async () => {
     await start();
     await show(30, nodeAlarm('pve3'));
-    await show(10, clusterWideAlarm('guestOff'));
-    assert.deepEqual(channel.messages[1]?.events[0].remaining, [{ summary: 'guestOff', isAnnounced: false }]);
+    await show(10, clusterWideAlarm('guestStopped'));
+    assert.deepEqual(channel.messages[1]?.events[0].remaining, [
+      { summary: 'guestStopped', isAnnounced: false },
+    ]);
     await clock.advance(70_000);
-    assert.deepEqual(channel.lines.slice(1), ['resolved nodeLost pve3', 'started guestOff prod']);
+    assert.deepEqual(channel.lines.slice(1), ['resolved nodeLost pve3', 'started guestStopped prod']);
   });
 
   it('name the guests that have not started when their node is back', async () => {
@@ -97,10 +99,10 @@ describe('the messages about an incident', () => {
 
   it('include a critical consequence that outlasts the failover', async () => {
     await start();
-    await show(170, nodeAlarm('pve3'), clusterWideAlarm('managerSilent'));
+    await show(170, nodeAlarm('pve3'), clusterWideAlarm('masterUnresponsive'));
     assert.equal(channel.lines.length, 1);
     await clock.advance(20_000);
-    assert.equal(channel.lines[1], 'started managerSilent prod');
+    assert.equal(channel.lines[1], 'started masterUnresponsive prod');
   });
 
   it('report a node that is still missing after quorum has returned', async () => {
@@ -124,7 +126,7 @@ describe('the messages about an incident', () => {
 
   it('treat a partition and the node that it cuts off as one incident, in either order', async () => {
     await start();
-    const [split, lost] = [clusterWideAlarm('splitView'), nodeAlarm('pve3')];
+    const [split, lost] = [clusterWideAlarm('partitioned'), nodeAlarm('pve3')];
     for (const first of [split, lost]) {
       await show(18, first);
       await show(60, split, lost);
@@ -132,8 +134,8 @@ describe('the messages about an incident', () => {
       await show(100);
     }
     assert.deepEqual(channel.lines, [
-      'started splitView prod',
-      'resolved splitView prod',
+      'started partitioned prod',
+      'resolved partitioned prod',
       'started nodeLost pve3',
       'resolved nodeLost pve3',
     ]);
@@ -159,8 +161,12 @@ describe('the messages about an incident', () => {
     it('include a partition that isolates the guests of another node', async () => {
       await start();
       await show(5, flapping);
-      await show(17, flapping, clusterWideAlarm('splitView', { guests: guests(300), sinceMs: clock.now() }));
-      assert.deepEqual(channel.lines.slice(1), ['started splitView prod']);
+      await show(
+        17,
+        flapping,
+        clusterWideAlarm('partitioned', { guests: guests(300), sinceMs: clock.now() }),
+      );
+      assert.deepEqual(channel.lines.slice(1), ['started partitioned prod']);
     });
 
     it('include guests that a brief departure has stopped, even if the channel sends only critical alarms', async () => {
@@ -195,13 +201,13 @@ describe('the messages about an incident', () => {
 
   it('report a node that a partition cuts off later', async () => {
     await start();
-    await show(60, clusterWideAlarm('splitView'));
+    await show(60, clusterWideAlarm('partitioned'));
     await show(
       1,
-      clusterWideAlarm('splitView', { guests: guests(101, 200) }),
+      clusterWideAlarm('partitioned', { guests: guests(101, 200) }),
       nodeAlarm('pve2', { guests: guests(200) }),
     );
-    assert.deepEqual(channel.lines, ['started splitView prod', 'started nodeLost pve2']);
+    assert.deepEqual(channel.lines, ['started partitioned prod', 'started nodeLost pve2']);
   });
 
   it('do not resolve an alarm whose data cannot be read, or that is absent for one poll', async () => {
@@ -216,23 +222,23 @@ describe('the messages about an incident', () => {
 
   it('do not resolve a stopped guest while another alarm reports it as down', async () => {
     await start();
-    await show(70, clusterWideAlarm('guestOff', { guests: guests(101) }));
+    await show(70, clusterWideAlarm('guestStopped', { guests: guests(101) }));
     await show(60, clusterWideAlarm('resourceError', { guests: guests(101) }));
-    assert.deepEqual(channel.lines, ['started guestOff prod', 'started resourceError prod']);
+    assert.deepEqual(channel.lines, ['started guestStopped prod', 'started resourceError prod']);
     await show(10);
     assert.deepEqual(channel.lines.slice(2).sort(), [
-      'resolved guestOff prod',
+      'resolved guestStopped prod',
       'resolved resourceError prod',
     ]);
   });
 
   it('report a storage that stays unavailable during a node outage', async () => {
     await start();
-    const away = nodeAlarm('nas', { kind: 'storageAway', severity: 'warning' });
+    const away = nodeAlarm('nas', { kind: 'storageUnavailable', severity: 'warning' });
     await show(170, nodeAlarm('pve3'), away);
     assert.deepEqual(channel.lines, ['started nodeLost pve3']);
     await show(20, nodeAlarm('pve3'), away);
-    assert.deepEqual(channel.lines, ['started nodeLost pve3', 'started storageAway nas']);
+    assert.deepEqual(channel.lines, ['started nodeLost pve3', 'started storageUnavailable nas']);
   });
 
   it('report a lasting problem although a node is intentionally off', async () => {

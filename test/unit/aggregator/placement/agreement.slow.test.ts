@@ -32,7 +32,7 @@ interface Answers {
 }
 
 const isMove = (step: DrainStep | undefined): boolean =>
-  step?.verb === 'migrate' || step?.verb === 'maintenance';
+  step?.action === 'migrate' || step?.action === 'maintenance';
 
 function answersFor(sid: string, { failure, readiness, plan }: Answers) {
   return {
@@ -56,29 +56,31 @@ function checkGuest(guest: RandomGuest, answers: Answers): void {
     'has answers',
     step !== undefined && (guest.isHa !== true || (recovery !== undefined && move !== undefined)),
   );
-  see(`what-if ${recovery?.fate}`, `readiness ${move?.fate}`, `drain ${step?.verb}`);
+  see(`what-if ${recovery?.outcome}`, `readiness ${move?.outcome}`, `drain ${step?.action}`);
 
-  if (recovery?.fate === 'recovers') expect('recovers', can('start', recovery.to) && !isBlocked);
-  if (recovery?.fate === 'fails') expect('fails', !can('start', recovery.to) || isBlocked);
-  if (recovery?.dataLossS !== undefined) see('replica');
-  if (move?.fate === 'moves') expect('moves', can('migrate', move.to) && step?.verb !== 'shutdown');
-  if (step?.verb === 'migrate') expect('migrate', can('migrate', step.target));
-  if (step?.verb === 'maintenance') expect('maintenance', move?.fate !== 'stuck' && can('migrate', move?.to));
-  if (step?.verb === 'shutdown' && guest.isHa === true)
-    expect('HA shutdown', readiness.answer === 'blocked' && move?.fate === 'stuck');
-  if (step?.verb === 'shutdown' && guest.isHa !== true)
+  if (recovery?.outcome === 'recovers') expect('recovers', can('start', recovery.to) && !isBlocked);
+  if (recovery?.outcome === 'fails') expect('fails', !can('start', recovery.to) || isBlocked);
+  if (recovery?.dataLossSeconds !== undefined) see('replica');
+  if (move?.outcome === 'moves') expect('moves', can('migrate', move.to) && step?.action !== 'shutdown');
+  if (step?.action === 'migrate') expect('migrate', can('migrate', step.target));
+  if (step?.action === 'maintenance')
+    expect('maintenance', move?.outcome !== 'stuck' && can('migrate', move?.to));
+  if (step?.action === 'shutdown' && guest.isHa === true)
+    expect('HA shutdown', readiness.verdict === 'blocked' && move?.outcome === 'stuck');
+  if (step?.action === 'shutdown' && guest.isHa !== true)
     expect(
       'shutdown',
-      readiness.answer !== 'ready' && cluster.nodes.slice(1).every(({ name }) => !can('migrate', name)),
+      readiness.verdict !== 'ready' && cluster.nodes.slice(1).every(({ name }) => !can('migrate', name)),
     );
   // HA is stuck on the node that it selects, and the readiness check then names the one that the drain uses.
-  if (move?.fate === 'stuck' && step?.verb === 'migrate') {
-    const nodes = messagePattern(readinessMessages.otherNodesPossible).exec(move.why ?? '')?.[0] ?? '';
-    expect('redirected', nodes.includes(step.target ?? '') && readiness.answer !== 'ready');
+  if (move?.outcome === 'stuck' && step?.action === 'migrate') {
+    const nodes = messagePattern(readinessMessages.otherNodesPossible).exec(move.reason ?? '')?.[0] ?? '';
+    expect('redirected', nodes.includes(step.target ?? '') && readiness.verdict !== 'ready');
     see('redirected');
   }
   const isFrozen = readiness.frozen.some(({ sid }) => sid === sidOf(guest));
-  if (step?.verb !== 'undecided') expect('freezes after its move', isFrozen === (isBlocked && isMove(step)));
+  if (step?.action !== 'undecided')
+    expect('freezes after its move', isFrozen === (isBlocked && isMove(step)));
 }
 
 function checkAffinity(guest: RandomGuest, answers: Answers): void {
@@ -87,13 +89,13 @@ function checkAffinity(guest: RandomGuest, answers: Answers): void {
   for (const sid of partnersOf(guest, 'positive', cluster)) {
     const other = answersFor(sid, answers).step;
     // HA migrates the partners of a guest along with it.
-    if (isMove(step)) expect('together', other?.verb === step?.verb && other?.target === step?.target);
-    see(`together ${step?.verb}`);
+    if (isMove(step)) expect('together', other?.action === step?.action && other?.target === step?.target);
+    see(`together ${step?.action}`);
   }
   for (const sid of partnersOf(guest, 'negative', cluster)) {
     const host = cluster.guests.find((other) => sidOf(other) === sid)?.node;
-    expect('apart', step?.target !== host && (recovery?.fate !== 'recovers' || recovery.to !== host));
-    see(`apart ${step?.verb}`);
+    expect('apart', step?.target !== host && (recovery?.outcome !== 'recovers' || recovery.to !== host));
+    see(`apart ${step?.action}`);
   }
 }
 
@@ -112,7 +114,7 @@ function checkCluster({
       : blocksWithout('n1', cephFacts)
         ? 'blocks'
         : 'continues';
-  see(`ceph ${io}`, `answer ${readiness.answer}`);
+  see(`ceph ${io}`, `answer ${readiness.verdict}`);
   // A guest whose configuration is not loaded might be on Ceph, so there can be a verdict although no guest is.
   expect(
     'Ceph',
@@ -122,11 +124,11 @@ function checkCluster({
   if (io === 'blocks') {
     expect(
       'Ceph blocker',
-      readiness.answer === 'blocked' && readiness.reasons.includes(plan.warnings[0] ?? ''),
+      readiness.verdict === 'blocked' && readiness.reasons.includes(plan.warnings[0] ?? ''),
     );
     expect('tolerance', evaluateFailureTolerance([failure], []).cause === 'ceph');
-  } else if (plan.steps.every(isMove)) expect('not blocked', readiness.answer !== 'blocked');
-  if (readiness.answer === 'ready') expect('ready', plan.steps.every(isMove));
+  } else if (plan.steps.every(isMove)) expect('not blocked', readiness.verdict !== 'blocked');
+  if (readiness.verdict === 'ready') expect('ready', plan.steps.every(isMove));
 
   const counted = [...failure.resources, ...failure.frozen]
     .map(({ sid }) => sid)

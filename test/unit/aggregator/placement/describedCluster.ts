@@ -55,7 +55,7 @@ const storageTypes: Readonly<Record<string, string>> = {
   thin: 'lvmthin',
   ceph: 'rbd',
 };
-const nowS = Math.floor(new FakeClock().now() / 1000);
+const nowSeconds = Math.floor(new FakeClock().now() / 1000);
 
 export const sidOf = ({ kind, vmid }: GuestDescription): string => `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
 
@@ -65,7 +65,7 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
     [`/nodes/${name}/network?type=any_bridge`]: bridges.map((iface) => ({ iface, active: 1 })),
     [`/nodes/${name}/disks/zfs`]: [{ name: 'data', health: node.poolHealth ?? 'ONLINE' }],
     [`/nodes/${name}/status`]: { cpuinfo: { vendor, flags: 'fpu aes avx' } },
-    [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowS, arcsize: cacheGib * gib }],
+    [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowSeconds, arcsize: cacheGib * gib }],
     ...Object.fromEntries(
       unreachable.map((storage) => [`/nodes/${name}/storage?storage=${storage}`, [{ storage, active: 0 }]]),
     ),
@@ -139,9 +139,9 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
   const node = nodes[0]?.name ?? '';
   const managed = guests.filter(({ isHa }) => isHa === true);
   const jobs = guests.flatMap(({ vmid, replicas = {} }) =>
-    Object.entries(replicas).map(([target, ageS], index) => ({
+    Object.entries(replicas).map(([target, ageSeconds], index) => ({
       ...{ id: `${vmid}-${index}`, guest: vmid, target, fail_count: 0 },
-      last_sync: ageS === null ? 0 : nowS - ageS,
+      last_sync: ageSeconds === null ? 0 : nowSeconds - ageSeconds,
     })),
   );
   const service = { type: 'service', state: 'started', crm_state: 'started', request_state: 'started' };

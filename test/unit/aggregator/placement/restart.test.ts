@@ -55,7 +55,7 @@ describe('predictions after a restart', () => {
     assert.ok(snapshot);
     return whatIf(snapshot, ['n1']);
   }
-  const fateOf = (cluster: CollectedCluster) => predict(cluster).resources[0]?.fate;
+  const fateOf = (cluster: CollectedCluster) => predict(cluster).resources[0]?.outcome;
 
   it('are known before any configuration or network has been read', async () => {
     const cluster = await start(guest, { [configPath]: never, '/nodes/n2/network?type=any_bridge': never });

@@ -32,9 +32,9 @@ async function outcomesOf(
   const [failure, readiness] = [whatIf(snapshot, ['n1']), maintenanceReadiness(snapshot, 'n1')];
   const [[recovery], [move], [step]] = [failure.resources, readiness.resources, plan.steps];
   const summary = [
-    `${recovery?.fate} ${recovery?.to}`,
-    `${move?.fate} ${move?.to}`,
-    `${step?.verb} ${step?.target}`,
+    `${recovery?.outcome} ${recovery?.to}`,
+    `${move?.outcome} ${move?.to}`,
+    `${step?.action} ${step?.target}`,
   ];
   return { summary, failure, readiness, recovery, move, step };
 }
@@ -42,7 +42,7 @@ async function outcomesOf(
 describe('the placement check on a cluster', () => {
   it('migrates to no node whose ZFS pool has stopped working', async () => {
     const { step } = await outcomesOf({ config: onTank }, [{}, { poolHealth: 'SUSPENDED' }, { usedGib: 40 }]);
-    assert.deepEqual([step?.verb, step?.target], ['migrate', 'n3']);
+    assert.deepEqual([step?.action, step?.target], ['migrate', 'n3']);
   });
 
   it('warns about a live migration to another CPU vendor, and drains to the same vendor', async () => {
@@ -55,13 +55,13 @@ describe('the placement check on a cluster', () => {
     assert.deepEqual(summary, ['recovers n2', 'moves n2', 'migrate n3']);
     assert.match(readiness.reasons.join(), messagePattern(messages.otherCpuVendor, { node: 'n2' }));
     const { step } = await outcomesOf({ config: { ...onNas, cpu: 'host' } }, [{}, amd, amd]);
-    assert.deepEqual([step?.verb, step?.possible_target], ['undecided', 'n2']);
+    assert.deepEqual([step?.action, step?.possible_target], ['undecided', 'n2']);
   });
 
   it('states how much data a recovery from a replica loses', async () => {
     const { recovery } = await outcomesOf({ config: onTank, replicas: { n2: 2 * 86_400, n3: 60 } });
-    assert.equal(recovery?.dataLossS, 2 * 86_400);
-    assert.equal(recovery.why, messages.startsFromReplicaWithAge({ storages: 'tank', age: '2d' }));
+    assert.equal(recovery?.dataLossSeconds, 2 * 86_400);
+    assert.equal(recovery.reason, messages.startsFromReplicaWithAge({ storages: 'tank', age: '2d' }));
   });
 
   it('drains to the node with a completed replica, even if another has more memory', async () => {
@@ -83,7 +83,7 @@ describe('the placement check on a cluster', () => {
   it('asks about a VM that may not fit, and moves a container by its usage', async () => {
     const tight = [{}, { usedGib: 56 }, { usedGib: 58 }];
     const { step } = await outcomesOf({ config: onNas, memoryGib: 32 }, tight);
-    assert.deepEqual([step?.verb, step?.target, step?.possible_target], ['undecided', null, 'n2']);
+    assert.deepEqual([step?.action, step?.target, step?.possible_target], ['undecided', null, 'n2']);
     const container = await outcomesOf(
       { kind: 'lxc', config: { rootfs: onNas.scsi0 }, memoryGib: 32 },
       tight,
@@ -95,7 +95,7 @@ describe('the placement check on a cluster', () => {
     const guests = [100, 101].map((vmid) => ({ vmid, config: { scsi0: `thin:vm-${vmid}-disk-0,size=70G` } }));
     const { plan } = await examine({ nodes: [{ name: 'n1' }, { name: 'n2', freeGib: 100 }], guests });
     assert.deepEqual(
-      plan.steps.map(({ verb }) => verb),
+      plan.steps.map(({ action: verb }) => verb),
       ['migrate', 'undecided'],
     );
   });
@@ -104,7 +104,7 @@ describe('the placement check on a cluster', () => {
     const rules = [{ rule: 'home', type: 'node-affinity', resources: 'vm:100', nodes: 'n1:2,n2:1' }];
     const config = { ...onNas, net0: 'virtio,bridge=dmz' };
     const dmz = { bridges: ['dmz'] };
-    assert.equal((await outcomesOf({ config }, [dmz, dmz, {}], { rules })).step?.verb, 'maintenance');
+    assert.equal((await outcomesOf({ config }, [dmz, dmz, {}], { rules })).step?.action, 'maintenance');
     assert.deepEqual((await outcomesOf({ config }, [dmz, {}, dmz], { rules })).summary.slice(1), [
       'stuck null',
       'undecided null',
@@ -144,7 +144,7 @@ describe('the placement check on a cluster', () => {
           forbidden: [...forbidden],
         },
       );
-      assert.deepEqual([recovery?.fate, failure.isExact, step?.verb], ['unknown', false, 'migrate']);
-      assert.match(recovery?.why ?? '', messagePattern(reason));
+      assert.deepEqual([recovery?.outcome, failure.isExact, step?.action], ['unknown', false, 'migrate']);
+      assert.match(recovery?.reason ?? '', messagePattern(reason));
     });
 });

@@ -77,7 +77,7 @@ describe('the preview of a rolling update', () => {
   it('rejects an unknown or repeated node', async () => {
     const rig = await RollingRig.start();
     await assert.rejects(rig.preview({ nodes: ['n9'] }), { reason: 'node_unknown' });
-    await assert.rejects(rig.preview({ nodes: ['n1', 'n1'] }), { reason: 'node_repeated' });
+    await assert.rejects(rig.preview({ nodes: ['n1', 'n1'] }), { reason: 'duplicate_node' });
   });
 });
 

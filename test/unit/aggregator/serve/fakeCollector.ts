@@ -28,7 +28,7 @@ export function fleetError(message: string, change: Partial<FleetError> = {}): F
     httpStatus: null,
     endpoint: null,
     sinceMs: null,
-    retryAfterS: null,
+    retryAfterSeconds: null,
     certificate: null,
     expectedFingerprint: null,
     ...change,

@@ -35,7 +35,7 @@ function lab(): FakeReader {
       { sid: 'ct:200', type: 'ct', state: 'stopped' },
     ),
     haGroups: read({ group: 'a', type: 'group', nodes: 'pve1:2,pve2' }),
-    haRules: { state: 'notOffered' },
+    haRules: { state: 'unsupported' },
   });
 }
 

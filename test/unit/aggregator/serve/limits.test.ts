@@ -36,11 +36,11 @@ describe('limits per client address', () => {
     limit.take('a');
     for (let i = 0; i < 5; i += 1) lockout.recordFailure('a');
     clock.set(-3_600_000);
-    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [60, 300]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [60, 300]);
     clock.set(7_200_000);
-    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [60, 300]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [60, 300]);
     await clock.advance(300_000);
-    assert.deepEqual([limit.take('a'), lockout.remainingLockoutS('a')], [null, null]);
+    assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [null, null]);
   });
 
   it('track only the most recent addresses', () => {
@@ -63,9 +63,9 @@ describe('limits per client address', () => {
     lockout.recordFailure('a');
     await clock.advance(299_000);
     for (let i = 0; i < 4; i += 1) lockout.recordFailure('a');
-    assert.equal(lockout.remainingLockoutS('a'), 1);
+    assert.equal(lockout.remainingLockoutSeconds('a'), 1);
     await clock.advance(1_000);
-    assert.equal(lockout.remainingLockoutS('a'), null);
+    assert.equal(lockout.remainingLockoutSeconds('a'), null);
     assert.equal(lockout.recordFailure('a'), 4);
   });
 });

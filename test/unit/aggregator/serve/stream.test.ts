@@ -185,13 +185,13 @@ describe('GET /fleet/stream', () => {
     );
   });
 
-  for (const [why, lastEventId] of [
+  for (const [reason, lastEventId] of [
     ['from another epoch', 'run-0.2'],
     ['from the future', 'run-1.9'],
     ['that fell out of the ring', 'run-1.0'],
     ['that is not an id', 'nonsense'],
   ] as const) {
-    it(`starts over with a snapshot for a position ${why}`, async () => {
+    it(`starts over with a snapshot for a position ${reason}`, async () => {
       const { server, open } = await listenAfterDisconnect({ maxCount: 2 });
       for (const id of ['1', '2', '3']) server.collector.change(id);
       const reader = await open({ 'last-event-id': lastEventId });

@@ -19,7 +19,7 @@ const backup = {
   endMs: 0,
   status: 'job errors',
   guests: null,
-  mayBeFewer: false,
+  isUpperBound: false,
   hasFailed: true,
 };
 
@@ -31,7 +31,7 @@ describe('alarm registry', () => {
       {
         fencing: buildFencing({ state: 'disarmed', sinceMs }),
         failedBackups: [backup],
-        certificateEndMs: sinceMs + 86_400_000,
+        certificateExpiryMs: sinceMs + 86_400_000,
       },
       {
         nodes: [buildOfflineNode('pve3', sinceMs)],
@@ -49,8 +49,8 @@ describe('alarm registry', () => {
         'guestHalted',
         'storageFull',
         'backupFailed',
-        'haOff',
-        'certificateEnds',
+        'haInactive',
+        'certificateExpiry',
         'ruleIgnored',
       ],
     );
@@ -61,7 +61,7 @@ describe('alarm registry', () => {
     const fixture = await openAlarmFixture();
     const guest = (vmid: number, status: string) => buildGuest(vmid, { status, haManaged: 'notManaged' });
     await fixture.change(
-      { unaskedStops: [{ vmid: 201, sinceMs: fixture.clock.now() }], missedStarts: [202] },
+      { unexpectedStops: [{ vmid: 201, sinceMs: fixture.clock.now() }], missedStarts: [202] },
       {
         resources: [
           buildResource(101, { state: 'error' }),
@@ -87,9 +87,9 @@ describe('alarm registry', () => {
       [
         'guestHalted cluster:prod paused by a storage error',
         'guestHalted cluster:prod paused by an internal error',
-        'guestOff cluster:prod did not start with its node',
-        'guestOff cluster:prod not running',
-        'guestOff cluster:prod stopped by itself',
+        'guestStopped cluster:prod did not start with its node',
+        'guestStopped cluster:prod not running',
+        'guestStopped cluster:prod stopped by itself',
         'guestPaused cluster:prod paused',
         'resourceError cluster:prod in error',
         'resourceStuck cluster:prod without a node',

@@ -28,7 +28,7 @@ describe('capacity alarms', () => {
       buildStorage('local-zfs', { usedRatio: 0.4 }),
       buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.99 }),
     ];
-    const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', ties: onLocal }));
+    const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', localResources: onLocal }));
     await fixture.change({}, { storages, guests });
     assert.deepEqual(fixture.headlines(), [
       fullStorage(localZfs, '99%', capacityAlarmMessages.guestsAboutToStop({ count: 2 })),
@@ -48,12 +48,16 @@ describe('capacity alarms', () => {
   it('count running guests whose disks are not known yet as possibly affected', async () => {
     const fixture = await openAlarmFixture();
     const guest = (vmid: number, overrides: object) =>
-      buildGuest(vmid, { node: 'pve3', ties: onLocal, ...overrides });
+      buildGuest(vmid, { node: 'pve3', localResources: onLocal, ...overrides });
     await fixture.change(
       {},
       {
         storages: [buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.91 })],
-        guests: [guest(102, {}), guest(103, { template: true, status: null }), guest(105, { ties: null })],
+        guests: [
+          guest(102, {}),
+          guest(103, { template: true, status: null }),
+          guest(105, { localResources: null }),
+        ],
       },
     );
     assert.equal(
@@ -82,7 +86,7 @@ describe('capacity alarms', () => {
 
   it('list the storages of a guest with an I/O error, most severe first', async () => {
     const fixture = await openAlarmFixture();
-    const ties = buildLocalResources({
+    const localResources = buildLocalResources({
       storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages],
     });
     await fixture.change(
@@ -93,7 +97,7 @@ describe('capacity alarms', () => {
           buildStorage('local-zfs'),
           buildStorage('local-zfs', { node: 'pve3', usedRatio: 1 }),
         ],
-        guests: [buildGuest(102, { node: 'pve3', status: 'io-error', ties })],
+        guests: [buildGuest(102, { node: 'pve3', status: 'io-error', localResources })],
       },
     );
     const storages = `${localZfs} (${storageStateMessages.full({ percent: '100%' })}), ceph (${storageStateMessages.used({ percent: '40%' })})`;
@@ -113,20 +117,20 @@ describe('capacity alarms', () => {
 
   it('report an unreachable storage only after its node has had time to check it', async () => {
     const fixture = await openAlarmFixture();
-    const nas = buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] });
+    const nas = buildStorage('nas', { node: null, unresponsiveNodes: ['pve2', 'pve3'] });
     const node = (name: string, overrides: object) => buildNode(name, overrides);
     await fixture.change(
       {},
-      { storages: [nas], nodes: [node('pve2', { uptimeS: 60 }), node('pve3', { status: 'unknown' })] },
+      { storages: [nas], nodes: [node('pve2', { uptimeSeconds: 60 }), node('pve3', { status: 'unknown' })] },
     );
     assert.doesNotMatch(fixture.headlines().join(), /nas/);
-    await fixture.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
+    await fixture.change({}, { nodes: [node('pve2', { uptimeSeconds: 700 })] });
     await fixture.clock.advance(5_000);
     const alarm = fixture.alarms().find(({ recordId }) => recordId.endsWith('/nas'));
     assert.deepEqual(
       [alarm?.kind, alarm?.code, alarm?.params, alarm?.impactMessage?.code],
       [
-        'storageAway',
+        'storageUnavailable',
         capacityAlarmMessages.storageUnavailableOnNodes.code,
         { nodes: 'pve2' },
         capacityAlarmMessages.writesAtRisk.code,

@@ -36,8 +36,8 @@ describe('Ceph alarms', () => {
       { ceph },
       {
         guests: [
-          buildGuest(101, { node: 'pve1', ties: on('vms') }),
-          buildGuest(104, { node: 'pve2', ties: on('bulk') }),
+          buildGuest(101, { node: 'pve1', localResources: on('vms') }),
+          buildGuest(104, { node: 'pve2', localResources: on('bulk') }),
         ],
         storages: ['vms', 'bulk'].map((name) => buildStorage(name, { node: null })),
         nodes: offline.map((name) => buildOfflineNode(name, fixture.clock.now())),
@@ -119,7 +119,7 @@ describe('Ceph alarms', () => {
     const risks = async () => {
       await fixture.clock.advance(3_000);
       return [
-        fixture.kinds().filter((kind) => kind === 'cephNoRedundancy' || kind === 'noSpare'),
+        fixture.kinds().filter((kind) => kind === 'cephNoRedundancy' || kind === 'noFailureTolerance'),
         model.failureTolerance(clusterId)?.cause,
       ];
     };
@@ -127,9 +127,17 @@ describe('Ceph alarms', () => {
     const guest = model.guest(model.guestId(clusterId, 101));
     await fixture.change(
       { ceph: model.cluster(clusterId)?.ceph ?? null },
-      { guests: [buildGuest(101, { ties: guest?.ties ?? null, haManaged: 'notManaged', haState: null })] },
+      {
+        guests: [
+          buildGuest(101, {
+            localResources: guest?.localResources ?? null,
+            haManaged: 'notManaged',
+            haState: null,
+          }),
+        ],
+      },
     );
-    assert.deepEqual(await risks(), [['noSpare'], 'ceph']);
+    assert.deepEqual(await risks(), [['noFailureTolerance'], 'ceph']);
   });
 
   it('are replaced by the alarm about an offline node, which says that Ceph is degraded', async () => {

@@ -28,7 +28,7 @@ describe('data protection alarms', () => {
       status: 'job errors',
       hasFailed: true,
       guests: null,
-      mayBeFewer: false,
+      isUpperBound: false,
     };
     await fixture.change({ failedBackups: [failed] });
     assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
@@ -47,7 +47,7 @@ describe('data protection alarms', () => {
       messagePattern(messages.backupEnded, { status: 'VM is locked (snapshot)' }),
     );
     await fixture.change({
-      failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], mayBeFewer: true }],
+      failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], isUpperBound: true }],
     });
     assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
     await fixture.change({ failedBackups: [{ ...failed, vmid: 105 }] });
@@ -119,7 +119,7 @@ describe('data protection alarms', () => {
     const off = { status: 'stopped', node: 'pve1', haManaged: 'notManaged' } as const;
     const guests = [101, 105, 106].map((vmid) => buildGuest(vmid, { ...off, name: `g${vmid}` }));
     await fixture.change(
-      { missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] },
+      { missedStarts: [105, 106, 999], unexpectedStops: [{ vmid: 105, sinceMs }] },
       { guests },
     );
     assert.deepEqual(fixture.headlines().sort(), [
@@ -137,7 +137,7 @@ describe('data protection alarms', () => {
   it('warn two weeks before a certificate expires, and again once it has expired', async () => {
     const fixture = await openAlarmFixture();
     const at = async (leftMs: number): Promise<string[]> => {
-      await fixture.change({ certificateEndMs: fixture.clock.now() + leftMs });
+      await fixture.change({ certificateExpiryMs: fixture.clock.now() + leftMs });
       return fixture.headlines();
     };
     assert.deepEqual(await at(15 * day), []);
@@ -152,7 +152,7 @@ describe('data protection alarms', () => {
         messages.certificateRejected(),
       ),
     );
-    await fixture.change({ certificateEndMs: fixture.clock.now() - day, certificateNode: 'pve3' });
+    await fixture.change({ certificateExpiryMs: fixture.clock.now() - day, certificateNode: 'pve3' });
     const [alarm] = fixture.alarms();
     assert.deepEqual(
       [alarm?.subject, alarm?.code],
@@ -168,7 +168,7 @@ describe('data protection alarms', () => {
     const guests = off.map((guest) =>
       guest.vmid === 105 ? { ...guest, name: 'ci-runner', haManaged: 'notManaged' as const } : guest,
     );
-    await fixture.change({ unaskedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
+    await fixture.change({ unexpectedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
     assert.ok(fixture.headlines().includes(stoppedUnexpectedly('ci-runner')), fixture.headlines().join());
     fixture.close();
   });

@@ -37,7 +37,7 @@ async function openStopped(overrides: Parameters<typeof openAlarmFixture>[0] = {
     shown: () =>
       fixture
         .alarms()
-        .filter(({ kind }) => kind !== 'noSpare')
+        .filter(({ kind }) => kind !== 'noFailureTolerance')
         .map(({ kind, tone, guests: down }) => [kind, tone, down.map(({ label }) => label)]),
     marks() {
       const entry = fixture.model.clusterEntry(fixture.clusterId);
@@ -61,7 +61,7 @@ describe('a clean node shutdown', () => {
       fixture.model.state('ha:c0.prod/vm:102')?.code,
       haResourceStateMessages.stoppedByNodeShutdown.code,
     );
-    await fixture.goOffline('silent');
+    await fixture.goOffline('unresponsive');
     assert.deepEqual(fixture.shown(), warning);
     assert.deepEqual(fixture.marks(), [[recoveryMessages.haRestart(), 70]]);
     await fixture.change(twoVotes, { resources: resources('pve1', 'starting') });
@@ -79,7 +79,7 @@ describe('a clean node shutdown', () => {
     await fixture.setLrm('restarting');
     await fixture.change({}, { resources: resources('pve3', 'freeze') });
     assert.deepEqual(fixture.shown(), warning);
-    await fixture.goOffline('silent');
+    await fixture.goOffline('unresponsive');
     assert.deepEqual([fixture.shown(), fixture.marks()], [warning, []]);
     await fixture.change(
       {},

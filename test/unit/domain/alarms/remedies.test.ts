@@ -23,7 +23,7 @@ describe('actions of a guest alarm', () => {
       const fixture = await openAlarmFixture({ ...fleet(), resources: [] });
       const guest = buildGuest(105, { status, name: 'ci-runner', haManaged: 'notManaged', haState: null });
       await fixture.change(
-        { unaskedStops: [{ vmid: 105, sinceMs: fixture.clock.now() }] },
+        { unexpectedStops: [{ vmid: 105, sinceMs: fixture.clock.now() }] },
         { guests: [guest] },
       );
       await fixture.clock.advance(25_000);
@@ -31,7 +31,7 @@ describe('actions of a guest alarm', () => {
         .alarms()
         .filter(({ guests }) => guests.some(({ label }) => label === '105 ci-runner'))
         .flatMap(({ actions }) => actions)
-        .flatMap(({ action }) => (action.kind === 'operate' ? action.verb : []));
+        .flatMap(({ action }) => (action.kind === 'operate' ? action.operation : []));
       assert.deepEqual(actionsOf, [operation]);
       const verb = guestOperationNames.find((item) => item === operation);
       assert.ok(verb);
@@ -43,7 +43,7 @@ describe('actions of a guest alarm', () => {
 describe('actions of an alarm', () => {
   const actionsOf = (alarm: Alarm | undefined) =>
     alarm?.actions.flatMap(({ action }) =>
-      action.kind === 'operate' ? [`${action.verb} ${action.ids.join(' ')}`] : [action.kind],
+      action.kind === 'operate' ? [`${action.operation} ${action.ids.join(' ')}`] : [action.kind],
     );
 
   it('migrate guests off a node that is out of memory', async () => {
@@ -66,13 +66,13 @@ describe('actions of an alarm', () => {
       supportsChanges: true,
       me,
     });
-    const why = availabilityMessages.missingPermission({
+    const reason = availabilityMessages.missingPermission({
       connection: 'Office',
       permission: 'operate_guests',
     });
     assert.deepEqual(buttons(), [
-      [alarmMessages.migrateGuest(), why],
-      [operationLabelMessages.drainNode(), why],
+      [alarmMessages.migrateGuest(), reason],
+      [operationLabelMessages.drainNode(), reason],
       [commonMessages.acknowledge(), undefined],
       [alarmViewMessages.silence(), undefined],
     ]);
@@ -107,13 +107,13 @@ describe('actions of an alarm', () => {
       subjects: { sids: [], nodes: [], rules: [], groups: [], ...subjects },
     });
     fixture.model.setFindings(fixture.clusterId, [
-      found('apart-together', { sids: ['vm:102', 'vm:103'], rules: ['dongle'] }),
+      found('negative-affinity-violated', { sids: ['vm:102', 'vm:103'], rules: ['dongle'] }),
       found('unknown-node', { rules: ['dongle'] }),
       found('unknown-group', { sids: ['vm:104'], groups: ['gone'] }),
     ]);
     const alarms = fixture.alarms().filter(({ kind }) => kind === 'finding');
     assert.deepEqual(Object.fromEntries(alarms.map((alarm) => [alarm.code, actionsOf(alarm)])), {
-      'apart-together': ['migrate_with_ha guest:c0.prod/103'],
+      'negative-affinity-violated': ['migrate_with_ha guest:c0.prod/103'],
       'unknown-node': ['change_ha_rule rule:c0.prod/dongle'],
       'unknown-group': ['change_ha_resource guest:c0.prod/104'],
     });

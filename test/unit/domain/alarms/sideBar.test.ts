@@ -69,10 +69,14 @@ describe('alarms in the side bar', () => {
   });
 
   it('warn that a full storage may prevent the restart', async () => {
-    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
+    const localResources = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
     await fixture.change(
       {},
-      { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
+      {
+        nodes: lost('pve3'),
+        storages: [full],
+        guests: [buildGuest(103, { node: 'pve3', localResources })],
+      },
     );
     assert.match(
       explanation(),
@@ -136,7 +140,7 @@ describe('alarms in the side bar', () => {
     );
     assert.deepEqual(
       [fixture.kinds()[0], fixture.alarms()[0]?.impact],
-      ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
+      ['partitioned', quorumAlarmMessages.guestsIsolated({ count: 4 })],
     );
     assert.match(explanation(), messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }));
     assert.match(explanation(), inOrder(resetsOneGuest('pve2'), unmanagedStaysDown, restarts(3)));
@@ -150,10 +154,10 @@ describe('alarms in the side bar', () => {
     );
     const { model } = fixture;
     const kindsOnPage = () => alarmBanners(model, model.clusters()).map(({ id }) => id.split(' ')[0]);
-    assert.deepEqual(kindsOnPage(), ['splitView']);
+    assert.deepEqual(kindsOnPage(), ['partitioned']);
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', fixture.clock.now());
     await fixture.clock.advance(300);
-    assert.deepEqual(kindsOnPage(), ['splitView']);
+    assert.deepEqual(kindsOnPage(), ['partitioned']);
   });
 
   it('list the previous alarms of a cluster that has become unreachable', async () => {

@@ -72,7 +72,9 @@ describe('a silence', () => {
     );
     return fixture
       .alarms()
-      .flatMap(({ kind, acknowledged }) => (acknowledged === null || kind === 'noSpare' ? [] : kind));
+      .flatMap(({ kind, acknowledged }) =>
+        acknowledged === null || kind === 'noFailureTolerance' ? [] : kind,
+      );
   }
 
   const cases: [string, Partial<Silence>[], string[]][] = [
@@ -118,14 +120,20 @@ describe('a mark as intentionally off', () => {
   const isOff = (id: string): boolean => isIntentionallyOffState(fixture.model.state(id));
   const spare = () => ({ nodes: [buildOfflineNode('pve4', fixture.clock.now())] });
   const unavailable = (content: string[]) =>
-    buildStorage('nas', { node: null, nodes: ['pve1'], silentNodes: ['pve1'], usedRatio: null, content });
+    buildStorage('nas', {
+      node: null,
+      nodes: ['pve1'],
+      unresponsiveNodes: ['pve1'],
+      usedRatio: null,
+      content,
+    });
 
   it('removes the alarm of an empty node, and still reports that no vote is to spare', async () => {
     const quorum = { votes: 3, expectedVotes: 4, neededVotes: 3, margin: 0 };
     await fixture.change({ quorum, ...marked('node', 'pve4') }, spare());
     await fixture.clock.advance(3_000);
     assert.equal(isOff('node:c0.prod/pve4'), true);
-    assert.deepEqual(fixture.kinds(), ['marginGone', 'noSpare']);
+    assert.deepEqual(fixture.kinds(), ['noVoteMargin', 'noFailureTolerance']);
   });
 
   it('does not apply to a node with guests that are down', async () => {
@@ -155,11 +163,11 @@ describe('a mark as intentionally off', () => {
   });
 
   it('does not apply to a storage that is full, or that a running guest needs', async () => {
-    const ties = buildLocalResources({ storages: [{ name: 'nas', shared: true, use: 'disk' }] });
-    const guests = [buildGuest(101, { node: 'pve1', ties })];
+    const localResources = buildLocalResources({ storages: [{ name: 'nas', shared: true, use: 'disk' }] });
+    const guests = [buildGuest(101, { node: 'pve1', localResources })];
     await fixture.change(marked('storage', 'nas'), { storages: [unavailable(['images'])], guests });
-    assert.equal(fixture.kinds()[0], 'storageAway');
-    const full = { ...unavailable(['backup']), silentNodes: [], usedRatio: 0.99 };
+    assert.equal(fixture.kinds()[0], 'storageUnavailable');
+    const full = { ...unavailable(['backup']), unresponsiveNodes: [], usedRatio: 0.99 };
     await fixture.change(marked('storage', 'nas'), { storages: [full] });
     assert.equal(fixture.kinds()[0], 'storageFull');
   });

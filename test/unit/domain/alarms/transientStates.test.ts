@@ -11,7 +11,7 @@ import { openAlarmFixture } from './support.ts';
 describe('a state that an operation causes briefly', () => {
   for (const [status, kind] of [
     ['paused', 'guestPaused'],
-    ['stopped', 'guestOff'],
+    ['stopped', 'guestStopped'],
   ] as const)
     it(`raises no alarm for a ${status} guest until 20s after its lock was released`, async () => {
       const fixture = await openAlarmFixture();
@@ -32,17 +32,17 @@ describe('a state that an operation causes briefly', () => {
     await fixture.change({}, { guests: [buildGuest(101, { status: 'stopped', lock: 'backup' })] });
     await fixture.clock.advance(300_000);
     await fixture.change({});
-    assert.ok(fixture.kinds().includes('guestOff'));
+    assert.ok(fixture.kinds().includes('guestStopped'));
     fixture.close();
   });
 
   it('raises no alarm about rejoining if HA reports a failed node before the membership does', async () => {
     const fixture = await openAlarmFixture();
     await fixture.change({}, { nodes: [buildNode('pve3', { haState: 'unknown' })] });
-    assert.ok(!fixture.kinds().includes('nodeTrouble'));
+    assert.ok(!fixture.kinds().includes('nodeWarning'));
     await fixture.clock.advance(15_000);
     await fixture.change({});
-    assert.ok(fixture.kinds().includes('nodeTrouble'));
+    assert.ok(fixture.kinds().includes('nodeWarning'));
     fixture.close();
   });
 
@@ -50,9 +50,9 @@ describe('a state that an operation causes briefly', () => {
     const standby = { fencing: buildFencing({ state: 'standby' }), master: buildMaster({ node: 'pve3' }) };
     const fixture = await openAlarmFixture();
     await fixture.change(standby);
-    assert.ok(!fixture.kinds().includes('haOff'));
+    assert.ok(!fixture.kinds().includes('haInactive'));
     await fixture.clock.advance(35_000);
-    assert.ok(fixture.kinds().includes('haOff'));
+    assert.ok(fixture.kinds().includes('haInactive'));
     await fixture.change(standby, { nodes: [buildOfflineNode('pve3', fixture.clock.now())] });
     assert.deepEqual(fixture.kinds(), ['nodeLost']);
     fixture.close();

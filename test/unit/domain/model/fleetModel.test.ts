@@ -232,9 +232,9 @@ describe('fleet model', () => {
       { endpoint: 'a', node: 'pve1', quorate: false, atMs: null, error: null },
       { endpoint: 'b', node: 'pve2', quorate: true, atMs: null, error: null },
     ];
-    const of = (answeringNode: string) =>
+    const of = (respondingNode: string) =>
       openModel({
-        demo: buildFleet('prod', { quorum: { state: 'split', answeringNode, views } }),
+        demo: buildFleet('prod', { quorum: { state: 'split', respondingNode, views } }),
       }).model.staleReason('cluster:demo.prod');
     assert.equal(of('pve1'), 'noQuorum');
     assert.equal(of('pve2'), null);
@@ -339,7 +339,7 @@ describe('fleet model', () => {
           httpStatus: null,
           endpoint: null,
           sinceMs: null,
-          retryAfterS: null,
+          retryAfterSeconds: null,
           certificate: null,
           expectedFingerprint: null,
         }),

@@ -156,7 +156,7 @@ describe('a node without an LRM row', () => {
   });
 
   it('is online if the server reports no LRM status at all', () => {
-    const { model } = show({ haStatus: { state: 'notOffered' } }, silent);
+    const { model } = show({ haStatus: { state: 'unsupported' } }, silent);
     assert.equal(model.state('node:server.prod/pve1')?.code, nodeStateMessages.online.code);
   });
 });

@@ -115,7 +115,7 @@ describe('quorum notifications', () => {
     const fixture = await openNotificationFixture({
       cluster: {
         ...lostQuorum,
-        master: buildMaster({ state: 'silent' }),
+        master: buildMaster({ state: 'unresponsive' }),
         fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs - 7_200_000 }),
       },
     });
@@ -325,7 +325,7 @@ describe('notifications about spare votes and the quorum device', () => {
     await fixture.advance(minute);
     assert.deepEqual(
       fixture.reported().map(({ transition }) => transition),
-      ['marginGone'],
+      ['noVoteMargin'],
     );
   });
 });
@@ -458,7 +458,9 @@ describe('node notifications', () => {
     const fixture = await openNotificationFixture();
     fixture.change({}, { nodes: [buildNode('pve4', { lrm: buildLrm({ state: 'restarting' }) })] });
     await fixture.advance(10_000);
-    fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), { lrm: buildLrm({ state: 'silent' }) })] });
+    fixture.change(fourVotes, {
+      nodes: [lost(fixture.clock.now(), { lrm: buildLrm({ state: 'unresponsive' }) })],
+    });
     await fixture.advance(4 * minute);
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(2 * minute);
@@ -571,8 +573,8 @@ describe('HA resource notifications', () => {
 describe('HA stack notifications', () => {
   it('report an unresponsive master once', async () => {
     const fixture = await openNotificationFixture();
-    const timestampS = fixture.clock.now() / 1000 - 30;
-    fixture.change({ master: buildMaster({ state: 'silent', timestampS }) });
+    const timestampSeconds = fixture.clock.now() / 1000 - 30;
+    fixture.change({ master: buildMaster({ state: 'unresponsive', timestampSeconds }) });
     await fixture.advance(10 * minute);
     assert.deepEqual(fixture.texts(), [
       alarmNotification(
@@ -617,7 +619,7 @@ describe('HA stack notifications', () => {
     ]);
     fixture.change({ fencing: buildFencing() });
     await fixture.advance(minute);
-    fixture.change({ fencing: buildFencing({ state: 'notOffered' }) });
+    fixture.change({ fencing: buildFencing({ state: 'unsupported' }) });
     await fixture.advance(minute);
     assert.deepEqual(fixture.texts(), []);
   });

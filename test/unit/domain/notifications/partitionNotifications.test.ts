@@ -30,9 +30,9 @@ async function openSplit() {
 
 describe('network partition notifications', () => {
   for (const [first, second, afterMs, transition] of [
-    ['split', 'lose', 0, 'splitView'],
-    ['split', 'lose', 8_000, 'splitView'],
-    ['lose', 'split', 4_000, 'splitView'],
+    ['split', 'lose', 0, 'partitioned'],
+    ['split', 'lose', 8_000, 'partitioned'],
+    ['lose', 'split', 4_000, 'partitioned'],
     ['lose', 'split', 20_000, 'nodeLost'],
   ] as const) {
     it(`are combined into one with the predicted recovery when "${second}" follows "${first}" after ${afterMs} ms`, async () => {
@@ -53,7 +53,7 @@ describe('network partition notifications', () => {
 
   for (const [muted, transitions] of [
     [['quorum'], ['nodeLost']],
-    [['node'], ['splitView']],
+    [['node'], ['partitioned']],
     [['quorum', 'node'], []],
   ] as const) {
     it(`report ${transitions[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
@@ -93,7 +93,7 @@ describe('network partition notifications', () => {
     const fixture = await openSplit();
     fixture.split();
     await fixture.advance(minute);
-    assert.deepEqual(fixture.transitions(), ['splitView']);
+    assert.deepEqual(fixture.transitions(), ['partitioned']);
     fixture.lose();
     await fixture.advance(minute);
     const [notification, ...none] = fixture.reported();
@@ -111,7 +111,7 @@ describe('network partition notifications', () => {
     await fixture.advance(15 * minute);
     assert.deepEqual(
       fixture.reported().map(({ transition }) => transition),
-      ['nodeLost', 'splitView'],
+      ['nodeLost', 'partitioned'],
     );
     fixture.close();
   });
@@ -126,7 +126,7 @@ describe('network partition notifications', () => {
     await fixture.advance(minute);
     assert.deepEqual(
       [minority?.isRelevant(), fixture.reported().map(({ transition }) => transition)],
-      [false, ['splitView']],
+      [false, ['partitioned']],
     );
     fixture.heal();
     await fixture.advance(minute);

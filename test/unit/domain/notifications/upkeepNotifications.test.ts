@@ -26,7 +26,7 @@ describe('backup, replication and storage notifications', () => {
             status: 'job errors',
             hasFailed: true,
             guests: null,
-            mayBeFewer: false,
+            isUpperBound: false,
           },
         ],
       },
@@ -48,12 +48,12 @@ describe('backup, replication and storage notifications', () => {
 
   it('list two full storages with their own usage and impact', async () => {
     const fixture = await openNotificationFixture();
-    const ties = buildLocalResources({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
+    const localResources = buildLocalResources({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
     fixture.change(
       {},
       {
         storages: [buildStorage('fast', { usedRatio: 0.97 }), buildStorage('slow', { usedRatio: 0.91 })],
-        guests: [buildGuest(101, { ties })],
+        guests: [buildGuest(101, { localResources })],
       },
     );
     await fixture.advance(30_000);

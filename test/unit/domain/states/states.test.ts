@@ -229,10 +229,10 @@ describe('missing or unrecognized data', () => {
           approximate: pick([true, false]),
         },
         master: buildMaster({
-          state: pick(['active', 'idle', 'silent', 'clockDrift', 'never', 'unknown'] as const),
+          state: pick(['active', 'idle', 'unresponsive', 'clockDrift', 'never', 'unknown'] as const),
         }),
         fencing: buildFencing({
-          state: pick(['armed', 'standby', 'disarming', 'disarmed', 'notOffered', 'unknown'] as const),
+          state: pick(['armed', 'standby', 'disarming', 'disarmed', 'unsupported', 'unknown'] as const),
           resourceMode: pick([null, 'freeze', 'ignore', 'unknown'] as const),
         }),
       };
@@ -426,7 +426,7 @@ describe('HA stack states', () => {
   });
 
   it('distinguish an unsupported armed status from disarmed', () => {
-    const shown = fencingState(buildFencing({ state: 'notOffered' }), stack);
+    const shown = fencingState(buildFencing({ state: 'unsupported' }), stack);
     assert.deepEqual(codeAndTone(shown), [messages.armStateUnsupported.code, 'off']);
   });
 
@@ -436,25 +436,25 @@ describe('HA stack states', () => {
       messages.masterWithScheduler({ master: messages.master({ node: 'pve1' }), scheduler: 'static' }),
     );
     assert.equal(
-      masterState(buildMaster({ state: 'silent', timestampS: builtAtMs / 1000 - 45 })).sinceMs,
+      masterState(buildMaster({ state: 'unresponsive', timestampSeconds: builtAtMs / 1000 - 45 })).sinceMs,
       builtAtMs - 45_000,
     );
   });
 
   it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
     const lrmFacts = {
-      latestReportS: builtAtMs / 1000,
+      latestReportSeconds: builtAtMs / 1000,
       clockOffsetMs: 0,
       pendingResources: 0,
       isHaInUse: true,
     };
-    const maintained = (ageS: number) =>
-      lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
+    const maintained = (ageSeconds: number) =>
+      lrmState(buildLrm({ state: 'maintenance', timestampSeconds: builtAtMs / 1000 - ageSeconds }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);
     assert.deepEqual(codeAndTone(maintained(31)), [messages.maintenancePoweredOff.code, 'held']);
-    assert.equal(lrmState(buildLrm({ state: 'silent' }), lrmFacts).tone, 'fail');
+    assert.equal(lrmState(buildLrm({ state: 'unresponsive' }), lrmFacts).tone, 'fail');
     const silent = (context: object) =>
-      lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - 31 }), {
+      lrmState(buildLrm({ state: 'maintenance', timestampSeconds: builtAtMs / 1000 - 31 }), {
         ...lrmFacts,
         ...context,
       });
@@ -471,7 +471,7 @@ describe('HA stack states', () => {
   });
 
   it('expect no LRM status if HA was never used', () => {
-    const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0 };
+    const missing = { latestReportSeconds: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0 };
     assert.equal(lrmState(null, { ...missing, isHaInUse: true }).tone, 'unknown');
     assert.equal(lrmState(null, { ...missing, isHaInUse: false }).tone, 'off');
   });

@@ -161,7 +161,7 @@ describe('I/O on Ceph without some nodes', () => {
       const ceph = await readCeph(layout);
       const verdicts = ceph.storages.map((storage) => cephIoOf(ceph).afterFailure(storage, new Set([lost])));
       assert.deepEqual(
-        verdicts.map((verdict) => [verdict.io, verdict.why !== null]),
+        verdicts.map((verdict) => [verdict.io, verdict.reason !== null]),
         [[io, io !== 'continues']],
       );
     });
@@ -170,7 +170,7 @@ describe('I/O on Ceph without some nodes', () => {
 describe('Ceph in predictions', () => {
   /** VMs 101 and 102 are on Ceph, 103 is not, and 104 is on Ceph without HA. */
   async function snapshotOf(layout: FakeLayout): Promise<ClusterSnapshot> {
-    const ties = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
+    const localResources = buildLocalResources({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
     const storages = [{ name: 'ceph', shared: true, available: true, type: null }];
     const base = snapshotWith();
     return {
@@ -178,14 +178,14 @@ describe('Ceph in predictions', () => {
       cluster: buildCluster('prod', { ceph: await readCeph(layout) }),
       nodes: base.nodes.map((node) => ({ ...node, storages })),
       guests: [
-        guest(101, 'pve1', { ties }),
-        guest(102, 'pve2', { ties }),
+        guest(101, 'pve1', { localResources }),
+        guest(102, 'pve2', { localResources }),
         guest(103, 'pve3'),
-        guest(104, 'pve3', { ties, haManaged: 'notManaged' }),
+        guest(104, 'pve3', { localResources, haManaged: 'notManaged' }),
       ],
     };
   }
-  const fateOf = (snapshot: ClusterSnapshot, node: string) => whatIf(snapshot, [node]).resources[0]?.fate;
+  const fateOf = (snapshot: ClusterSnapshot, node: string) => whatIf(snapshot, [node]).resources[0]?.outcome;
   const toleranceOf = (snapshot: ClusterSnapshot) =>
     evaluateFailureTolerance(
       snapshot.nodes.map(({ name }) => whatIf(snapshot, [name])),
@@ -226,12 +226,12 @@ describe('Ceph in predictions', () => {
 
   it('fails the guests on a pool that blocks, and lists those that freeze elsewhere', async () => {
     const snapshot = await snapshotOf(twoCopies);
-    const { frozen, staying } = whatIf(snapshot, ['pve1']);
+    const { frozen, unaffectedCount: staying } = whatIf(snapshot, ['pve1']);
     assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['fails', 'recovers']);
     assert.deepEqual([frozen.map(({ sid }) => sid), staying], [['vm:102', 'vm:104'], 1]);
     assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephAnyNodeBadge));
     const readiness = maintenanceReadiness(snapshot, 'pve1');
-    assert.equal(readiness.answer, 'blocked');
+    assert.equal(readiness.verdict, 'blocked');
     assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1', new Set(['vm:101'])));
   });
 
@@ -279,33 +279,36 @@ describe('Ceph in predictions', () => {
 
   it('treats a probable block as not tolerated, and promises no recovery', async () => {
     const snapshot = await snapshotOf(twoCopiesIn(2));
-    const { ceph, unknowns, isExact } = whatIf(snapshot, ['pve1']);
-    const why = cephMessages.probablyBlocks({ pool: 'vms' });
-    assert.deepEqual(ceph?.storages, [{ name: 'ceph', io: 'unsafe', why, blockChance: 0.889 }]);
+    const { ceph, missingInputs, isExact } = whatIf(snapshot, ['pve1']);
+    const reason = cephMessages.probablyBlocks({ pool: 'vms' });
+    assert.deepEqual(ceph?.storages, [{ name: 'ceph', io: 'unsafe', reason, blockChance: 0.889 }]);
     assert.deepEqual([fateOf(snapshot, 'pve1'), isExact], ['unknown', false]);
     assert.ok(
-      unknowns.some((text) =>
+      missingInputs.some((text) =>
         messagePattern(storageOutageMessages.guestsProbablyFreeze, { count: 2 }).test(text),
       ),
     );
     const { tone, cause } = toleranceOf(snapshot);
     assert.deepEqual(
-      [tone, cause, maintenanceReadiness(snapshot, 'pve1').answer],
+      [tone, cause, maintenanceReadiness(snapshot, 'pve1').verdict],
       ['warn', 'ceph', 'blocked'],
     );
     const { verdict } = failureReport(snapshot, 'prod', ['pve2']);
     assert.deepEqual(
       [verdict.tone, verdict.details[0], verdict.nextStep],
-      ['fail', why, blockedCauseMessages.reviewCeph()],
+      ['fail', reason, blockedCauseMessages.reviewCeph()],
     );
   });
 
   it('promises neither recovery nor tolerance if a block is unlikely but possible', async () => {
     const osds = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((host) => `r ${host} ssd`);
     const snapshot = await snapshotOf({ ...twoCopiesIn(1), nodes: [...fourNodes, 'pve5'], osds });
-    assert.equal(whatIf(snapshot, ['pve1']).ceph?.storages[0]?.why, cephMessages.mayBlock({ pool: 'vms' }));
+    assert.equal(
+      whatIf(snapshot, ['pve1']).ceph?.storages[0]?.reason,
+      cephMessages.mayBlock({ pool: 'vms' }),
+    );
     assert.deepEqual(
-      [fateOf(snapshot, 'pve1'), toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve1').answer],
+      [fateOf(snapshot, 'pve1'), toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve1').verdict],
       ['unknown', 'unknown', 'blocked'],
     );
   });
@@ -321,7 +324,7 @@ describe('Ceph in predictions', () => {
   it('blocks maintenance until recovery has finished', async () => {
     const snapshot = await snapshotOf({ pgs: { 'active+recovery_wait+degraded': 32 } });
     assert.deepEqual(
-      [fateOf(snapshot, 'pve1'), maintenanceReadiness(snapshot, 'pve1').answer],
+      [fateOf(snapshot, 'pve1'), maintenanceReadiness(snapshot, 'pve1').verdict],
       ['unknown', 'blocked'],
     );
   });
@@ -329,9 +332,11 @@ describe('Ceph in predictions', () => {
   it('is unknown for only the guests on Ceph if Ceph times out', async () => {
     const snapshot = await snapshotOf({ responses: { '/status': httpError(500, 'got timeout') } });
     assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['unknown', 'recovers']);
-    assert.deepEqual(whatIf(snapshot, ['pve3']).unknowns, [cephMessages.failed({ error: 'got timeout' })]);
+    assert.deepEqual(whatIf(snapshot, ['pve3']).missingInputs, [
+      cephMessages.failed({ error: 'got timeout' }),
+    ]);
     assert.deepEqual(
-      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').answer],
+      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').verdict],
       ['unknown', 'unknown'],
     );
   });
@@ -339,9 +344,11 @@ describe('Ceph in predictions', () => {
   it('is unknown for only the guests on Ceph while it reports an unknown check', async () => {
     const snapshot = await snapshotOf({ checks: { NEW_CHECK: {} } });
     assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['unknown', 'recovers']);
-    assert.deepEqual(whatIf(snapshot, ['pve3']).unknowns, [cephMessages.unknownCheck({ code: 'NEW_CHECK' })]);
+    assert.deepEqual(whatIf(snapshot, ['pve3']).missingInputs, [
+      cephMessages.unknownCheck({ code: 'NEW_CHECK' }),
+    ]);
     assert.deepEqual(
-      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').answer],
+      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').verdict],
       ['unknown', 'unknown'],
     );
   });
@@ -359,7 +366,7 @@ describe('Ceph in predictions', () => {
     it(`is exact despite ${title}`, async () => {
       const snapshot = await snapshotOf({ checks });
       assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
-      assert.deepEqual(whatIf(snapshot, ['pve1']).unknowns, []);
+      assert.deepEqual(whatIf(snapshot, ['pve1']).missingInputs, []);
     });
 
   it('assumes that an external cluster keeps working, and says so', async () => {
@@ -368,6 +375,6 @@ describe('Ceph in predictions', () => {
       storages: [{ storage: 'ceph', type: 'rbd', pool: 'vms', monhost: '172.16.0.1 172.16.0.2' }],
     });
     assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
-    assert.deepEqual(whatIf(snapshot, ['pve1']).unknowns, [cephMessages.external({ storage: 'ceph' })]);
+    assert.deepEqual(whatIf(snapshot, ['pve1']).missingInputs, [cephMessages.external({ storage: 'ceph' })]);
   });
 });

@@ -9,8 +9,8 @@ import { randomCluster } from '../randomClusters.ts';
 
 const placementCodes = new Set([
   'outside-strict-nodes',
-  'apart-together',
-  'together-split',
+  'negative-affinity-violated',
+  'positive-affinity-violated',
   'not-on-best-node',
 ]);
 

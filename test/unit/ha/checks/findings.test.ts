@@ -106,7 +106,7 @@ describe('HA placement checks', () => {
     assert.deepEqual(
       [found.code, found.title, found.subjects.nodes],
       [
-        'apart-together',
+        'negative-affinity-violated',
         checkMessages.separationViolatedTitle({ sids: 'vm:101 and vm:102', node: 'pve1' }),
         ['pve1'],
       ],
@@ -120,7 +120,7 @@ describe('HA placement checks', () => {
 
   it('report colocated resources that run on several nodes', () => {
     const found = only(find({ rules: [together('t', 'vm:101', 'vm:102')] }));
-    assert.equal(found.code, 'together-split');
+    assert.equal(found.code, 'positive-affinity-violated');
     const placements = [
       checkMessages.resourcesOnNode({ sids: 'vm:101', node: 'pve1' }),
       checkMessages.resourcesOnNode({ sids: 'vm:102', node: 'pve2' }),
@@ -139,7 +139,9 @@ describe('HA placement checks', () => {
     ];
     const resources = [service(101, 'pve1'), service(102, 'pve2'), service(103, 'pve3')];
     const guests = [guest(101, 'pve1'), guest(102, 'pve2'), guest(103, 'pve3')];
-    const found = find({ rules, resources, guests }).find(({ code }) => code === 'together-split');
+    const found = find({ rules, resources, guests }).find(
+      ({ code }) => code === 'positive-affinity-violated',
+    );
     assert.match(
       found?.explanation ?? '',
       messagePattern(checkMessages.affinityBlocked, { sid: 'vm:101', nodes: 'pve3', blockers: 'vm:103' }),
@@ -155,7 +157,7 @@ describe('HA placement checks', () => {
   it('report no violation of a disabled, rejected or conflicting rule', () => {
     const wrong = strict('db', on('pve2', 'pve3'), 'vm:101');
     assert.deepEqual(find({ rules: [{ ...wrong, disabled: true }] }), []);
-    assert.deepEqual(codes(find({ rules: [{ ...wrong, errors: { nodes: ['no'] } }] })), ['rule-refused']);
+    assert.deepEqual(codes(find({ rules: [{ ...wrong, errors: { nodes: ['no'] } }] })), ['rule-rejected']);
     const twice = strict('gpu', on('pve1', 'pve2'), 'vm:101');
     assert.deepEqual(codes(find({ rules: [wrong, twice] })), ['rule-infeasible']);
   });
@@ -337,7 +339,7 @@ describe('configuration risks', () => {
     assert.deepEqual(codes(disarmed(null)), ['not-checked']);
     // HA was already disarmed when monitoring started, possibly for days.
     assert.deepEqual(codes(disarmed(1, true)), ['not-checked']);
-    assert.deepEqual(codes(disarmed(30, true)), ['disarmed-long']);
+    assert.deepEqual(codes(disarmed(30, true)), ['disarmed-too-long']);
   });
 });
 

@@ -10,7 +10,7 @@ const strict = (name: string, node: string, ...resources: string[]): HaRule =>
   rule(name, { kind: 'nodeAffinity', strict: true, nodes: [{ name: node, priority: 0 }], resources });
 
 /** Predicts a change from the rules `before` to `rules`, on three nodes with one guest each. */
-function outlook(
+function moveConditions(
   rules: readonly HaRule[],
   before: readonly HaRule[] = [],
   staleReason: StaleReason | null = null,
@@ -28,7 +28,7 @@ function outlook(
 
 describe('the prediction of an HA configuration change', () => {
   it('lists the moves and the findings after them', () => {
-    assert.deepEqual(outlook([strict('db', 'pve3', 'vm:101')]), {
+    assert.deepEqual(moveConditions([strict('db', 'pve3', 'vm:101')]), {
       moves: ['vm:101 pve3'],
       uncertainty: null,
       added: ['single-node-strict'],
@@ -38,7 +38,7 @@ describe('the prediction of an HA configuration change', () => {
 
   it('is empty if the placement already satisfies the change', () => {
     const apart = rule('a', { affinity: 'negative', resources: ['vm:101', 'vm:102'] });
-    assert.deepEqual(outlook([apart]), { moves: [], uncertainty: null, added: [], resolved: [] });
+    assert.deepEqual(moveConditions([apart]), { moves: [], uncertainty: null, added: [], resolved: [] });
   });
 
   it('reports rules that HA would ignore', () => {
@@ -47,12 +47,12 @@ describe('the prediction of an HA configuration change', () => {
       rule('a', { affinity: 'negative', resources }),
       rule('t', { affinity: 'positive', resources }),
     ];
-    assert.deepEqual(outlook(rules, rules.slice(0, 1)).added, ['rule-infeasible']);
-    assert.deepEqual(outlook(rules.slice(0, 1), rules).resolved, ['rule-infeasible']);
+    assert.deepEqual(moveConditions(rules, rules.slice(0, 1)).added, ['rule-infeasible']);
+    assert.deepEqual(moveConditions(rules.slice(0, 1), rules).resolved, ['rule-infeasible']);
   });
 
   it('is unknown for a cluster with stale data', () => {
-    const { moves, uncertainty } = outlook([strict('db', 'pve3', 'vm:101')], [], 'stale');
+    const { moves, uncertainty } = moveConditions([strict('db', 'pve3', 'vm:101')], [], 'stale');
     assert.deepEqual([moves, uncertainty], [[], predictionMessages.changeEffectUnknown()]);
   });
 });

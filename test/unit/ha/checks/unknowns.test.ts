@@ -74,7 +74,7 @@ describe('HA checks with missing data', () => {
         assert.ok(!codes(found).includes('outside-strict-nodes'), name);
         assert.equal(codes(found).filter((code) => code === 'not-checked').length, 1, name);
       }
-    const older = buildCluster('prod', { sections: { haRules: { state: 'notOffered' }, haGroups: {} } });
+    const older = buildCluster('prod', { sections: { haRules: { state: 'unsupported' }, haGroups: {} } });
     assert.deepEqual(find({ cluster: older }), [], 'a version without rules is not missing data');
   });
 

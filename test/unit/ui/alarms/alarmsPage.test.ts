@@ -216,7 +216,7 @@ describe('the history on the Alarms page', () => {
   it('names the servers that lack it or fail, and does not claim that there were no alarms', async () => {
     const view = openAlarms('', openModel({ old: buildSite('a'), down: buildSite('b') }));
     for (const [id, code] of [
-      ['old', 'notOffered'],
+      ['old', 'unsupported'],
       ['down', 'timeout'],
     ] as const)
       (view.connections[id] ?? assert.fail()).responder = () => {

@@ -77,12 +77,14 @@ describe('the rows of the Approvals view', () => {
       approvalRequestRows([snapshotWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
     assert.equal(contextOf(requestWith()), 'deletion+pending+approve+reject');
     assert.equal(contextOf(ownRequest()), 'deletion+pending+reject');
-    assert.equal(contextOf(requestWith({ may: null })), 'deletion+pending');
+    assert.equal(contextOf(requestWith({ allowedActions: null })), 'deletion+pending');
   });
 
   it('count only requests that the user can approve, and list unavailable servers in the badge', () => {
     const snapshots = [
-      snapshotWith({ requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, may: null })] }),
+      snapshotWith({
+        requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, allowedActions: null })],
+      }),
       snapshotWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
     ];
     assert.equal(pendingDecisionCount(snapshots), 1);

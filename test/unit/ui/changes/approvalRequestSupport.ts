@@ -7,7 +7,7 @@ import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.t
 
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 
-const may = { allowed: true, code: null, message: null };
+const allowedActions = { allowed: true, code: null, message: null };
 const denied = (message: string) => ({ allowed: false, code: 'x', message });
 
 /** Builds a request that mira created two hours ago, as the server reports it to tom. */
@@ -40,7 +40,11 @@ export function requestWith(fields: Record<string, unknown> = {}): ApprovalReque
       ha: [{ subject: 'rule', id: 'keep-db', effect: 'removed', message: 'Rule keep-db goes with it.' }],
     },
     history: [{ at: nowMs / 1000 - 7_200, actor: 'mira', to_state: 'pending', note: 'decommissioned' }],
-    may: { approve: may, reject: may, execute: denied('This request is pending.') },
+    allowedActions: {
+      approve: allowedActions,
+      reject: allowedActions,
+      execute: denied('This request is pending.'),
+    },
     ...fields,
   });
 }
@@ -48,9 +52,9 @@ export function requestWith(fields: Record<string, unknown> = {}): ApprovalReque
 /** Builds the same request as the server reports it to mira. */
 export function ownRequest(fields: Record<string, unknown> = {}): ApprovalRequest {
   return requestWith({
-    may: {
+    allowedActions: {
       approve: denied('You asked for this, so somebody else decides.'),
-      reject: may,
+      reject: allowedActions,
       execute: denied('This request is pending.'),
     },
     ...fields,

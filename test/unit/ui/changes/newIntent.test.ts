@@ -39,7 +39,7 @@ describe('a new intent document', () => {
           storages: [storage('local'), storage('san', false), storage('ceph'), storage('nas')],
         }),
       ],
-      guests: [buildGuest(100), buildGuest(101), buildGuest(103, { ties: localResources('nas') })],
+      guests: [buildGuest(100), buildGuest(101), buildGuest(103, { localResources: localResources('nas') })],
     });
     const { examples, ...rest } = defaults;
     assert.deepEqual(rest, { cluster: 'prod', node: 'pve2', vmid: 102, storage: 'nas' });

@@ -81,7 +81,10 @@ describe('the page of an approval request', () => {
   it("offers only a rejection while the guest's node is offline", () => {
     for (const state of ['pending', 'approved'] as const) {
       const allowed = { allowed: true, code: null, message: null };
-      const request = requestWith({ state, may: { approve: allowed, reject: allowed, execute: allowed } });
+      const request = requestWith({
+        state,
+        allowedActions: { approve: allowed, reject: allowed, execute: allowed },
+      });
       assert.deepEqual(enabledButtons({ request, offlineNode: 'pve2' }), [requestPageMessages.reject()]);
     }
   });
@@ -90,8 +93,8 @@ describe('the page of an approval request', () => {
     const canApprove = (fields: Record<string, unknown>) =>
       enabledButtons({ comparison: { kind: 'read', comparison: compared(fields) } }).includes(approveButton);
     for (const live of ['unknown', 'gone', 'replaced']) assert.equal(canApprove({ live }), false, live);
-    assert.equal(canApprove({ live: 'changed', material: true }), false);
-    assert.equal(canApprove({ live: 'changed', material: false }), true);
+    assert.equal(canApprove({ live: 'changed', isSignificant: true }), false);
+    assert.equal(canApprove({ live: 'changed', isSignificant: false }), true);
   });
 
   it('predicts nothing after the guest was destroyed', () => {
@@ -256,7 +259,9 @@ describe('the page of an approval request', () => {
   });
 
   it('disables every decision if the server reports no permissions', () => {
-    const { [compareButton]: _compare, ...rest } = decisions(page({ request: requestWith({ may: null }) }));
+    const { [compareButton]: _compare, ...rest } = decisions(
+      page({ request: requestWith({ allowedActions: null }) }),
+    );
     assert.equal(Object.keys(rest).length, 3);
     for (const reason of Object.values(rest))
       assert.equal(reason, requestPageMessages.permissionNotReported());
@@ -272,11 +277,11 @@ describe('the page of an approval request', () => {
   });
 
   it('replaces Approve with an execution deadline after the approval', () => {
-    const may = { allowed: true, code: null, message: null };
+    const allowedActions = { allowed: true, code: null, message: null };
     const approved = requestWith({
       state: 'approved',
       authorizer: 'tom',
-      may: { approve: may, reject: may, execute: may },
+      allowedActions: { approve: allowedActions, reject: allowedActions, execute: allowedActions },
     });
     const content = page({ request: approved });
     assert.deepEqual(
@@ -330,7 +335,7 @@ describe('the page of an approval request', () => {
   });
 
   it('shows a warning for a changed guest and an error for a replaced one', () => {
-    const changes = [{ key: 'name', when_asked: 'db-01', now: 'db-01-new' }];
+    const changes = [{ key: 'name', requestedValue: 'db-01', now: 'db-01-new' }];
     const changed = page({
       comparison: { kind: 'read', comparison: compared({ live: 'changed', changes }) },
     });
@@ -350,11 +355,11 @@ describe('the page of an approval request', () => {
 
   it('blocks approval unless the live guest is the requested one', () => {
     const blocker = (fields: Record<string, unknown>) => approvalBlocker(requestWith(), compared(fields));
-    const changes = [{ key: 'name', when_asked: 'db-01', now: 'payroll-prod' }];
+    const changes = [{ key: 'name', requestedValue: 'db-01', now: 'payroll-prod' }];
     assert.equal(blocker({ live: 'same' }), null);
-    assert.equal(blocker({ live: 'changed', changes, material: false }), null);
+    assert.equal(blocker({ live: 'changed', changes, isSignificant: false }), null);
     const changed = approvalViewMessages.guestChanged({ guest, keys: 'name' });
-    assert.equal(blocker({ live: 'changed', changes, material: true }), changed);
+    assert.equal(blocker({ live: 'changed', changes, isSignificant: true }), changed);
     assert.equal(blocker({ live: 'changed', changes }), changed, 'a server that does not report `material`');
     assert.match(
       blocker({ live: 'replaced' }) ?? '',
@@ -392,14 +397,14 @@ describe('the page of an approval request', () => {
   it('builds both sides of the diff key by key', () => {
     const texts = comparisonTexts(
       requestWith(),
-      compared({ live: 'changed', changes: [{ key: 'cores', when_asked: '2', now: '4' }] }),
+      compared({ live: 'changed', changes: [{ key: 'cores', requestedValue: '2', now: '4' }] }),
     );
     assert.match(texts.requested, /^cores: 2$/m);
-    assert.match(texts.now, /^cores: 4$/m);
-    assert.match(texts.now, /^scsi0: /m);
+    assert.match(texts.current, /^cores: 4$/m);
+    assert.match(texts.current, /^scsi0: /m);
     const gone = comparisonTexts(requestWith(), compared({ live: 'gone' }));
-    assert.match(gone.now, messagePattern(requestPageMessages.guestDeleted));
-    assert.doesNotMatch(gone.now, /scsi0/);
+    assert.match(gone.current, messagePattern(requestPageMessages.guestDeleted));
+    assert.doesNotMatch(gone.current, /scsi0/);
   });
 
   it('offers to shut down a running guest before it is destroyed', () => {

@@ -194,7 +194,7 @@ describe('the cluster page', () => {
     const { buttons, menus = [] } = build();
     assert.equal(buttons.length + menus.length, 4);
     assert.deepEqual(
-      menus[0]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.verb),
+      menus[0]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.operation),
       ['disarm_ha', 'create_ha_rule'],
     );
     await input('capacity');
@@ -280,8 +280,10 @@ describe('the summary strip of the cluster page', () => {
   });
 
   it('shows a minimum if the token cannot see all guests', () => {
-    const missingRights = [{ part: 'guests', extent: 'some', privilege: 'VM.Audit', path: '/vms' } as const];
-    const { strip, table } = open(buildFleet('prod', { missingRights }));
+    const missingReadPrivileges = [
+      { part: 'guests', extent: 'some', privilege: 'VM.Audit', path: '/vms' } as const,
+    ];
+    const { strip, table } = open(buildFleet('prod', { missingReadPrivileges }));
     assertIncludes(strip(), haFieldMessages.atLeast({ count: 3 }));
     assert.equal(table('nodeList').rows[0]?.cells.allocated?.text, unknown);
   });

@@ -47,7 +47,7 @@ describe('the document of a guided flow', () => {
       value: 'pve1',
       detail: null,
       is_doubtful: false,
-      obstacle: null,
+      unavailableReason: null,
       storage: 'nas',
       storages: [],
       bridges: ['lan'],

@@ -10,8 +10,16 @@ import { buildDetail, buildError, buildFleet, builtAtMs } from '../../../support
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
-const point = (timeS: number) => ({ timeS, cpuRatio: 0.1, memoryBytes: 1, maxMemoryBytes: 2 });
-const task = { upid: 'UPID:x', node: 'pve1', type: 'qmstart', user: null, startS: 1, endS: 2, status: 'OK' };
+const point = (timeSeconds: number) => ({ timeSeconds, cpuRatio: 0.1, memoryBytes: 1, maxMemoryBytes: 2 });
+const task = {
+  upid: 'UPID:x',
+  node: 'pve1',
+  type: 'qmstart',
+  user: null,
+  startSeconds: 1,
+  endSeconds: 2,
+  status: 'OK',
+};
 const complete = buildDetail({ tasks: [task], load: [point(1), point(2)] });
 const error = buildError({ code: 'httpError', message: 'boom' });
 const broken: Partial<GuestDetail> = {

@@ -283,7 +283,7 @@ describe('guest page', () => {
     const right = { part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const;
     const hidden = page(
       999,
-      { ...buildFleet(), clusters: [buildCluster('prod', { missingRights: [right] })] },
+      { ...buildFleet(), clusters: [buildCluster('prod', { missingReadPrivileges: [right] })] },
       read({ vmid: 999, guest: null, resource: null, config: null, status: null }),
     );
     const reason = dataGapMessages.partHidden({
@@ -408,9 +408,9 @@ describe('guest page', () => {
 
   it('shows pending changes next to the current configuration', () => {
     const pending = [
-      { key: 'memory', now: '4096', next: '8192' },
-      { key: 'scsi1', now: null, next: 'local-lvm:vm-101-disk-1,size=8G' },
-      { key: 'tags', now: 'web', next: null },
+      { key: 'memory', currentValue: '4096', next: '8192' },
+      { key: 'scsi1', currentValue: null, next: 'local-lvm:vm-101-disk-1,size=8G' },
+      { key: 'tags', currentValue: 'web', next: null },
     ];
     const { config } = page(101, buildFleet(), read({ pending }));
     assert.deepEqual(
@@ -454,8 +454,8 @@ describe('guest page', () => {
   });
 
   it('maps task results to states, and shows an HA task as requested', () => {
-    const of = (status: string | null, endS: number | null = 1, type = 'qmstart') => {
-      const state = taskState({ type, status, startS: 0, endS });
+    const of = (status: string | null, endSeconds: number | null = 1, type = 'qmstart') => {
+      const state = taskState({ type, status, startSeconds: 0, endSeconds });
       return `${state.label}: ${state.tone}`;
     };
     assert.deepEqual(
@@ -479,11 +479,11 @@ describe('guest page', () => {
   });
 
   it('lists snapshots newest first, and says when there are none', () => {
-    const snapshot = (name: string, takenS: number) => ({
+    const snapshot = (name: string, takenAtSeconds: number) => ({
       name,
-      takenS,
+      takenAtSeconds,
       description: null,
-      withMemory: false,
+      includesMemory: false,
     });
     const { rows, notice } = page(
       101,

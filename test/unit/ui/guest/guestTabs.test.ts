@@ -108,7 +108,7 @@ describe('the summary of the guest page', () => {
   });
 
   it('does not draw rates that an older server omits', async () => {
-    const load = [{ timeS: 1, cpuRatio: 0.5, memoryBytes: 1, maxMemoryBytes: 2 }];
+    const load = [{ timeSeconds: 1, cpuRatio: 0.5, memoryBytes: 1, maxMemoryBytes: 2 }];
     assert.deepEqual((await tilesOf({ detail: { load } })).slice(2), [
       { label: messages.networkRates(), value: commonMessages.notReported() },
       { label: messages.diskRates(), value: commonMessages.notReported() },
@@ -128,7 +128,7 @@ describe('the summary of the guest page', () => {
   });
 
   it('says which data an older server does not provide', async () => {
-    const error = buildError({ code: 'notOffered' });
+    const error = buildError({ code: 'unsupported' });
     const facts = networkFacts({ ...emptyFactsResult, facts: { value: null, error } });
     assert.deepEqual(
       facts.map(({ value }) => value),
@@ -218,7 +218,7 @@ describe('a backup problem on the guest page', () => {
   const actionsOf = ({ blocks }: Awaited<ReturnType<typeof open>>) =>
     blocks
       .flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
-      .map(({ action }) => (action.kind === 'operate' ? action.verb : action.kind));
+      .map(({ action }) => (action.kind === 'operate' ? action.operation : action.kind));
 
   it('has its cause, the task log and a new backup on the Summary and Backups tabs', async () => {
     for (const tab of ['summary', 'backups']) {

@@ -9,7 +9,7 @@ describe("a guest's Timeline tab", () => {
   it('reports a failure to load instead of an uneventful period', async () => {
     const fixture = openModel({ c0: buildFleet() });
     const { model, clock } = fixture;
-    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', '')));
+    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('unsupported', '')));
     const services = { model, clock, run: async () => {}, copy: async () => {} };
     const timeline = new GuestTimeline(services, 'cluster:c0.prod', 101, () => {});
     timeline.setVisible(true);

@@ -63,7 +63,9 @@ describe('backups and snapshots in the guest table', () => {
 
   it('list no guest as having no backup while storages are hidden', async () => {
     const { shown } = open({
-      missingRights: [{ part: 'storages', extent: 'some', privilege: 'Datastore.Audit', path: '/storage' }],
+      missingReadPrivileges: [
+        { part: 'storages', extent: 'some', privilege: 'Datastore.Audit', path: '/storage' },
+      ],
     });
     await shown.send('preset', 'noBackup');
     assert.deepEqual((await shown.settle()).vmids, []);
@@ -102,7 +104,7 @@ describe('backups and snapshots in the guest table', () => {
   it('are unknown with a server that does not report them', async () => {
     const { shown, connection } = open();
     connection.responder = () => {
-      throw new ClientError(buildError({ code: 'notOffered' }));
+      throw new ClientError(buildError({ code: 'unsupported' }));
     };
     await shown.settle();
     for (const column of ['backup', 'snapshot', 'address'])

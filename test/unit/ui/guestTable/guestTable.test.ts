@@ -109,7 +109,11 @@ describe('the guest table', () => {
   it('gives no all-clear while a cluster is stale or hides guests', async () => {
     for (const overrides of [
       { freshness: { error: buildError(), consecutiveFailures: 9, lastSuccessMs: builtAtMs - 600_000 } },
-      { missingRights: [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const] },
+      {
+        missingReadPrivileges: [
+          { part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const,
+        ],
+      },
     ]) {
       const { shown, connection } = await open();
       await shown.send('preset', 'down');
@@ -156,7 +160,7 @@ describe('the guest table', () => {
   it('offers a backup next to the guests that lack one', async () => {
     const { shown } = await open();
     const shouldOfferBackup = () =>
-      shown.toolbar.buttons.some(({ action }) => action.kind === 'operate' && action.verb === 'backup');
+      shown.toolbar.buttons.some(({ action }) => action.kind === 'operate' && action.operation === 'backup');
     assert.equal(shouldOfferBackup(), false);
     await shown.send('preset', 'noBackup');
     assert.equal(shouldOfferBackup(), true);

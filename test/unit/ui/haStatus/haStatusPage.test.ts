@@ -336,7 +336,7 @@ describe('the HA tab', () => {
       haTableMessages.noGroups(),
     );
     assert.equal(
-      empty({ sections: { haRules: { state: 'notOffered' } } }).rules.emptyText,
+      empty({ sections: { haRules: { state: 'unsupported' } } }).rules.emptyText,
       haTableMessages.notSupported({ table: clusterLabelMessages.rules() }),
     );
     assert.equal(
@@ -421,7 +421,7 @@ describe('banners of the HA tab', () => {
       [],
     ],
     [
-      'notOffered',
+      'unsupported',
       [
         messagePattern(connectionErrorMessages.routeMissing, {
           server: connectionErrorMessages.version({ version: '0.1.0' }),
@@ -443,7 +443,7 @@ describe('banners of the HA tab', () => {
       for (const pattern of patterns)
         assert.match(`${shown.summary} ${shown.reason} ${alarm.nextStep}`, pattern);
       assert.deepEqual(
-        alarm.actions.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
+        alarm.actions.flatMap(({ action }) => (action.kind === 'connection' ? action.command : [])),
         actions,
       );
     });
@@ -505,7 +505,7 @@ describe('banners of the HA tab', () => {
       page(
         buildFleet('prod', { fencing: buildFencing({ state: 'disarmed', resourceMode: 'ignore', sinceMs }) }),
       ),
-      'haOff',
+      'haInactive',
     );
     assert.deepEqual([shown.sinceMs, shown.tone], [sinceMs, 'warn']);
     assert.match(bannerText(shown), messagePattern(haAlarmMessages.disarmedExplanation));
@@ -534,7 +534,7 @@ describe('banners of the HA tab', () => {
     ];
     const model = page(buildFleet('prod', { quorum: { state: 'split', views } }));
     assert.match(
-      bannerText(banner(model, 'splitView')),
+      bannerText(banner(model, 'partitioned')),
       messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'pve5', majority: 'pve1' }),
     );
   });

@@ -25,7 +25,7 @@ class FakeServer {
       state: () => respond('state', this.state),
       difference: () => respond('difference', reportOf()),
       objects: () => respond('objects', []),
-      update: () => respond('update', stateOf({ running: { step: 'clusters', done: 0, of: null } })),
+      update: () => respond('update', stateOf({ running: { step: 'clusters', done: 0, total: null } })),
     };
     return { id: 'api', name: 'prod-api', netbox, isLive: this.isLive };
   }
@@ -85,7 +85,7 @@ describe('NetBoxPoller', () => {
   });
 
   const stateChanges: [string, NetBoxState][] = [
-    ['a plugin job has written to NetBox', stateOf({ pluginWroteAtMs: 1 })],
+    ['a plugin job has written to NetBox', stateOf({ lastPluginWriteMs: 1 })],
     ['the NetBox URL changes', stateOf({ url: 'https://other.example.net' })],
   ];
   for (const [when, state] of stateChanges)

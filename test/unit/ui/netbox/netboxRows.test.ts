@@ -70,10 +70,10 @@ describe('the rows of the NetBox view', () => {
       stateFor({ failure: 'prod-api cannot be read now.' })?.code,
       netboxViewMessages.unavailable.code,
     );
-    const unread = reportOf({ unreadClusters: [{ cluster: 'prod', why: 'no answer in time' }] });
+    const unread = reportOf({ skippedClusters: [{ cluster: 'prod', reason: 'no answer in time' }] });
     assert.equal(stateFor({ driftReport: unread })?.tone, 'unknown');
     assert.equal(rowsOf({ driftReport: unread }).children[1]?.description, netboxViewMessages.notCompared());
-    const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', why: 'disks were not read' }] });
+    const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', reason: 'disks were not read' }] });
     assert.equal(stateFor({ driftReport: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
     assert.deepEqual(
       rowsOf({ driftReport: left }).children.map(({ description }) => description),

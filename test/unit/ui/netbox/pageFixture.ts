@@ -12,7 +12,7 @@ export const objectUrl = 'https://netbox.example.net/virtualization/virtual-mach
 /** A report with one difference of each kind. */
 export const differenceOfAllKinds = reportOf({
   changes: [changeOf(), changeOf({ subject: 'vm:prod/106', object: 'db', action: 'create', url: null })],
-  questions: [
+  possibleMatches: [
     {
       name: 'prod/107',
       subject: 'vm:prod/107',
@@ -20,10 +20,10 @@ export const differenceOfAllKinds = reportOf({
       netboxId: 9,
       url: objectUrl,
       origin: 'entered by hand',
-      waiting: 3,
+      blockedCount: 3,
     },
   ],
-  gone: [
+  orphans: [
     {
       netboxId: 8,
       url: objectUrl,
@@ -35,7 +35,7 @@ export const differenceOfAllKinds = reportOf({
     },
   ],
   sweepCode: 'abcd1234',
-  failed: [{ object: 'disk db scsi0', cluster: 'prod', why: 'size: too large' }],
+  failed: [{ object: 'disk db scsi0', cluster: 'prod', reason: 'size: too large' }],
 });
 
 /** A NetBox page backed by a fake server, with the commands that the page has run. */

@@ -12,12 +12,18 @@ import { containerLabel, vmLabel } from '../../../support/guestLabels.ts';
 
 const plan = drainPlanSchema.parse({
   steps: [
-    { vmid: 101, name: 'web-1', kind: 'qemu', verb: 'maintenance' },
-    { vmid: 102, name: 'web-2', kind: 'qemu', verb: 'migrate', target: 'pve2' },
-    { vmid: 103, name: 'web-3', kind: 'qemu', verb: 'migrate', target: 'pve3' },
-    { vmid: 201, name: 'dongle', kind: 'lxc', verb: 'shutdown', reason: 'Guest 201 uses usb0 of its node.' },
-    { vmid: 202, name: 'silent', kind: 'lxc', verb: 'undecided', reason: 'pve1:8006: no answer' },
-    { vmid: 204, name: 'later', kind: 'lxc', verb: 'a verb of a newer server' },
+    { vmid: 101, name: 'web-1', kind: 'qemu', action: 'maintenance' },
+    { vmid: 102, name: 'web-2', kind: 'qemu', action: 'migrate', target: 'pve2' },
+    { vmid: 103, name: 'web-3', kind: 'qemu', action: 'migrate', target: 'pve3' },
+    {
+      vmid: 201,
+      name: 'dongle',
+      kind: 'lxc',
+      action: 'shutdown',
+      reason: 'Guest 201 uses usb0 of its node.',
+    },
+    { vmid: 202, name: 'silent', kind: 'lxc', action: 'undecided', reason: 'pve1:8006: no answer' },
+    { vmid: 204, name: 'later', kind: 'lxc', action: 'a verb of a newer server' },
   ],
   stopped: 2,
   warnings: [],
@@ -47,11 +53,11 @@ describe('draining a node', () => {
 
   it('runs the described steps and skips unrecognized ones', () => {
     assert.deepEqual(drainSteps(plan), [
-      { verb: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
-      { verb: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
-      { verb: 'shutdown', vmid: 201, name: 'dongle' },
+      { action: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
+      { action: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
+      { action: 'shutdown', vmid: 201, name: 'dongle' },
     ]);
-    assert.deepEqual(drainSteps(plan, [202]).at(-1), { verb: 'shutdown', vmid: 202, name: 'silent' });
+    assert.deepEqual(drainSteps(plan, [202]).at(-1), { action: 'shutdown', vmid: 202, name: 'silent' });
   });
 
   it('names every guest that is left, including those left to HA maintenance', () => {

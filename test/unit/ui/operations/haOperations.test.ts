@@ -70,7 +70,7 @@ describe('the impact of an HA operation', () => {
   it('needs confirmation only if a running guest will stop', () => {
     const confirm = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
-      const request = { verb: 'set_ha_state', guests: some, options: { state } } as const;
+      const request = { operation: 'set_ha_state', guests: some, options: { state } } as const;
       return operationConfirmation(
         'set_ha_state',
         some,
@@ -89,8 +89,8 @@ describe('the impact of an HA operation', () => {
   });
 
   it('includes the downtime of a move', () => {
-    const downtimeOf = (verb: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
-      const request = { verb, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
+    const downtimeOf = (operation: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
+      const request = { operation, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
       return haImpact(modelWith(), clusterId, request, builtAtMs).downtime;
     };
     assert.equal(downtimeOf('migrate_with_ha', {}), null);
@@ -105,7 +105,7 @@ describe('the impact of an HA operation', () => {
     });
     const impact = (vmid: number) => {
       const some = guests.filter((guest) => guest.vmid === vmid);
-      const request = { verb: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
+      const request = { operation: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
       return haImpact(model, clusterId, request, builtAtMs).downtime;
     };
     assert.equal(impact(101), liveMigration);
@@ -185,8 +185,8 @@ describe('recovery from the HA error state', () => {
     node: 'pve1',
     type: 'qmstart',
     user: null,
-    startS: builtAtMs / 1000,
-    endS: null,
+    startSeconds: builtAtMs / 1000,
+    endSeconds: null,
     status: 'no such disk',
   };
 
@@ -233,8 +233,8 @@ describe('recovery from the HA error state', () => {
   });
 
   it('uses the latest failed task and restores the requested state', () => {
-    const ended = { ...task, startS: task.startS + 60, status: 'OK' };
-    assert.equal(failedTask([{ ...task, startS: 1 }, ended, task])?.startS, task.startS);
+    const ended = { ...task, startSeconds: task.startSeconds + 60, status: 'OK' };
+    assert.equal(failedTask([{ ...task, startSeconds: 1 }, ended, task])?.startSeconds, task.startSeconds);
     assert.equal(failedTask([ended]), null);
     const states = (requestState: string) =>
       recoverySteps({ requestState }, { vmid: 101, name: null }).map(({ options }) => options?.state);

@@ -12,7 +12,7 @@ describe('the choices for an option', () => {
       choices: [
         { value: 'free', detail: '30 GiB of memory free afterwards' },
         { value: 'full', detail: '2 GiB of memory short', is_doubtful: true },
-        { value: 'off', detail: '60 GiB of memory free afterwards', obstacle: 'is offline' },
+        { value: 'off', detail: '60 GiB of memory free afterwards', unavailableReason: 'is offline' },
         { detail: 'a row of a newer server' },
       ],
     });

@@ -28,7 +28,7 @@ const run = (drain_node: string | null, ...steps: object[]): IntentRun =>
   });
 /** @param runs oldest first */
 const back = (node: string, ...runs: IntentRun[]): string[] =>
-  returnSteps(runs.reverse(), 'lab', node).map(({ verb, vmid }) => `${verb} ${vmid}`);
+  returnSteps(runs.reverse(), 'lab', node).map(({ operation, vmid }) => `${operation} ${vmid}`);
 
 describe('bringing guests back', () => {
   it('covers all drains of the node, marked or not', () => {
@@ -62,9 +62,9 @@ describe('bringing guests back', () => {
   });
 
   it('includes guests that HA moved along and migrations that ended badly on the target', () => {
-    const along = step('migrate', 1, { status: 'skipped', node: 'pve2' });
+    const sideEffects = step('migrate', 1, { status: 'skipped', node: 'pve2' });
     const off = step('migrate', 2, { status: 'failed', outcome: 'partly_done' });
-    assert.deepEqual(back('pve1', run('pve1', along, off)), ['migrate 1', 'migrate 2']);
+    assert.deepEqual(back('pve1', run('pve1', sideEffects, off)), ['migrate 1', 'migrate 2']);
   });
 
   it('leaves out guests that returned or were deleted outside of a run, once the list is current', () => {
@@ -76,7 +76,8 @@ describe('bringing guests back', () => {
     ]);
     const find = (vmid: number) =>
       nodes.has(vmid) ? { node: nodes.get(vmid) ?? null, status: 'running' } : undefined;
-    const at = (asOfS: number) => returnSteps(runs, 'lab', 'pve1', { asOfS, find }).map(({ vmid }) => vmid);
+    const at = (asOfSeconds: number) =>
+      returnSteps(runs, 'lab', 'pve1', { asOfSeconds, find }).map(({ vmid }) => vmid);
     assert.deepEqual([at(200), at(50)], [[2], [1, 2, 3, 4]]);
   });
 

@@ -186,8 +186,10 @@ describe('the Overview', () => {
   });
 
   it('does not count guests that a missing privilege hides as zero', () => {
-    const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
-    const view = openOverview(buildSite('a', { guestCount: 0, cluster: { missingRights } }));
+    const missingReadPrivileges = [
+      { part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const,
+    ];
+    const view = openOverview(buildSite('a', { guestCount: 0, cluster: { missingReadPrivileges } }));
     assert.match(view.column(messages.running())[0] ?? '', /VM\.Audit/);
     assert.equal(view.tile(messages.guestsRunning())[0], commonMessages.unknown());
     assert.ok(view.text().includes(alarmViewMessages.incompleteClusters({ clusters: 'a' })));

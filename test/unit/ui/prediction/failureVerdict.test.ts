@@ -11,14 +11,15 @@ import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildFleet } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
-const resources = (...fates: string[]) => fates.map((fate, index) => ({ sid: `vm:${100 + index}`, fate }));
+const resources = (...fates: string[]) =>
+  fates.map((outcome, index) => ({ sid: `vm:${100 + index}`, outcome }));
 
 /** Returns the tone and headline, followed by the values of the tiles. */
 function summarize(fields: object, areGuestsVisible = true): string[] {
   const prediction = whatIfSchema.parse({
     cluster: 'prod',
     isExact: true,
-    quorum: { holds: true },
+    quorum: { remainsQuorate: true },
     ...fields,
   });
   const { verdict, tiles } = failureVerdict(prediction, areGuestsVisible);
@@ -50,16 +51,15 @@ describe('the verdict on a node failure', () => {
   });
 
   it('leads with the loss of quorum', () => {
-    assert.deepEqual(summarize({ quorum: { holds: false }, resources: resources('waits') }).slice(0, 3), [
-      'fail',
-      messages.quorumLost(),
-      messages.quorumLostValue(),
-    ]);
+    assert.deepEqual(
+      summarize({ quorum: { remainsQuorate: false }, resources: resources('waits') }).slice(0, 3),
+      ['fail', messages.quorumLost(), messages.quorumLostValue()],
+    );
   });
 
   it('warns about quorum without a spare vote', () => {
     const quorumOf = (votesAfter: number) =>
-      summarize({ quorum: { holds: true, votesAfter, neededVotes: 3 } })[2];
+      summarize({ quorum: { remainsQuorate: true, votesAfter, neededVotes: 3 } })[2];
     assert.deepEqual([quorumOf(4), quorumOf(3)], [kept, messages.quorumNoSpareValue()]);
   });
 
@@ -68,8 +68,8 @@ describe('the verdict on a node failure', () => {
       alreadyOffline: ['pve4'],
       unmanaged: ['pve1', 'pve4'].map((node, index) => ({ vmid: 200 + index, kind: 'qemu', node })),
       resources: [
-        { sid: 'vm:1', from: 'pve4', fate: 'stuck' },
-        { sid: 'vm:2', from: 'pve4', fate: 'recovers' },
+        { sid: 'vm:1', from: 'pve4', outcome: 'stuck' },
+        { sid: 'vm:2', from: 'pve4', outcome: 'recovers' },
       ],
     });
     assert.equal(
@@ -82,7 +82,7 @@ describe('the verdict on a node failure', () => {
     const fields = {
       cluster: 'prod',
       alreadyOffline: ['pve4'],
-      quorum: { holds: true },
+      quorum: { remainsQuorate: true },
       unmanaged: [{ vmid: 200, kind: 'qemu' }],
     };
     assert.equal(
@@ -99,7 +99,7 @@ describe('the verdict on a node failure', () => {
       assert.ok(snapshot);
       return blockedCause(
         snapshot,
-        whatIfSchema.parse({ cluster: 'prod', quorum: { holds: false, votesAfter } }),
+        whatIfSchema.parse({ cluster: 'prod', quorum: { remainsQuorate: false, votesAfter } }),
       )?.nextStep;
     };
     assert.equal(adviceFor(2, 1), blockedCauseMessages.addVotes());

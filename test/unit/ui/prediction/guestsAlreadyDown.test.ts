@@ -44,7 +44,7 @@ describe('guests without HA on an offline node', () => {
     const snapshot = snapshotForPrediction(model, clusterId) ?? assert.fail();
     const prediction = predictFailure(snapshot, ['pve1'], downVmids(model, clusterId));
     assert.deepEqual(
-      [prediction.lost, prediction.alreadyOffline, prediction.unmanaged.map(({ vmid }) => vmid)],
+      [prediction.failedNodes, prediction.alreadyOffline, prediction.unmanaged.map(({ vmid }) => vmid)],
       [['pve1'], ['pve3'], [110, 111]],
     );
   });

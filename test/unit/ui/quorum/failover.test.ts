@@ -48,7 +48,8 @@ function openLoss(overrides: ClusterOverrides = {}, upserted: Partial<FleetRecor
     assert.ok(entry !== undefined);
     return failoverOf(fixture.model, entry, nodeId);
   };
-  const facts = (atS: number): string[] => failoverCountdowns(failover() as Failover, builtAtMs + atS * 1000);
+  const facts = (atSeconds: number): string[] =>
+    failoverCountdowns(failover() as Failover, builtAtMs + atSeconds * 1000);
   return { ...fixture, failover, facts };
 }
 
@@ -78,7 +79,10 @@ describe('the failover countdown of an offline node', () => {
       assert.deepEqual(facts(42), [fencingIn('18s', 'atMost')]);
       assert.deepEqual(facts(61), [fencingDue, recoveryIn('59s', 'atMost')]);
     }
-    const unreported = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { lostSinceMs: null })] });
+    const unreported = openLoss(
+      {},
+      { nodes: [buildOfflineNode('pve2', builtAtMs, { offlineSinceMs: null })] },
+    );
     assert.deepEqual(unreported.facts(42), [fencingIn('18s', 'atMost')]);
   });
 
@@ -126,8 +130,8 @@ describe('the failover countdown of an offline node', () => {
     ['its resources are frozen', {}, { resources: [buildResource(101, { node: 'pve2', state: 'freeze' })] }],
     ['the node is online', {}, { nodes: [buildNode('pve2')] }],
   ];
-  for (const [why, overrides, upserted] of none)
-    it(`does not run when ${why}`, () => assert.equal(openLoss(overrides, upserted).failover(), null));
+  for (const [reason, overrides, upserted] of none)
+    it(`does not run when ${reason}`, () => assert.equal(openLoss(overrides, upserted).failover(), null));
 });
 
 describe('failover countdowns in the UI', () => {

@@ -57,7 +57,7 @@ async function summarize(
 const noQuorum: ClusterOverrides = {
   quorum: { state: 'notQuorate', votes: 2, expectedVotes: 5, neededVotes: 3, margin: -1 },
 };
-const marginGone: ClusterOverrides = { quorum: { votes: 3, expectedVotes: 5, neededVotes: 3, margin: 0 } };
+const noVoteMargin: ClusterOverrides = { quorum: { votes: 3, expectedVotes: 5, neededVotes: 3, margin: 0 } };
 const small: ClusterOverrides = { quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } };
 const waiting = (overrides: Parameters<typeof buildError>[0] = {}): ConnectionState => ({
   kind: 'waiting',
@@ -121,7 +121,7 @@ describe('quorum in the status bar', () => {
     ],
     [
       'a cluster without spare votes',
-      () => summarize(fleets(['prod', marginGone], ['lab'])),
+      () => summarize(fleets(['prod', noVoteMargin], ['lab'])),
       `$(warning) ${twoClusters('prod', marginText(0))}`,
       'none',
     ],
@@ -149,7 +149,7 @@ describe('quorum in the status bar', () => {
     ],
     [
       'no quorum',
-      () => summarize(fleets(['prod', noQuorum], ['lab', marginGone], ['edge'])),
+      () => summarize(fleets(['prod', noQuorum], ['lab', noVoteMargin], ['edge'])),
       `$(error) ${facts(headline(quorumAlarmMessages.noQuorumWithVotes({ votes: quorumStateMessages.votesOfExpected({ votes: 2, expected: 5 }) }), { cluster: 'prod', impact: alarmMessages.guestsAtRisk({ count: 3 }) }), statusBarMessages.moreAlarms({ count: 1 }))}`,
       'error',
     ],
@@ -218,7 +218,7 @@ describe('quorum in the status bar', () => {
     ],
     [
       'an expired certificate',
-      () => summarize(fleets(['prod', { certificateEndMs: builtAtMs - 3_600_000 }])),
+      () => summarize(fleets(['prod', { certificateExpiryMs: builtAtMs - 3_600_000 }])),
       `$(shield) ${headline(dataProtectionAlarmMessages.certificateExpired({ age: '1h' }), { subject: dataProtectionAlarmMessages.certificate({ node: 'pve1' }), impact: dataProtectionAlarmMessages.certificateRejected() })}`,
       'error',
     ],
@@ -294,7 +294,7 @@ describe('quorum in the status bar', () => {
 
   it('prioritizes no quorum, partition, stale data, unknown quorum, disarmed HA, then margin', async () => {
     const all: [string, ClusterOverrides][] = [
-      ['a-margin', marginGone],
+      ['a-margin', noVoteMargin],
       ['b-disarmed', { fencing: buildFencing({ state: 'disarmed' }) }],
       ['c-stale', { freshness: { consecutiveFailures: 2 } }],
       ['d-unknown', { quorum: { state: 'unknown' } }],

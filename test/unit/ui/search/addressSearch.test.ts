@@ -30,7 +30,7 @@ describe('searching by address', () => {
     onlyConnection(fixture).responder = (path, query) => {
       requests.push([path, query]);
       const hits = read > 1 ? [{ cluster: 'prod', vmid: 101, address: '10.0.0.5' }] : [];
-      return { hits, total: hits.length, guestsAsked: 1_200, guestsRead: read };
+      return { hits, total: hits.length, totalGuests: 1_200, loadedGuests: read };
     };
     let refreshes = 0;
     const search = new AddressSearch(fixture.model, fixture.clock, () => {

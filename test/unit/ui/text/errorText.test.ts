@@ -38,7 +38,7 @@ describe('error text', () => {
   it('offers matching actions', () => {
     const verbs = (code: FleetErrorCode) =>
       explainFleetError(buildError({ code }), { connectionName: 'a', connectionId: 'a' }).buttons.map(
-        ({ label, action }) => [label, action.kind === 'connection' ? action.verb : action.kind],
+        ({ label, action }) => [label, action.kind === 'connection' ? action.command : action.kind],
       );
     const edit = [messages.editButton(), 'edit'];
     const review = [messages.reviewCertificateButton(), 'reviewCertificate'];
@@ -118,7 +118,7 @@ describe('error text', () => {
   });
 
   it('names the version that provides the HA routes', () => {
-    const text = formatFleetError(buildError({ code: 'notOffered' }), {
+    const text = formatFleetError(buildError({ code: 'unsupported' }), {
       connectionName: 'prod-api',
       serverVersion: '0.0.10',
       requiredRoute: 'GET /summary',
@@ -140,7 +140,7 @@ describe('error text', () => {
   ] as const)
     it(`gives advice that fits ${server} when an optional route is missing`, () => {
       const context = { connectionName: 'prod-api', hasFleetApi };
-      const { cause, nextStep } = explainFleetError(buildError({ code: 'notOffered' }), context);
+      const { cause, nextStep } = explainFleetError(buildError({ code: 'unsupported' }), context);
       assert.deepEqual([cause, nextStep], [null, advice()]);
     });
 
@@ -162,10 +162,10 @@ describe('error text', () => {
 
   it('redacts, sanitizes and truncates the original message', () => {
     const message = `Bearer abc.def\u202e ${'x'.repeat(1_000)}`;
-    const { cause: why } = explainFleetError(buildError({ code: 'httpError', message }), {
+    const { cause: reason } = explainFleetError(buildError({ code: 'httpError', message }), {
       connectionName: 'a',
     });
-    assert.ok(why !== null && !why.includes('abc.def') && !why.includes('\u202e'));
-    assert.ok(why.length < 340);
+    assert.ok(reason !== null && !reason.includes('abc.def') && !reason.includes('\u202e'));
+    assert.ok(reason.length < 340);
   });
 });

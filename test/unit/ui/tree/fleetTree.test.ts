@@ -110,7 +110,7 @@ describe('clusters tree', () => {
   it('counts unexpectedly stopped guests on the row of their node', async () => {
     const off = { haManaged: 'notManaged', status: 'stopped' } as const;
     const guests = [201, 202, 203].map((vmid) => buildGuest(vmid, off));
-    const cluster = { unaskedStops: [{ vmid: 201, sinceMs: builtAtMs }], missedStarts: [202] };
+    const cluster = { unexpectedStops: [{ vmid: 201, sinceMs: builtAtMs }], missedStarts: [202] };
     const fixture = await openTree({ demo: { ...buildFleet('prod', cluster), guests } });
     const { tree } = fixture;
     const node = 'node:demo.prod/pve1';
@@ -124,14 +124,14 @@ describe('clusters tree', () => {
   });
 
   it('shows an alarm on the row of an otherwise healthy node until it ends', async () => {
-    const cluster = { certificateEndMs: builtAtMs - 43_200_000, certificateNode: 'pve2' };
+    const cluster = { certificateExpiryMs: builtAtMs - 43_200_000, certificateNode: 'pve2' };
     const fixture = await openTree({ demo: buildFleet('prod', cluster) });
     const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
     const condition = dataProtectionAlarmMessages.certificateExpired({ age: '12h' });
     const subject = dataProtectionAlarmMessages.certificate({ node: 'pve2' });
     assert.deepEqual(
       [row().tone, row().badgeLetter, row().description],
-      ['fail', 'E', briefAlarmMessages.certificateEnds()],
+      ['fail', 'E', briefAlarmMessages.certificateExpiry()],
     );
     assertIncludes(
       (await fixture.tree.tooltip(row().id)).markdown,
@@ -150,8 +150,8 @@ describe('clusters tree', () => {
   it('lists storages with their usage and ignores reports from offline nodes', async () => {
     const storages = [
       buildStorage('local-lvm', { usedRatio: 0.93 }),
-      buildStorage('local-lvm', { node: 'pve3', silentNodes: ['pve3'], usedRatio: null }),
-      buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] }),
+      buildStorage('local-lvm', { node: 'pve3', unresponsiveNodes: ['pve3'], usedRatio: null }),
+      buildStorage('nas', { node: null, unresponsiveNodes: ['pve2', 'pve3'] }),
     ];
     const fixture = await openTree({ demo: { ...buildFleet('prod'), storages } });
     const rows = () =>
@@ -344,7 +344,7 @@ describe('clusters tree', () => {
         ...buildFleet('prod'),
         nodes: [
           buildNode('pve1'),
-          buildNode('pve2', { haState: 'unknown', lrm: buildLrm({ state: 'silent' }) }),
+          buildNode('pve2', { haState: 'unknown', lrm: buildLrm({ state: 'unresponsive' }) }),
         ],
       },
     });
@@ -424,7 +424,7 @@ describe('clusters tree', () => {
     assert.ok((await of({})).includes(treeMessages.noHaRules()));
     const old = await of({
       placementModel: 'unknown',
-      sections: { haRules: { state: 'notOffered' }, haResources: { state: 'never' } },
+      sections: { haRules: { state: 'unsupported' }, haResources: { state: 'never' } },
     });
     assert.ok(old.includes(treeMessages.categoryNotSupported({ category: treeMessages.haRules() })));
     assert.ok(old.includes(treeMessages.categoryNotReported({ category: treeMessages.haResources() })));

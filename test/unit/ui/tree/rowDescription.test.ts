@@ -36,7 +36,7 @@ function allRows(tree: FleetTree, id: string | null = null): TreeRow[] {
 const offline = (name: string) => buildOfflineNode(name, builtAtMs - 42_000);
 const storages = [
   buildStorage('local-lvm', { usedRatio: 1 }),
-  buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] }),
+  buildStorage('nas', { node: null, unresponsiveNodes: ['pve2', 'pve3'] }),
 ];
 
 const incidents: Readonly<Record<string, Partial<FleetRecords>>> = {
@@ -48,7 +48,7 @@ const incidents: Readonly<Record<string, Partial<FleetRecords>>> = {
   },
   'quorum is lost': buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
   'a certificate has expired': buildFleet('prod', {
-    certificateEndMs: builtAtMs - 1,
+    certificateExpiryMs: builtAtMs - 1,
     certificateNode: 'pve2',
   }),
 };

@@ -31,9 +31,9 @@ export type FailureEvidence =
 export interface TaskSuccess {
   readonly warnings: number;
   /** Seconds since the call was sent, recomputed on each access. */
-  readonly elapsedS: number;
+  readonly elapsedSeconds: number;
   /** Seconds since the task was seen to have finished. */
-  readonly sinceFinishedS: number;
+  readonly sinceFinishedSeconds: number;
 }
 
 export interface ActionResult {

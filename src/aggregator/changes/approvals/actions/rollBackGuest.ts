@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
@@ -55,7 +56,7 @@ export const rollBackGuest: GuardedAction = {
     const found = snapshots.find(({ name }) => name === snapshotName);
     const params = { snapshot: snapshotName, vmid, cluster };
     if (found === undefined)
-      return { code: 'snapshot_gone', message: approvedActionMessages.snapshotMissing(params) };
+      return { code: reasonCodes.snapshotDeleted, message: approvedActionMessages.snapshotMissing(params) };
     if (target?.taken_at != null && found.snaptime !== target.taken_at)
       return {
         code: 'snapshot_changed',

@@ -11,7 +11,7 @@ import type { TaskSuccess } from './guardedAction.ts';
 /** Checks that a guest is running again after its rollback. */
 
 /** How long to wait for a start task to appear, in seconds. HA needs several rounds. A running task is always awaited. */
-const startTimeoutS = 180;
+const startTimeoutSeconds = 180;
 
 const startTaskTypes = ['qmstart', 'vzstart', 'hastart'];
 
@@ -27,7 +27,7 @@ export async function restartWarnings(
   success: TaskSuccess,
   api: ClusterApi,
 ): Promise<readonly string[] | null> {
-  const hasTimedOut = success.sinceFinishedS >= startTimeoutS;
+  const hasTimedOut = success.sinceFinishedSeconds >= startTimeoutSeconds;
   try {
     const guest = await locateGuest(api, record.vmid);
     if (guest === null) return [approvedActionMessages.guestNoLongerExists()];

@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { clone as declaration } from '../../../../contract/operate/guest/clone.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../clusterAccess.ts';
@@ -37,7 +38,7 @@ export const clone = guestOperation(declaration, {
     if (stateBlocker !== null) return stateBlocker;
     if (linked === true && !guest.isTemplate)
       return {
-        code: 'guest_is_no_template',
+        code: reasonCodes.notATemplate,
         message: guestStepMessages.linkedCloneNeedsTemplate({ vmid }),
       };
     if (kind === 'lxc' && guest.status === 'running')

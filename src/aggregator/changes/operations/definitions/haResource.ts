@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
 import type { HaResourceOperationOptions } from '../../../../contract/operate/haOperations.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
@@ -215,7 +216,7 @@ function haMoveOperation(
         };
       const guest = await readGuestSubject(api, vmid);
       return guest === null
-        ? { code: 'guest_gone', message: haStepMessages.guestNoLongerExists({ vmid }) }
+        ? { code: reasonCodes.guestDeleted, message: haStepMessages.guestNoLongerExists({ vmid }) }
         : migrate.blocker(guest, options, api);
     },
     call: ({ sid }, { target }) => ({

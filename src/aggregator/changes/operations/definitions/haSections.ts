@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import type { HaGroupOptions, HaRuleOptions } from '../../../../contract/operate/haConfigOperations.ts';
 import {
   type PveHaGroup,
@@ -87,7 +88,7 @@ const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations(
     return first === undefined
       ? null
       : {
-          code: 'group_used',
+          code: reasonCodes.groupInUse,
           message:
             members.length > 1
               ? haStepMessages.groupHasMembers({ name, sid: first.sid, others: members.length - 1 })

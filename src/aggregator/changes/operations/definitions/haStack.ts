@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import type { HaStackOperationOptions } from '../../../../contract/operate/haOperations.ts';
 import { type HaStackSubject, haStacks } from '../haStackSubject.ts';
 import { haStepMessages } from '../haStepMessages.ts';
@@ -6,7 +7,7 @@ import type { Operation, StepBlocker } from '../operation.ts';
 /** The operations that arm and disarm HA. */
 
 const unsupportedBlocker: StepBlocker = {
-  code: 'not_offered',
+  code: reasonCodes.unsupported,
   message: haStepMessages.disarmUnsupported(),
 };
 

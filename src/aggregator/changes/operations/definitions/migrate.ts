@@ -75,7 +75,7 @@ export const migrate = guestOperation(declaration, {
         freeMemoryBytes: freeMemoryAfter(target.query),
       }));
       return {
-        obstacle: guestBlocker(guest.vmid, assessment)?.message ?? null,
+        unavailableReason: guestBlocker(guest.vmid, assessment)?.message ?? null,
         choices: rankTargets(targets).map(({ node, findings, freeMemoryBytes }) => {
           const warnings = findings.filter(isRiskOrUnknown);
           const hasReplica = findings.some(({ level, topic }) => level === 'note' && topic === 'replica');
@@ -91,7 +91,7 @@ export const migrate = guestOperation(declaration, {
               ...warnings.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
             ].join(' · '),
             is_doubtful: warnings.length > 0,
-            obstacle: summarize(blockersOf(findings)) || null,
+            unavailableReason: summarize(blockersOf(findings)) || null,
           };
         }),
       };

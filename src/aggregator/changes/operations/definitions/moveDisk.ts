@@ -166,7 +166,7 @@ export const moveDisk = guestOperation(declaration, {
         readSnapshotVolumes(api, guest),
       ]);
       return {
-        obstacle: blocker ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
+        unavailableReason: blocker ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
         choices: disks.map(({ key, sizeBytes, storage, volume }) => ({
           value: key,
           detail:
@@ -174,7 +174,7 @@ export const moveDisk = guestOperation(declaration, {
               ? guestStepMessages.diskOnHost({ size: formatBytes(sizeBytes) })
               : guestStepMessages.diskOnStorage({ size: formatBytes(sizeBytes), storage }),
           is_doubtful: false,
-          obstacle: snapshotByVolume.has(volume)
+          unavailableReason: snapshotByVolume.has(volume)
             ? guestStepMessages.diskChoiceInSnapshot({ snapshot: snapshotByVolume.get(volume) ?? '' })
             : null,
         })),
@@ -182,16 +182,16 @@ export const moveDisk = guestOperation(declaration, {
     },
     async storage(guest, { api, chosen }) {
       const disk = (await readDisks(api, guest)).find(({ key }) => key === chosen.disk);
-      const { obstacle: blocker, choices } = await listTargets(api, guest, disk);
+      const { unavailableReason: blocker, choices } = await listTargets(api, guest, disk);
       return {
-        obstacle: blocker,
+        unavailableReason: blocker,
         choices: choices
           .map((choice) =>
             choice.value === disk?.storage
-              ? { ...choice, obstacle: guestStepMessages.storageAlreadyHasDisk() }
+              ? { ...choice, unavailableReason: guestStepMessages.storageAlreadyHasDisk() }
               : choice,
           )
-          .sort((a, b) => Number(a.obstacle !== null) - Number(b.obstacle !== null)),
+          .sort((a, b) => Number(a.unavailableReason !== null) - Number(b.unavailableReason !== null)),
       };
     },
   },

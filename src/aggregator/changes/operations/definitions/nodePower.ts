@@ -26,8 +26,8 @@ export const rebootNode: NodePowerOperation = {
   successMessage: () => operationStepMessages.nodeRebooted(),
   taskTypes: [],
   timeoutMs,
-  isInDesiredState: ({ isOnline, uptimeS }, _options, _api, sent) =>
-    sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.elapsedS,
+  isInDesiredState: ({ isOnline, uptimeSeconds }, _options, _api, sent) =>
+    sent !== null && isOnline === true && uptimeSeconds !== null && uptimeSeconds <= sent.elapsedSeconds,
   blocker: offlineBlocker,
   call: (node) => call(node, 'status', { command: 'reboot' }),
 };

@@ -21,10 +21,10 @@ const isRunning = ({ status }: GuestSubject): boolean => status === 'running';
 const isStopped = ({ status }: GuestSubject): boolean => status === 'stopped';
 
 /** Maximum time until the HA manager reads a stop request: two of its rounds. */
-const haCommandDelayS = 20;
+const haCommandDelaySeconds = 20;
 
 /** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
-const haShutdownTimeoutS = 180;
+const haShutdownTimeoutSeconds = 180;
 
 async function hasRunningTask(guest: GuestSubject, api: ClusterApi, ...types: string[]): Promise<boolean> {
   return (await listRunningTasks(api, { ...guest, types })).length > 0;
@@ -46,9 +46,12 @@ async function isStopRequested(guest: GuestSubject, api: ClusterApi): Promise<bo
 async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   if (guest.isManaged !== true) return false;
   const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
-  if (request?.startS == null) return false;
-  const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
-  return request.startS >= ((await readPastNodeTime(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+  if (request?.startSeconds == null) return false;
+  const ageSeconds = Math.min(haCommandDelaySeconds, guest.uptimeSeconds ?? haCommandDelaySeconds);
+  return (
+    request.startSeconds >=
+    ((await readPastNodeTime(api, guest.node, ageSeconds)) ?? Number.POSITIVE_INFINITY)
+  );
 }
 
 /** Shared hooks for power operations. For an HA guest, the call only queues a request, so they wait for HA. */
@@ -122,7 +125,10 @@ export const shutdown = guestOperation(declarations.shutdown, {
     if (isManaged !== true) return {};
     const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
     return {
-      timeout: Math.max(haShutdownTimeoutS, Number(parsePropertyString(startup).pairs.get('down')) || 0),
+      timeout: Math.max(
+        haShutdownTimeoutSeconds,
+        Number(parsePropertyString(startup).pairs.get('down')) || 0,
+      ),
     };
   },
 });
@@ -139,7 +145,10 @@ export const stop = guestOperation(declarations.stop, {
 export const reboot = guestOperation(declarations.reboot, {
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>
-    sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.elapsedS + 1,
+    sent !== null &&
+    isRunning(guest) &&
+    guest.uptimeSeconds !== null &&
+    guest.uptimeSeconds <= sent.elapsedSeconds + 1,
   progress: haAwareHooks.progress,
   // A VM's reboot task ends once the VM is off. Another task starts the VM, and HA retries if that fails.
   async findFailure(guest, _options, api, sent) {

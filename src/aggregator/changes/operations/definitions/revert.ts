@@ -10,8 +10,10 @@ import type { SentOperation } from '../operation.ts';
 /** The operation that discards pending configuration changes. */
 
 /** Returns whether the guest has started since the call, which would have applied its pending changes instead. */
-function hasStarted({ status, uptimeS }: GuestSubject, sent: SentOperation | null): boolean {
-  return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.elapsedS - 1;
+function hasStarted({ status, uptimeSeconds }: GuestSubject, sent: SentOperation | null): boolean {
+  return (
+    sent !== null && status !== 'stopped' && uptimeSeconds !== null && uptimeSeconds < sent.elapsedSeconds - 1
+  );
 }
 
 const diskKeyPattern = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
@@ -36,12 +38,12 @@ export const revert = guestOperation(declaration, {
     async settings({ node, kind, vmid }, { api }) {
       const pending = pendingSettings(await readGuestState(api, node, kind, vmid));
       return {
-        obstacle: pending.length === 0 ? guestStepMessages.noPendingChanges() : null,
-        choices: pending.map(({ key, now: current, next }) => ({
+        unavailableReason: pending.length === 0 ? guestStepMessages.noPendingChanges() : null,
+        choices: pending.map(({ key, currentValue: current, next }) => ({
           value: key,
           detail: revertDetail(key, current, next),
           is_doubtful: false,
-          obstacle: null,
+          unavailableReason: null,
         })),
       };
     },

@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { haSectionName } from '../../../../contract/operate/haOperations.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { HaSectionSubject } from '../haSectionSubject.ts';
@@ -46,7 +47,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
   const { sectionType, subjectKind, path } = definition;
   type Section = HaSectionSubject<Entry>;
   const availabilityBlocker = ({ name, isSupported }: Section): StepBlocker | null => {
-    if (!isSupported) return { code: 'not_offered', message: definition.unsupportedMessage };
+    if (!isSupported) return { code: reasonCodes.unsupported, message: definition.unsupportedMessage };
     return haSectionName.safeParse(name).success
       ? null
       : {

@@ -17,7 +17,7 @@ export const snapshot = guestOperation(declarations.snapshot, {
       (candidate) => candidate.name === name && candidate.snapstate === null,
     ),
 
-  async blocker(guest, { name, with_memory: withMemory }, api) {
+  async blocker(guest, { name, with_memory: includesMemory }, api) {
     const { vmid, kind } = guest;
     const stateBlocker = applicabilityBlocker(declarations.snapshot, guest);
     if (stateBlocker !== null) return stateBlocker;
@@ -26,7 +26,7 @@ export const snapshot = guestOperation(declarations.snapshot, {
         code: 'name_reserved',
         message: guestStepMessages.snapshotNameReserved({ name }),
       };
-    if (withMemory === true && kind === 'lxc')
+    if (includesMemory === true && kind === 'lxc')
       return { code: 'not_for_containers', message: guestStepMessages.containerSnapshotMemory() };
     const [existing, isSupported] = await Promise.all([
       readSnapshots(api, guest),
@@ -55,7 +55,7 @@ export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
         (a, b) => (b.snaptime ?? 0) - (a.snaptime ?? 0),
       );
       return {
-        obstacle: snapshots.length === 0 ? guestStepMessages.noSnapshots() : null,
+        unavailableReason: snapshots.length === 0 ? guestStepMessages.noSnapshots() : null,
         choices: snapshots.map(({ name, snaptime, description, vmstate }) => ({
           value: name,
           detail: [
@@ -66,7 +66,7 @@ export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
             ...(description?.trim() ? [description.trim()] : []),
           ].join(' · '),
           is_doubtful: false,
-          obstacle: null,
+          unavailableReason: null,
         })),
       };
     },

@@ -78,7 +78,7 @@ describe('failed backups', () => {
     it(`include the guests that an aborted task did not reach: vzdump ${options}`, async () => {
       cluster.addTask(10, [begun(options), saved(101)], { status: 'interrupted by signal' });
       assert.deepEqual(await cluster.failures(), [missed]);
-      assert.equal(cluster.tracker.summary.failed?.[0]?.mayBeFewer, false);
+      assert.equal(cluster.tracker.summary.failed?.[0]?.isUpperBound, false);
       cluster.addRun(1);
       assert.deepEqual(await cluster.failures(), []);
     });
@@ -92,7 +92,7 @@ describe('failed backups', () => {
     ];
     cluster.addTask(10, [], { status: "could not activate storage 'pbs': timeout" });
     assert.deepEqual(await cluster.failures(), [[101, 102]]);
-    assert.equal(cluster.tracker.summary.failed?.[0]?.mayBeFewer, true);
+    assert.equal(cluster.tracker.summary.failed?.[0]?.isUpperBound, true);
   });
 
   it('name only the node if the log cannot be read, until the next job', async () => {

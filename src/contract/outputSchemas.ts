@@ -1,0 +1,19 @@
+import type * as z from 'zod';
+
+/** Records what the transforms in schemas return, which zod cannot derive. */
+
+const outputSchemas = new WeakMap<object, z.ZodType>();
+
+/** Declares what a transform returns. Parsing does not use `output`. */
+export function withOutputSchema<Schema extends z.ZodType>(
+  schema: Schema,
+  output: z.ZodType<z.output<Schema>>,
+): Schema {
+  outputSchemas.set(schema, output);
+  return schema;
+}
+
+/** Returns the schema that {@link withOutputSchema} declared for a transform, if any. */
+export function outputSchemaOf(schema: object): z.ZodType | undefined {
+  return outputSchemas.get(schema);
+}

@@ -1,0 +1,34 @@
+import { type AlarmKind, alarmKinds } from './alarmKinds.ts';
+
+/** Builds and parses alarm IDs. Acknowledgments store them, so the ID of an alarm must never change. */
+
+/** An ID starts with the name of its kind. These kinds keep the name that they had in version 0.2.0. */
+const releasedPrefixes: { readonly [Kind in AlarmKind]?: string } = {
+  partitioned: 'splitView',
+  guestStopped: 'guestOff',
+  storageUnavailable: 'storageAway',
+  nodeUnresponsive: 'nodeSilent',
+  haStatusIncomplete: 'partUnread',
+  haInactive: 'haOff',
+  masterUnresponsive: 'managerSilent',
+  quorumDeviceLost: 'deviceLost',
+  noVoteMargin: 'marginGone',
+  nodeWarning: 'nodeTrouble',
+  certificateExpiry: 'certificateEnds',
+  ruleViolated: 'ruleBroken',
+  backupWarning: 'backupWarned',
+  noFailureTolerance: 'noSpare',
+};
+
+const prefixOf = (kind: AlarmKind): string => releasedPrefixes[kind] ?? kind;
+const kindsByPrefix = new Map(alarmKinds.map((kind) => [prefixOf(kind), kind]));
+
+/** Returns the ID of an alarm about a record. `key` distinguishes several alarms of one kind about that record. */
+export function alarmIdOf(kind: AlarmKind, recordId: string, key?: string): string {
+  return `${prefixOf(kind)} ${recordId}${key === undefined ? '' : ` ${key}`}`;
+}
+
+/** Returns the kind in an alarm ID, or `undefined` if this version does not define it. */
+export function kindOfAlarmId(id: string): AlarmKind | undefined {
+  return kindsByPrefix.get(id.slice(0, id.indexOf(' ')));
+}
