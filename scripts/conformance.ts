@@ -6,7 +6,7 @@ import { readScenario } from '../test/support/haSimulation/scenario.ts';
 
 const folder = process.argv[2] ?? '';
 if (!existsSync(folder) || !statSync(folder).isDirectory()) {
-  const reason = folder === '' ? `The folder ${folder} does not exist.\n` : `There is no folder ${folder}.\n`;
+  const reason = folder === '' ? 'A folder is required.\n' : `The folder ${folder} does not exist.\n`;
   process.stderr.write(`${reason}Usage: npm run -s conformance -- DIR\n`);
   process.exit(2);
 }

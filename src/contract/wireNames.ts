@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { outputSchemaOf } from './outputSchemas.ts';
+import { outputSchemaOf, withOutputSchema } from './outputSchemas.ts';
 
 /**
  * Maps released field names and enum values to the names that the code uses. Schemas declare the code's names, and
@@ -18,6 +18,8 @@ const enumValues = new WeakMap<Schema, ReadonlyMap<unknown, string>>();
 export function wireName<Field extends z.ZodType>(name: string, schema: Field): Field {
   // Fields share schemas, so the name belongs to a copy.
   const field = schema.clone();
+  const output = outputSchemaOf(schema);
+  if (output !== undefined) withOutputSchema<z.ZodType>(field, output);
   fieldNames.set(field, name);
   return field;
 }
@@ -85,8 +87,7 @@ function createMapper(schema: Schema, direction: Direction): Mapper | null {
   const inner = (part: Schema): Mapper | null => mapperOf(part, direction);
   const output = outputSchemaOf(schema);
   if (output !== undefined) return inner(output);
-  const { def, parent } = (schema as z.core.$ZodTypes)._zod;
-  if (parent !== undefined && fieldNames.has(schema)) return inner(parent);
+  const { def } = (schema as z.core.$ZodTypes)._zod;
   if ('innerType' in def) return inner(def.innerType);
   switch (def.type) {
     case 'object':

@@ -188,7 +188,7 @@ export class JobQueue {
   #stop({ sid, timeout }: Job): ExitCode | null {
     const env = this.#env;
     if (!env.isRunning(sid, env.node)) return 0;
-    env.emit('service-stop', { sid, ...(timeout === null ? {} : { reason: `timeout=${timeout}` }) });
+    env.emit('service-stop', { sid, ...(timeout === null ? {} : { why: `timeout=${timeout}` }) });
     env.stopService(sid);
     return env.isInProgress(sid) ? null : this.#stopOutcome(sid);
   }

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
 import { clusterClient } from '../support/clusterClient.ts';
 import type { NetBoxUnderTest } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
@@ -40,7 +41,7 @@ async function measureCluster(netbox: NetBoxUnderTest, nodes: number): Promise<F
     try {
       for (let isFull = false; !isFull; await pause(500)) {
         const reply = await fetch(`${server.url}/netbox`, { headers: { 'x-proxbox-api-key': benchKey } });
-        const { running, lastUpdate } = (await reply.json()) as NetBoxState;
+        const { running, lastUpdate } = parseResponse(netboxStateSchema, await reply.json());
         isFull = running === null && lastUpdate !== null;
       }
       const machines = (

@@ -66,7 +66,7 @@ describe('the alarms of an aggregator', () => {
 
     const history = await service.ask('/fleet/alarms/history?cluster=lab&severity=critical');
     assert.partialDeepStrictEqual(history.body, {
-      kept: 'memory',
+      persistence: 'memory',
       alarms: [{ id: 'nodeLost node:lab/pve3', endedMs: null }],
       next: null,
     });

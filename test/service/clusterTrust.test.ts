@@ -7,9 +7,11 @@ import { createReaders } from '../../src/aggregator/createReaders.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import type { ClusterAddresses } from '../../src/contract/model/clusterAddresses.ts';
+import { clusterAddressesSchema } from '../../src/contract/model/clusterAddresses.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
 import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, type ServiceOptions, startService } from './harness.ts';
 
 interface Endpoint {
@@ -39,7 +41,7 @@ describe('nodes with individual certificates', () => {
   const lab = async (): Promise<Cluster | undefined> =>
     ((await service.ask('/fleet')).body as { clusters: Cluster[] }).clusters[0];
   const addresses = async (): Promise<ClusterAddresses> =>
-    (await service.ask('/fleet/clusters/lab/addresses')).body as ClusterAddresses;
+    parseResponse(clusterAddressesSchema, (await service.ask('/fleet/clusters/lab/addresses')).body);
   /** Configures every node to trust only the cluster's CA. */
   const byAuthority = (ca?: string | null) => (clusters: readonly SimulatedCluster[]) => ({
     ...configFor(clusters),

@@ -10,6 +10,7 @@ import { guestSearchSchema } from '../../src/contract/model/guestSearch.ts';
 import { guestSnapshotSchema } from '../../src/contract/model/guestSnapshot.ts';
 import { storageDetailSchema } from '../../src/contract/model/storageDetail.ts';
 import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { type Service, startService } from './harness.ts';
 
 describe('guest, storage and task details', () => {
@@ -22,7 +23,7 @@ describe('guest, storage and task details', () => {
   const ask = async <Reply extends z.ZodType>(path: string, reply: Reply): Promise<z.output<Reply>> => {
     const { status, text, body } = await service.ask(path);
     assert.equal(status, 200, text);
-    return reply.parse(body);
+    return parseResponse(reply, body);
   };
   const world = () => service.simulator.world.cluster('lab').world;
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import type { DrainPlan } from '../../src/contract/operate/drain.ts';
+import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -36,16 +37,16 @@ describe('draining a node with 40 guests', () => {
       bound.add(vmid);
     }
     const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
-    const { steps } = requested.body as unknown as DrainPlan;
+    const { steps } = parseResponse(drainPlanSchema, requested.body);
     assert.equal(steps.length, guestsOnNode);
     assert.deepEqual(
-      new Set(steps.filter(({ action: operation }) => operation === 'shutdown').map(({ vmid }) => vmid)),
+      new Set(steps.filter(({ action }) => action === 'shutdown').map(({ vmid }) => vmid)),
       bound,
     );
 
-    const pendingSteps = steps.flatMap(({ action: operation, vmid, target }): OperateStep[] => {
-      if (operation === 'migrate') return [{ operation, vmid, options: { target } }];
-      return operation === 'shutdown' ? [{ operation, vmid }] : [];
+    const pendingSteps = steps.flatMap(({ action, vmid, target }): OperateStep[] => {
+      if (action === 'migrate') return [{ operation: action, vmid, options: { target } }];
+      return action === 'shutdown' ? [{ operation: action, vmid }] : [];
     });
     const changeRequest = runOf(service, pendingSteps, { concurrency: 2 });
     let maxConcurrent = 0;
@@ -72,11 +73,11 @@ describe('draining a node with 40 guests', () => {
     // HA moves the remaining guests once the node is in maintenance.
     await service.admin(`/nodes/${node}/maintenance`, { enabled: true });
     await until(() => runningHere().length === 0);
-    const different = steps.filter(({ action: operation, vmid, target }) => {
+    const different = steps.filter(({ action, vmid, target }) => {
       const now = cluster.store.guestNodes.get(vmid);
       const { status } = cluster.guests.get(vmid) ?? {};
-      if (operation === 'shutdown') return status !== 'stopped';
-      return status !== 'running' || (operation === 'migrate' ? now !== target : now === node);
+      if (action === 'shutdown') return status !== 'stopped';
+      return status !== 'running' || (action === 'migrate' ? now !== target : now === node);
     });
     assert.deepEqual(different, []);
   });

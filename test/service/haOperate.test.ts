@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
-import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -327,7 +328,7 @@ describe('HA operations on simulated clusters', () => {
     for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
     // A request accepted before the node notices the quorum loss would wait for an HA stack that no longer works.
     await eventually(
-      async () => (await service.request('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot,
+      async () => parseResponse(fleetSnapshotSchema, (await service.request('mira', 'GET', '/fleet')).body),
       ({ clusters }) => clusters.find(({ key }) => key === 'lab')?.quorum.state === 'notQuorate',
     );
     await eventually(

@@ -3,9 +3,11 @@ import { applyResultMessages } from '../../src/aggregator/changes/apply/applyRes
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { eventually } from './harness.ts';
@@ -70,8 +72,10 @@ describe('plans, applies and approvals over real sockets', () => {
     return response.body as unknown as IntentRun;
   };
   const request = async (id: number): Promise<ApprovalRequest> =>
-    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
-      .body as unknown as ApprovalRequest;
+    parseResponse(
+      approvalRequestSchema,
+      (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body,
+    );
 
   it('creates and deletes a guest with two people and a complete audit log', async () => {
     const dryRun = await plan(retag, create, clone, remove);
@@ -357,7 +361,7 @@ describe('plans, applies and approvals over real sockets', () => {
     });
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
     const compared = await service.request('tom', 'GET', `${route}/comparison`);
-    assert.deepEqual([compared.body.live, compared.body.isSignificant], ['changed', true], compared.text);
+    assert.deepEqual([compared.body.live, compared.body.material], ['changed', true], compared.text);
     const approved = await service.request('tom', 'POST', `${route}/approve`, target);
     assert.deepEqual([approved.status, approved.body.reason], [409, 'guest_changed']);
     assert.equal((await service.request('tom', 'POST', `${route}/execute`, target)).status, 409);

@@ -5,11 +5,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, type KillableAggregator, startKillable } from '../support/killableAggregator.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor } from './harness.ts';
 import { type Person, people } from './intentHarness.ts';
 
@@ -116,7 +118,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       const route = `/intent/deletion-requests/${id}`;
       const read = await send('tom', 'GET', route);
       if (read?.status !== 200) continue;
-      last = JSON.parse(read.text) as ApprovalRequest;
+      last = parseResponse(approvalRequestSchema, JSON.parse(read.text));
       hasApproval ||= last.approved_at !== null;
       if (hasApproval) killing ??= killLater();
       if (last.state === 'succeeded') break;

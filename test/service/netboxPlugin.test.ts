@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
-import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import type { PluginCalls } from '../support/plugin/pluginCalls.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { PluginFixture } from './pluginHarness.ts';
@@ -83,7 +84,7 @@ describe('the backend for the NetBox plugin', () => {
 
     const { plugin, admin } = await fixture.open(['edge'], encryption);
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
-    const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
+    const fleet = parseResponse(fleetSnapshotSchema, (await admin.call('GET', '/fleet')).body);
     assert.deepEqual(
       fleet.clusters.map(({ key }) => key),
       ['edge', 'cluster-3'],
@@ -112,7 +113,7 @@ describe('the backend for the NetBox plugin', () => {
     assert.equal(moved.status, 422);
     assert.match(JSON.stringify(moved.body), messagePattern(pluginBackendMessages.credentialsRequired));
     await plugin.call('PUT', '/proxmox/endpoints/3', { enabled: false });
-    const left = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
+    const left = parseResponse(fleetSnapshotSchema, (await admin.call('GET', '/fleet')).body);
     assert.deepEqual(
       left.clusters.map(({ key }) => key),
       ['edge'],
@@ -128,7 +129,7 @@ describe('the backend for the NetBox plugin', () => {
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
     assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', registration)).status, 200);
     assert.deepEqual(await clustersOn(plugin, '3'), ['lab']);
-    const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
+    const fleet = parseResponse(fleetSnapshotSchema, (await admin.call('GET', '/fleet')).body);
     assert.deepEqual(
       fleet.clusters.map(({ key }) => key),
       ['lab', 'edge'],
@@ -140,7 +141,7 @@ describe('the backend for the NetBox plugin', () => {
     const registration = { ...fixture.endpoint('lab', 1), domain: 'localhost' };
     assert.equal((await plugin.call('POST', '/proxmox/endpoints', registration)).status, 200);
     assert.deepEqual(await clustersOn(plugin, '1'), ['lab']);
-    const fleet = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
+    const fleet = parseResponse(fleetSnapshotSchema, (await admin.call('GET', '/fleet')).body);
     assert.deepEqual(
       fleet.clusters.map(({ key }) => key),
       ['lab'],

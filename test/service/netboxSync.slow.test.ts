@@ -13,6 +13,7 @@ import { tryAcquireSyncLock } from '../../src/aggregator/netbox/syncLock.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
 import { httpMessages } from '../../src/http/httpMessages.ts';
 import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
@@ -21,6 +22,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { aggregatorBundle } from '../support/processes.ts';
 import { configFor } from './harness.ts';
 
@@ -94,12 +96,12 @@ describe('the sync command', () => {
 
     const first = await sync('--json');
     assert.equal(first.code, 0, first.stderr);
-    const report = JSON.parse(first.stdout) as NetBoxReport;
+    const report = parseResponse(netboxReportSchema, JSON.parse(first.stdout));
     assert.deepEqual(report.failed, []);
     assert.equal(report.requests.writes, writes());
     assert.ok(report.requests.reads + report.requests.writes <= 65);
 
-    const again = JSON.parse((await sync('--json')).stdout) as NetBoxReport;
+    const again = parseResponse(netboxReportSchema, JSON.parse((await sync('--json')).stdout));
     assert.deepEqual([again.changes, again.requests.writes], [[], 0]);
     assert.ok(again.requests.reads <= 30);
   });

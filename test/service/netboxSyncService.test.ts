@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
-import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
 import { httpMessages } from '../../src/http/httpMessages.ts';
 import { refreshDerivedFields } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 import { enableWrites, startIntentService } from './intentHarness.ts';
 
@@ -32,7 +34,8 @@ describe('an aggregator that syncs to NetBox', () => {
     await netbox.stop();
   });
 
-  const state = async (): Promise<NetBoxState> => (await service.ask('/netbox')).body as NetBoxState;
+  const state = async (): Promise<NetBoxState> =>
+    parseResponse(netboxStateSchema, (await service.ask('/netbox')).body);
   const post = (body: object): Promise<Response> =>
     fetch(`${service.url}/netbox/updates`, {
       method: 'POST',
@@ -46,7 +49,7 @@ describe('an aggregator that syncs to NetBox', () => {
     await start(false);
     const { status, body } = await service.ask('/netbox/difference');
     assert.equal(status, 200);
-    const difference = body as NetBoxReport;
+    const difference = parseResponse(netboxReportSchema, body);
     assert.equal(difference.dryRun, true);
     const web = difference.changes.find(
       ({ object, kind }) => kind === 'virtual machine' && object === 'web-1',

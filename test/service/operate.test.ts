@@ -5,12 +5,14 @@ import { guestStepMessages } from '../../src/aggregator/changes/operations/guest
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
-import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
+import { guestDetailSchema } from '../../src/contract/model/guestDetail.ts';
 import type { DispatchedOperation } from '../../src/contract/operate/compatOperationRoutes.ts';
-import type { DrainPlan } from '../../src/contract/operate/drain.ts';
+import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import type { OptionChoices } from '../../src/contract/operate/optionChoices.ts';
+import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
@@ -60,7 +62,7 @@ describe('guest and node operations on a simulated cluster', () => {
       `/operate/clusters/lab/guests/${vmid}/choices/${option}`,
     );
     assert.equal(requested.status, 200, requested.text);
-    return (requested.body as unknown as OptionChoices).choices;
+    return parseResponse(optionChoicesSchema, requested.body).choices;
   };
   /** Returns a running guest that HA does not manage. */
   const plainGuest = () => {
@@ -174,7 +176,7 @@ describe('guest and node operations on a simulated cluster', () => {
     pending.set('memory', '9999');
     pending.set('cores', '7');
     const path = `/fleet/clusters/lab/guests/${vmid}?timeframe=hour`;
-    const reported = (await service.request('mira', 'GET', path)).body as unknown as GuestDetail;
+    const reported = parseResponse(guestDetailSchema, (await service.request('mira', 'GET', path)).body);
     assert.equal(reported.config?.memory, memory);
     assert.deepEqual(reported.pending?.map(({ key, currentValue: now, next }) => [key, now, next]).sort(), [
       ['cores', cores ?? null, '7'],
@@ -278,13 +280,13 @@ describe('guest and node operations on a simulated cluster', () => {
     const node = cluster().store.guestNodes.get(103) ?? '';
     const requested = await service.request('mira', 'GET', `/operate/clusters/lab/nodes/${node}/drain`);
     assert.equal(requested.status, 200, requested.text);
-    const { steps } = requested.body as unknown as DrainPlan;
+    const { steps } = parseResponse(drainPlanSchema, requested.body);
     assert.ok(steps.length > 2);
     const run = await runOf(
       steps
-        .filter(({ action: operation }) => operation !== 'maintenance')
-        .map(({ action: operation, vmid, target }) => ({
-          verb: operation,
+        .filter(({ action }) => action !== 'maintenance')
+        .map(({ action, vmid, target }) => ({
+          verb: action,
           vmid,
           ...(target === null ? {} : { options: { target } }),
         })),

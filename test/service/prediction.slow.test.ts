@@ -7,6 +7,8 @@ import {
 } from '../../src/contract/model/maintenance.ts';
 import type { PlacementExplanation } from '../../src/contract/model/placementExplanation.ts';
 import type { WhatIf } from '../../src/contract/model/whatIf.ts';
+import { routes } from '../../src/contract/routes.ts';
+import { fromWire } from '../../src/contract/wireNames.ts';
 import { missingDataMessages } from '../../src/ha/checks/missingDataMessages.ts';
 import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
@@ -21,13 +23,14 @@ async function predict<Reply>(
   path: string,
   body: unknown,
 ): Promise<{ status: number; body: Reply; text: string }> {
+  const route = Object.values(routes).find((candidate) => candidate.path === path) ?? assert.fail(path);
   const reply = await fetch(`${service.url}${path}`, {
     method: 'POST',
     headers: { 'x-proxbox-api-key': serviceKey },
     body: JSON.stringify(body),
   });
   const text = await reply.text();
-  return { status: reply.status, text, body: JSON.parse(text) as Reply };
+  return { status: reply.status, text, body: fromWire(route.reply, JSON.parse(text)) as Reply };
 }
 
 /** Polls slowly enough for the rate limit until the condition is met. The test timeout ends it otherwise. */

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { toWireStep } from '../../src/contract/operate/operateRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { until } from './harness.ts';
 import type { IntentService, Person } from './intentHarness.ts';
@@ -502,14 +503,14 @@ export async function approvedRequest(service: ServiceClient, target: object): P
     cluster: 'lab',
   });
   assert.equal(requested.status, 200, requested.text);
-  const path = `/intent/deletion-requests/${(requested.body as unknown as ApprovalRequest).id}`;
+  const path = `/intent/deletion-requests/${parseResponse(approvalRequestSchema, requested.body).id}`;
   assert.equal((await service.request('tom', 'POST', `${path}/approve`, target)).status, 200);
   return {
     person: 'tom',
     route: `${path}/execute`,
     body: target,
     async results() {
-      const request = (await service.request('tom', 'GET', path)).body as unknown as ApprovalRequest;
+      const request = parseResponse(approvalRequestSchema, (await service.request('tom', 'GET', path)).body);
       const { state, outcome, error, warning } = request;
       // A request that Proxmox rejected can be executed again.
       if (state === 'approved' && error !== null && request.executed_at === null)

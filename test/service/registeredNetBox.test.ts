@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
-import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { eventually } from './harness.ts';
 import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
@@ -48,7 +50,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal(status, 200);
   };
   const state = async (): Promise<NetBoxState> =>
-    (await backend.operator.call('GET', '/netbox')).body as NetBoxState;
+    parseResponse(netboxStateSchema, (await backend.operator.call('GET', '/netbox')).body);
   const update = async (body: object = {}): Promise<NetBoxState> => {
     assert.equal((await backend.operator.call('POST', '/netbox/updates', body)).status, 202);
     return eventually(state, ({ running }) => running === null);
@@ -65,7 +67,10 @@ describe('a NetBox that only its plugin has registered', () => {
   it('can be previewed, synced and linked, including the clusters that the plugin registered', async () => {
     await register();
     await backend.plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 5));
-    const { changes } = (await backend.operator.call('GET', '/netbox/difference')).body as NetBoxReport;
+    const { changes } = parseResponse(
+      netboxReportSchema,
+      (await backend.operator.call('GET', '/netbox/difference')).body,
+    );
     assert.deepEqual(
       changes.filter(({ kind }) => kind === 'cluster').map(({ object }) => object),
       ['lab', 'edge-01'],
@@ -111,7 +116,10 @@ describe('a NetBox that only its plugin has registered', () => {
       'ubuntu-24.04-template',
     ]);
     assert.ok(!(await netbox.all('/extras/tags/')).some(({ name }) => name === 'web'));
-    const { changes } = (await backend.operator.call('GET', '/netbox/difference')).body as NetBoxReport;
+    const { changes } = parseResponse(
+      netboxReportSchema,
+      (await backend.operator.call('GET', '/netbox/difference')).body,
+    );
     assert.deepEqual(changes, []);
   });
 

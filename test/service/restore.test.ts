@@ -207,9 +207,10 @@ describe('restoring backups', () => {
       service.request(person, 'POST', `/intent/deletion-requests${route}`, body);
     const request = (target: object) => send('mira', '', { ...target, cluster: 'lab' });
     const lossesOf = async (id: number) =>
-      requestComparisonSchema
-        .parse((await service.request('tom', 'GET', `/intent/deletion-requests/${id}/comparison`)).body)
-        .sideEffects?.map(({ id: subject, message }) => [subject, message] as const) ?? [];
+      parseResponse(
+        requestComparisonSchema,
+        (await service.request('tom', 'GET', `/intent/deletion-requests/${id}/comparison`)).body,
+      ).sideEffects?.map(({ id: subject, message }) => [subject, message] as const) ?? [];
     const addDisk = ({ vmid, type, config }: SimGuest, key: string): string => {
       const { volid } = world.volumes.allocate(node, 'nas', { vmid, type, sizeBytes: gib, nowMs: 0 });
       config.set(key, `${volid},size=1G`);

@@ -3,10 +3,12 @@ import { approvedActionMessages } from '../../src/aggregator/changes/approvals/a
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
-import type { ApprovalRequest, RequestComparison } from '../../src/contract/intent/approvalRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { stopGuest } from '../../src/simulator/world/guestJobs.ts';
 import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { patternSequence } from '../support/patternSequence.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -32,7 +34,7 @@ describe('rolling back a snapshot with two people', () => {
   const send = (person: 'mira' | 'tom', method: string, route: string, body?: object) =>
     service.request(person, method, `/intent/deletion-requests${route}`, body);
   const request = async (id: number) =>
-    (await send('tom', 'GET', `/${id}`)).body as unknown as ApprovalRequest;
+    parseResponse(approvalRequestSchema, (await send('tom', 'GET', `/${id}`)).body);
   const finished = (id: number) =>
     eventually(
       () => request(id),
@@ -41,7 +43,7 @@ describe('rolling back a snapshot with two people', () => {
   const approved = async (): Promise<number> => {
     const filed = await send('mira', 'POST', '', newRequest);
     assert.equal(filed.status, 200, filed.text);
-    const { id } = filed.body as unknown as ApprovalRequest;
+    const { id } = parseResponse(approvalRequestSchema, filed.body);
     const decided = await send('tom', 'POST', `/${id}/approve`, target);
     assert.equal(decided.status, 200, decided.text);
     return id;
@@ -49,13 +51,15 @@ describe('rolling back a snapshot with two people', () => {
 
   it('rolls the guest back after approval, and starts it again', async () => {
     world().config.set('cores', '16');
-    const filed = (await send('mira', 'POST', '', newRequest)).body as unknown as ApprovalRequest;
+    const filed = parseResponse(approvalRequestSchema, (await send('mira', 'POST', '', newRequest)).body);
     assert.deepEqual(
       [filed.action, filed.snapshot?.name, filed.snapshot?.description, filed.state],
       ['rollback', 'before-upgrade', 'PostgreSQL 16 to 17', 'pending'],
     );
-    const compared = (await send('tom', 'GET', `/${filed.id}/comparison`))
-      .body as unknown as RequestComparison;
+    const compared = parseResponse(
+      requestComparisonSchema,
+      (await send('tom', 'GET', `/${filed.id}/comparison`)).body,
+    );
     assert.deepEqual(
       compared.sideEffects?.map(({ subject, message }) => [subject, message]),
       [
@@ -177,7 +181,7 @@ describe('rolling back a snapshot with two people', () => {
     if (isOff) stopGuest(found);
     const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
     const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });
-    const { id } = filed.body as unknown as ApprovalRequest;
+    const { id } = parseResponse(approvalRequestSchema, filed.body);
     for (const step of ['approve', 'execute']) {
       const taken = await send('tom', 'POST', `/${id}/${step}`, target);
       assert.equal(taken.status, 200, taken.text);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 const secret = 'hunter2x';
@@ -89,7 +90,7 @@ describe('secrets in texts from Proxmox', () => {
   });
 
   it('survive when a client sends an HA comment back unchanged', async () => {
-    const fleet = (await service.request('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot;
+    const fleet = parseResponse(fleetSnapshotSchema, (await service.request('mira', 'GET', '/fleet')).body);
     const shown = fleet.groups.find(({ name }) => name === 'dongle')?.comment;
     const nodes = [{ name: 'pve3' }, { name: 'pve2' }];
     for (const step of [

@@ -5,7 +5,8 @@ import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.
 import { type Permission, permissions } from '../../src/contract/intent/permissions.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import type { OptionChoice } from '../../src/contract/operate/optionChoices.ts';
+import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
 
 const destroy = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -130,7 +131,7 @@ describe('the two-person rule over HTTP', () => {
     };
     const { id } = (await file(mira, rollback)).body;
     const { body } = await call(otto, 'GET', '/operate/clusters/lab/guests/103/choices/delete_snapshot/name');
-    const blocked = (body.choices as OptionChoice[]).filter(
+    const blocked = parseResponse(optionChoicesSchema, body).choices.filter(
       ({ unavailableReason }) => unavailableReason !== null,
     );
     assert.deepEqual(

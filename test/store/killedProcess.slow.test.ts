@@ -3,10 +3,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { configFor, eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from '../service/intentHarness.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { aggregatorBundle } from '../support/processes.ts';
 import { createPostgresDatabase } from './support/sharedPostgres.ts';
 
@@ -129,7 +130,7 @@ describe('an aggregator that is killed', () => {
       const ended = await eventually(
         async () => {
           await recover();
-          return (await service.request('tom', 'GET', route)).body as unknown as ApprovalRequest;
+          return parseResponse(approvalRequestSchema, (await service.request('tom', 'GET', route)).body);
         },
         // An approved request whose execution was requested continues automatically.
         ({ state, executed_at: orderedSeconds }) =>

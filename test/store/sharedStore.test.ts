@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { createPostgresDatabase } from './support/sharedPostgres.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -39,8 +41,10 @@ describe('several aggregators with one PostgreSQL database', () => {
     return id;
   };
   const read = async (id: number): Promise<ApprovalRequest> =>
-    (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
-      .body as unknown as ApprovalRequest;
+    parseResponse(
+      approvalRequestSchema,
+      (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body,
+    );
 
   it('execute a request once under concurrent attempts', async () => {
     const id = await approved();

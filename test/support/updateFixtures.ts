@@ -77,7 +77,7 @@ export function buildPreview(fields: Record<string, unknown> = {}): RollingPrevi
         pending_updates: 6,
         needs_reboot: node === 'pve3',
       },
-      quorum: { holds: true, votes_after: 2, needed_votes: 2 },
+      quorum: { remains_quorate: true, votes_after: 2, needed_votes: 2 },
     })),
     ...fields,
   });

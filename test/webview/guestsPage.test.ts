@@ -132,7 +132,7 @@ describe('the Guests page', () => {
     await exchange();
     assert.deepEqual(actions.at(-1), {
       kind: 'operate',
-      verb: 'shutdown',
+      operation: 'shutdown',
       ids: [100, 104, 105].map((vmid) => `guest:c.lab/${vmid}`),
     });
     await shown.page.getByRole('grid').focus();

@@ -26,10 +26,10 @@ describe('page of a deletion request in a browser', () => {
         comparison: {
           kind: 'read',
           comparison: requestComparisonSchema.parse({
-            live: 'changed',
+            liveState: 'changed',
             last_backup: { state: 'found', storage: 'pbs' },
             message: 'Changed since.',
-            changes: [{ key: 'name', requestedValue: 'db-01', now: hostile }],
+            changes: [{ key: 'name', requestedValue: 'db-01', currentValue: hostile }],
           }),
         },
         me: meWith(),

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { type Clock, delay, systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -31,7 +30,7 @@ import { CommandError, print, UsageError, warn } from './commandLine.ts';
 import { loadConfig } from './configFile.ts';
 import { readSyncArguments, type SyncArguments } from './syncArguments.ts';
 import { createProgressPrinter } from './syncProgress.ts';
-import { createCliLogger, withStore } from './withStore.ts';
+import { createCliLogger, systemUserName, withStore } from './withStore.ts';
 
 /** The `aggregator sync` command, which syncs Proxmox to NetBox once. */
 
@@ -151,7 +150,7 @@ async function syncOnce(
       adopt: args.adopt,
       subjects: null,
       sweep: args.sweepCode === null ? null : { code: args.sweepCode, shouldDelete: args.shouldDelete },
-      startedBy: userInfo().username,
+      startedBy: systemUserName(),
     },
     clock,
     onProgress,

@@ -31,7 +31,7 @@ export async function useBranch(
   let branch = await find();
   if (branch === undefined) {
     if (isDryRun) return;
-    await client.post(path, { name, description: 'Changes from Proxmox, to be looked at and merged' });
+    await client.post(path, { name, description: 'Changes from Proxmox, for review before merging' });
   }
   for (const endMs = clock.monotonicMs() + readyTimeoutMs; ; await delay(clock, pollIntervalMs)) {
     branch = await find();

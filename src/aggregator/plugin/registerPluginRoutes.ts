@@ -83,8 +83,8 @@ export function registerPluginRoutes(
   registrar.route(pluginRoutes.changeNetBox, saveNetBox);
 
   registrar.route(pluginRoutes.encryptionStatus, async () => ({
-    attestation_version: 1,
-    active_key_source: 'env',
+    attestation_version: 1 as const,
+    active_key_source: 'env' as const,
     encrypted_credentials_verified: (await endpoints.canDecryptAll()) && (await netbox.canDecrypt()),
   }));
 

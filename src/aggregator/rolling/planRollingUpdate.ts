@@ -115,7 +115,7 @@ export async function planRollingUpdate(
       steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
       guests: state.guests.map(({ state: _state, operation_run_uuid: _run, ...guest }) => guest),
       stopped_guests: guests.stoppedCount,
-      quorum: { holds: keepsQuorum, votes_after: votes.votes, needed_votes: votes.neededVotes },
+      quorum: { remains_quorate: keepsQuorum, votes_after: votes.votes, needed_votes: votes.neededVotes },
       ceph: !usesCeph
         ? 'not_used'
         : outage === null

@@ -53,7 +53,7 @@ export function registerAlarmRoutes(
     const occurrences = await recorder.store.page(filter, limit + 1);
     const page = occurrences.slice(0, limit);
     return {
-      kept: recorder.store.backend,
+      persistence: recorder.store.backend,
       retentionDays: recorder.config.retentionDays,
       alarms: page.map(({ alarm: { acknowledgement: _omitted, ...alarm }, endedMs }) => ({
         ...alarm,

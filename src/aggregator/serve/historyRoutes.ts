@@ -46,14 +46,14 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     const isInMemory = store.backend === 'memory';
     return {
       serverTimeMs: clock.now(),
-      kept: store.backend,
+      persistence: store.backend,
       retentionDays: config.retentionDays,
       maxRows: config.maxRows,
-      recorded: (await store.listRecordedSince()).filter(
+      recordingStarts: (await store.listRecordedSince()).filter(
         ({ cluster }) =>
           canAccessCluster(identityOf(request), cluster) && (query.cluster ?? cluster) === cluster,
       ),
-      notice: isInMemory ? apiErrorMessages.historyInMemory() : null,
+      caveat: isInMemory ? apiErrorMessages.historyInMemory() : null,
       events,
       next: next === null ? null : `${next.atMs}.${next.row}`,
     };

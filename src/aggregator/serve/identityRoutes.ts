@@ -13,6 +13,7 @@ import type { Store } from '../store/store.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
+import { sendJson } from './sendJson.ts';
 
 /** Registers `GET /me` and the routes that manage API keys. */
 
@@ -57,9 +58,11 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
     return { needs_bootstrap: !hasAny, has_db_keys: hasAny };
   });
 
-  registrar.route(identityRoutes.keys, async (_input, request) => {
+  registrar.route(identityRoutes.keys, async (_input, request, reply) => {
     const identity = identityOf(request);
-    if (isPluginKey(identity)) return { keys: [await toPluginRow(identity, store)] };
+    // The plugin expects its own row format, which is not part of this route's schema.
+    if (isPluginKey(identity))
+      return sendJson(request, reply, { keys: [await toPluginRow(identity, store)] });
     if (!identity.permissions.includes('admin')) throw permissionMissing('admin');
     const stored = (await store?.keys.list()) ?? [];
     return {

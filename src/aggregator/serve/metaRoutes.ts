@@ -1,7 +1,7 @@
 import { productVersion } from '../../base/productVersion.ts';
 import { routes, type StoreState } from '../../contract/routes.ts';
 import type { StoreHealth } from '../store/storeHealth.ts';
-import { openApiDocument } from './openApi.ts';
+import { type OpenApiDocument, openApiDocument } from './openApi.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** Registers the routes for the server's identity, health, readiness, version and OpenAPI document. */
@@ -25,7 +25,7 @@ export function registerMetaRoutes(registrar: RouteRegistrar, storeHealth: Store
     return { status: isReady ? 'ready' : 'degraded', init_ok: isReady, store };
   });
   registrar.route(routes.version, () => ({ version: productVersion }));
-  let document: unknown;
+  let document: OpenApiDocument | undefined;
   registrar.route(routes.openapi, () => {
     document ??= openApiDocument(registrar.registered);
     return document;

@@ -23,6 +23,11 @@ import type { AnyRoute } from './routeRegistrar.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
+export type OpenApiDocument = JsonSchema & {
+  readonly info: JsonSchema & { readonly version: string };
+  readonly paths: JsonSchema;
+};
+
 /** The named schemas of the document, which give generated clients named types. */
 const components = {
   HaStatusItemSchema: haStatusItemSchema,
@@ -46,7 +51,7 @@ const componentNames = new Map<object, string>(
 );
 
 /** Returns the OpenAPI 3.1 document for these routes. */
-export function openApiDocument(routes: readonly AnyRoute[]): JsonSchema {
+export function openApiDocument(routes: readonly AnyRoute[]): OpenApiDocument {
   const paths: Record<string, Record<string, JsonSchema>> = {};
   for (const route of routes) {
     paths[route.path] = { ...paths[route.path], [route.method.toLowerCase()]: toOperation(route) };

@@ -27,6 +27,12 @@ const defaultBodyLimitBytes = 256 * 1024;
 /** Any entry of the route table. */
 export type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
 
+type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
+
+/** The response body with the code's names, or nothing if the handler has responded itself. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a handler that streams its response has no return statement
+export type HandlerResult<Reply extends z.ZodType> = DeepReadonly<z.output<Reply>> | FastifyReply | void;
+
 export interface RegistrarOptions {
   readonly app: FastifyInstance;
   readonly readers: readonly ClusterReader[];
@@ -70,7 +76,7 @@ export class RouteRegistrar {
       },
       request: FastifyRequest,
       reply: FastifyReply,
-    ) => unknown,
+    ) => HandlerResult<Reply> | Promise<HandlerResult<Reply>>,
   ): void {
     this.#add(route, (request, reply) => {
       const input = {

@@ -22,8 +22,18 @@ const recordLists = {
 
 export const fleetRecordsSchema = z.object(recordLists);
 export type FleetRecords = z.infer<typeof fleetRecordsSchema>;
+
 /** Any record of the fleet. */
-export type FleetRecord = { [List in keyof FleetRecords]: FleetRecords[List][number] }[keyof FleetRecords];
+export const fleetRecordSchema = z.union([
+  clusterSchema,
+  clusterNodeSchema,
+  haGroupSchema,
+  haRuleSchema,
+  haResourceSchema,
+  clusterStorageSchema,
+  guestSchema,
+]);
+export type FleetRecord = z.infer<typeof fleetRecordSchema>;
 
 const position = {
   schemaVersion: z.number(),

@@ -66,8 +66,8 @@ export const plannedNodeSchema = z.object({
   guests: lenientRows(plannedGuestSchema),
   /** Number of stopped guests, which stay on the node. */
   stopped_guests: lenientNumber,
-  /** The votes while the node is down. `holds` is whether the cluster keeps quorum, or `null` if unknown. */
-  quorum: z.object({ holds: lenientFlag, votes_after: lenientNumber, needed_votes: lenientNumber }),
+  /** The votes while the node is down. `remains_quorate` is whether the cluster keeps quorum, or `null` if unknown. */
+  quorum: z.object({ remains_quorate: lenientFlag, votes_after: lenientNumber, needed_votes: lenientNumber }),
   /** Whether Ceph serves I/O while the node is down. */
   ceph: openEnum(['not_used', 'available', 'blocked']),
   /** `null` if unknown, and in the mode `reboot`. */

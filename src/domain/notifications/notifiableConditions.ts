@@ -33,7 +33,7 @@ export function notifiableConditions(
     return [
       ...started,
       ...(alarm.isRecoveryFinished ? [{ transition: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
-      ...(isReminderDue ? [{ transition: 'disarmedLong', subject: alarm.id, alarm } as const] : []),
+      ...(isReminderDue ? [{ transition: 'disarmedTooLong', subject: alarm.id, alarm } as const] : []),
     ];
   });
 }

@@ -54,7 +54,7 @@ function buildText(transition: TransitionName, content: NotificationContent): st
   if (transition === 'quorumRegained') return quorumRegainedText(cluster, content, first);
   if (transition === 'nodeFenced')
     return messages.recoveryFinished({ cluster, nodes: subjects, details: joinExplanations(transitions) });
-  if (transition === 'disarmedLong') {
+  if (transition === 'disarmedTooLong') {
     const headline =
       alarm.sinceMs === null
         ? staticHeadline(alarm)

@@ -17,7 +17,7 @@ const followUps = {
   // fencing.
   nodeFenced: { kind: 'node', settleMs: 20_000 },
   // A reminder that HA has been disarmed for too long.
-  disarmedLong: { kind: 'disarmed', settleMs: 0 },
+  disarmedTooLong: { kind: 'disarmed', settleMs: 0 },
 } as const satisfies Record<string, NotificationRule>;
 
 type FollowUp = keyof typeof followUps;

@@ -99,13 +99,13 @@ export function guestActionText({ action, target }: PlannedGuest): string {
 
 /** Returns whether the cluster keeps its quorum while a node is down, with the votes if they are known. */
 export function quorumText({
-  holds,
+  remains_quorate: isQuorate,
   votes_after: votes,
   needed_votes: needed,
 }: PlannedNode['quorum']): string {
-  if (holds === null) return messages.unknown();
-  if (votes === null || needed === null) return holds ? messages.maintained() : messages.lost();
-  return (holds ? messages.quorumMaintained : messages.quorumLost)({ votes, needed });
+  if (isQuorate === null) return messages.unknown();
+  if (votes === null || needed === null) return isQuorate ? messages.maintained() : messages.lost();
+  return (isQuorate ? messages.quorumMaintained : messages.quorumLost)({ votes, needed });
 }
 
 /** Returns the guests that will have downtime, or whose downtime is unknown. */

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionRegistry } from './connectionRegistry.ts';
@@ -23,5 +24,5 @@ function tlsOf(setting: ConnectionSetting): ModelConnection['tls'] {
 }
 
 function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || host.startsWith('127.');
+  return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }

@@ -25,7 +25,7 @@ const createRules: Rules = { snapname: required(snapshotName), description: text
 /** Routes that create, delete and roll back snapshots, each as a task. */
 export const snapshotRoutes = forBothGuestTypes((type): readonly WriteRoute[] => {
   const path = `/nodes/{node}/${type}/{vmid}/snapshot`;
-  const anyGuestPrivilege = { path: '/vms/{vmid}', anyGuestPrivilege: true };
+  const anyGuestPrivilege = { path: '/vms/{vmid}', any: true };
   return [
     {
       method: 'POST',

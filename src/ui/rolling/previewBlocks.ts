@@ -81,7 +81,9 @@ function verdict(preview: RollingPreview): Banner {
   const steps = [...new Set(manualSteps.map(({ kind }) => stepLabels[kind]()))].join(', ');
   const hasNoWarnings =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
-    nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'available' || ceph === 'not_used'));
+    nodes.every(
+      ({ quorum, ceph }) => quorum.remains_quorate === true && (ceph === 'available' || ceph === 'not_used'),
+    );
   const reason = joinSentences(
     messages.scope({ count: nodes.length }),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
@@ -124,7 +126,7 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
           count === 0
             ? commonMessages.none()
             : [{ coloredText: commonMessages.guestCount({ count }), tone: 'warn' }],
-          statusLine(node.quorum.holds, quorumText(node.quorum)),
+          statusLine(node.quorum.remains_quorate, quorumText(node.quorum)),
           ...(hasCeph ? [cephLine(node)] : []),
           ...(hasUpdates ? [updatesLine(node)] : []),
         ],

@@ -1,6 +1,8 @@
 import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
+import { fleetRecordSchema } from '../../contract/model/fleet.ts';
+import { toWire } from '../../contract/wireNames.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -116,13 +118,14 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
 }
 
 /**
- * Returns a row's record as JSON with secrets redacted, or `null` for rows without a record. An HA resource includes
+ * Returns a row's record as the API sends it, with secrets redacted, or `null` for rows without a record. An HA resource includes
  * its `guest`.
  */
 export function jsonForClipboard(model: FleetModel, id: string): string | null {
   const record = model.record(id);
   if (record === undefined) return null;
-  return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);
+  const json = toWire(fleetRecordSchema, { ...record, guest: toWire(fleetRecordSchema, model.guestOf(id)) });
+  return JSON.stringify(redactData(json), null, 2);
 }
 
 function lastReadLine(readAtMs: number | null, respondingNode: string | null): string {

@@ -161,6 +161,11 @@ const recovery = anyOf(
   messagePattern(recoveryMessages.recovered, { count }),
 );
 
+const pinnedGuestStaysDown = messagePattern(recoveryMessages.notRecoverable, {
+  name: 'render-gpu',
+  reason: predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'px-05' }),
+});
+
 /** Ordered so that the cluster has recovered enough for each incident to start. */
 export const incidents: readonly Incident[] = [
   {
@@ -255,10 +260,7 @@ export const incidents: readonly Incident[] = [
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
     ...reportedAsOffline('px-05'),
-    explanation: messagePattern(recoveryMessages.notRecoverable, {
-      name: 'render-gpu',
-      reason: predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'px-05' }),
-    }),
+    explanation: pinnedGuestStaysDown,
     end: power(true, 'px-05'),
   },
   {
@@ -277,7 +279,8 @@ export const incidents: readonly Incident[] = [
     ),
     explanation: inSequence(
       messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'px-04, px-05' }),
-      recovery,
+      // The earlier incidents may have moved every other HA guest off these nodes.
+      anyOf(recovery, pinnedGuestStaysDown),
     ),
     end: isolate(false, 'px-04', 'px-05'),
   },

@@ -71,7 +71,7 @@ export class SimulatedServices {
       return false;
     }
     if (mode === 'relocate' && isRunning) {
-      env.emit('service-stop', { sid, reason: 'relocate' });
+      env.emit('service-stop', { sid, why: 'relocate' });
       env.stopService(sid);
       env.emit('service-status', { sid, status: 'stopped' });
     }

@@ -14,6 +14,7 @@ import {
   buildSnapshot,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
+import { parseResponse } from '../../support/parseResponse.ts';
 
 const position = { epoch: 'run', seq: 1 };
 
@@ -45,7 +46,9 @@ function contents(store: FleetStore): unknown {
 /** Returns the parts of a cluster as a client parses them from the stream. */
 function partsOf(key: string, records: FleetRecords) {
   const parts: ReturnType<typeof fleetPartSchema.parse>[] = [];
-  const parser = new EventStreamParser(({ data }) => parts.push(fleetPartSchema.parse(JSON.parse(data))));
+  const parser = new EventStreamParser(({ data }) =>
+    parts.push(parseResponse(fleetPartSchema, JSON.parse(data))),
+  );
   for (const frame of partFrames(position, key, records)) parser.push(frame.toString());
   return parts;
 }

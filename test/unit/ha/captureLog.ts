@@ -57,7 +57,7 @@ const messages: readonly (readonly [RegExp, (...parts: string[]) => readonly [st
   [/^SUCCEED: fencing: .* for node '(.*)'$/, (node) => ['fence-done', { node }]],
   [/^starting service (\S+)$/, (sid) => ['service-start', { sid }]],
   [/^stopping service (\S+)$/, (sid) => ['service-stop', { sid }]],
-  [/^stopping service (\S+) \((.*)\)$/, (sid, reason) => ['service-stop', { sid, reason }]],
+  [/^stopping service (\S+) \((.*)\)$/, (sid, reason) => ['service-stop', { sid, why: reason }]],
   [/^service status (\S+) (started|stopped)$/, (sid, status) => ['service-status', { sid, status }]],
   [
     /^service (\S+) - (start|end) (migrate|relocate) to node '(.*)'$/,

@@ -55,12 +55,12 @@ describe('maintenance readiness', () => {
       votesAfter: 4,
       neededVotes: 3,
       marginAfter: 1,
-      holds: true,
+      remainsQuorate: true,
     });
     const target = reported.targets.find(({ node }) => node === 'pve4');
     assert.deepEqual(target, {
       node: 'pve4',
-      arriving: 1,
+      incomingCount: 1,
       beforeBytes: 8 * gib,
       afterBytes: 12 * gib,
       maxBytes: 16 * gib,
@@ -460,7 +460,7 @@ describe('drain progress', () => {
     const empty = { resources: [service(101, 'pve1')] };
     assert.equal(progress(empty).state, 'drained');
     assert.equal(progress(empty, { online: false }).state, 'poweredOff');
-    assert.equal(progress(busy, { online: false }).state, 'lost');
+    assert.equal(progress(busy, { online: false }).state, 'failed');
     assert.equal(progress(busy, { online: null }).state, 'unknown');
     assert.equal(progress({ resources: [service(103, 'pve3', { crmState: null })] }).state, 'unknown');
     assert.equal(progress(busy, { haState: null, lrm: null }).state, 'unknown');

@@ -40,7 +40,12 @@ describe('the node failure prediction', () => {
     );
     assert.equal(reported.unaffectedCount, 1);
     assert.equal(reported.isExact, true, reported.missingInputs.join());
-    assert.deepEqual(reported.quorum, { votesBefore: 3, votesAfter: 2, neededVotes: 2, holds: true });
+    assert.deepEqual(reported.quorum, {
+      votesBefore: 3,
+      votesAfter: 2,
+      neededVotes: 2,
+      remainsQuorate: true,
+    });
   });
 
   it('predicts for the quorate partition only if the data is known to come from it', () => {

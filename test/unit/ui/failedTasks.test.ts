@@ -118,11 +118,11 @@ describe('failed tasks', () => {
 
   it('are reported as incomplete if a node or server did not respond', async () => {
     const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
-    const unread = [{ cluster: 'prod', node: 'pve3', error }];
+    const unreadableNodes = [{ cluster: 'prod', node: 'pve3', error }];
     const { page, fixture } = await open(null, {
       tasks: [],
-      unread,
-      cut: [{ cluster: 'prod', node: 'pve1' }],
+      unreadableNodes,
+      truncatedNodes: [{ cluster: 'prod', node: 'pve1' }],
     });
     assert.equal(table(page).emptyText, failedTaskMessages.emptyIncomplete());
     assert.equal(page.build(builtAtMs).summary, failedTaskMessages.incomplete());

@@ -177,15 +177,18 @@ describe('the node page', () => {
 
   it('lists the nodes whose tasks are missing for the same reason in one notice', async () => {
     const { text, input, overrides } = await showNodePage();
-    const unread = ['pve2', 'pve1'].map((node) => ({ cluster: 'prod', node, error: buildError() }));
-    Object.assign(overrides, { tasks: [], unread });
+    const unreadableNodes = ['pve2', 'pve1'].map((node) => ({ cluster: 'prod', node, error: buildError() }));
+    Object.assign(overrides, { tasks: [], unreadableNodes });
     await input('tab', 'tasks');
     assert.match(text(), messagePattern(taskListMessages.nodeFailed, { node: 'pve1, pve2' }));
   });
 
   it('does not claim that no task failed if the node did not respond', async () => {
     const { text, input, overrides } = await showNodePage();
-    Object.assign(overrides, { tasks: [], unread: [{ cluster: 'prod', node: 'pve1', error: buildError() }] });
+    Object.assign(overrides, {
+      tasks: [],
+      unreadableNodes: [{ cluster: 'prod', node: 'pve1', error: buildError() }],
+    });
     await input('tab', 'tasks');
     await input('taskFilter', 'failed');
     assert.match(text(), messagePattern(taskListMessages.nodeFailed, { node: 'pve1' }));

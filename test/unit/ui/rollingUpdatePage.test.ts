@@ -42,7 +42,11 @@ describe('the preview of a rolling update', () => {
         ).content(),
       )?.tone;
     assert.deepEqual(
-      [await toneWith({}), await toneWith({ ceph: 'unknown' }), await toneWith({ quorum: { holds: null } })],
+      [
+        await toneWith({}),
+        await toneWith({ ceph: 'unknown' }),
+        await toneWith({ quorum: { remains_quorate: null } }),
+      ],
       ['ok', 'warn', 'warn'],
     );
   });

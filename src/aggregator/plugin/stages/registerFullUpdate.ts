@@ -36,7 +36,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
     if (errors.length > 0)
       throw ReplyError.application(502, syncStageMessages.incomplete(), summarizeErrors(errors));
     return {
-      status: 'completed',
+      status: 'completed' as const,
       created,
       updated,
       deleted,

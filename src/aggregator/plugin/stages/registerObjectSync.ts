@@ -69,6 +69,6 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         dry_run: false,
         dependencies_synced: [],
         error: null,
-      };
+      } as const;
     });
 }

@@ -59,7 +59,7 @@ function compare(stored: HaConsequence[], current: HaConsequence[]) {
 
 function assertChanged(stored: HaConsequence, current: HaConsequence): void {
   assert.deepEqual(compare([stored], [current]), [
-    { key: 'HA', requestedValue: stored.message, now: current.message },
+    { key: 'HA', requestedValue: stored.message, currentValue: current.message },
   ]);
 }
 
@@ -95,8 +95,12 @@ describe('comparison of the HA consequences in an approval request with the curr
 
   it('reports a consequence that was added or removed', () => {
     const { message } = resourceRemoved;
-    assert.deepEqual(compare([], [resourceRemoved]), [{ key: 'HA', requestedValue: null, now: message }]);
-    assert.deepEqual(compare([resourceRemoved], []), [{ key: 'HA', requestedValue: message, now: null }]);
+    assert.deepEqual(compare([], [resourceRemoved]), [
+      { key: 'HA', requestedValue: null, currentValue: message },
+    ]);
+    assert.deepEqual(compare([resourceRemoved], []), [
+      { key: 'HA', requestedValue: message, currentValue: null },
+    ]);
   });
 
   describe('for a request stored by an earlier release', () => {

@@ -80,11 +80,11 @@ describe('guest details', () => {
       net1: 'virtio=BC:24:11:00:00:01,bridge=vmbr0',
     });
     assert.deepEqual(detail.pending, [
-      { key: 'memory', now: '64', next: '48' },
-      { key: 'net1', now: 'virtio=BC:24:11:00:00:01,bridge=vmbr0', next: null },
+      { key: 'memory', currentValue: '64', next: '48' },
+      { key: 'net1', currentValue: 'virtio=BC:24:11:00:00:01,bridge=vmbr0', next: null },
       {
         key: 'cipassword',
-        now: clusterRecordMessages.hiddenValue(),
+        currentValue: clusterRecordMessages.hiddenValue(),
         next: clusterRecordMessages.hiddenValue(),
       },
     ]);

@@ -25,7 +25,11 @@ describe('the preview of a rolling update', () => {
     assert.deepEqual(preview.blockers, []);
     assert.deepEqual(
       preview.nodes.map(({ node, ceph, quorum }) => [node, ceph, quorum]),
-      ['n2', 'n3', 'n1'].map((node) => [node, 'available', { holds: true, votes_after: 2, needed_votes: 2 }]),
+      ['n2', 'n3', 'n1'].map((node) => [
+        node,
+        'available',
+        { remains_quorate: true, votes_after: 2, needed_votes: 2 },
+      ]),
     );
     assert.deepEqual(
       preview.nodes[0]?.guests.map(({ vmid, action, downtime }) => `${vmid} ${action} ${downtime}`).sort(),

@@ -3,7 +3,9 @@ import { gunzipSync } from 'node:zlib';
 import { jsonChunks } from '../../../../src/aggregator/serve/jsonChunks.ts';
 import { acceptsGzip } from '../../../../src/aggregator/serve/sendJson.ts';
 import { serializeSnapshot } from '../../../../src/aggregator/serve/serializeSnapshot.ts';
+import { fleetSnapshotSchema } from '../../../../src/contract/model/fleet.ts';
 import { buildGuest, buildSnapshot } from '../../../support/fleetBuilders.ts';
+import { parseResponse } from '../../../support/parseResponse.ts';
 import { FakeReader, read } from './fakeCollector.ts';
 import { startTestServer, testKey } from './harness.ts';
 
@@ -13,7 +15,8 @@ describe('a serialized snapshot', () => {
   it('round-trips for any number of records', () => {
     for (const count of [0, 1, 199, 200, 201, 400, 450]) {
       const snapshot = buildSnapshot({ guests: guests.slice(0, count) });
-      assert.deepEqual(JSON.parse([...serializeSnapshot(snapshot)].join('')), snapshot);
+      const sent = JSON.parse([...serializeSnapshot(snapshot)].join(''));
+      assert.deepEqual(parseResponse(fleetSnapshotSchema, sent), snapshot);
     }
   });
 

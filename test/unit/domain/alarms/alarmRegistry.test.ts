@@ -87,9 +87,9 @@ describe('alarm registry', () => {
       [
         'guestHalted cluster:prod paused by a storage error',
         'guestHalted cluster:prod paused by an internal error',
-        'guestStopped cluster:prod did not start with its node',
-        'guestStopped cluster:prod not running',
-        'guestStopped cluster:prod stopped by itself',
+        'guestOff cluster:prod did not start with its node',
+        'guestOff cluster:prod not running',
+        'guestOff cluster:prod stopped by itself',
         'guestPaused cluster:prod paused',
         'resourceError cluster:prod in error',
         'resourceStuck cluster:prod without a node',

@@ -56,7 +56,7 @@ describe('data protection alarms', () => {
     ]);
     assert.deepEqual(fixture.alarms()[0]?.actions.at(-1)?.action, {
       kind: 'operate',
-      verb: 'backup',
+      operation: 'backup',
       ids: ['guest:c0.prod/105'],
     });
     await fixture.change({ failedBackups: null });

@@ -104,7 +104,7 @@ describe('alarms that a server reports', () => {
   });
 
   it("cannot offer buttons that change the client's connection", () => {
-    const action = { kind: 'connection', connectionId: 'c0', verb: 'disableVerify' };
+    const action = { kind: 'connection', connectionId: 'c0', command: 'disableVerify' };
     const condition = { code: 'x', params: {}, text: 'x' };
     const display = {
       recordId: 'cluster:prod',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
@@ -153,7 +154,7 @@ describe('alarms in the side bar', () => {
       { nodes: lost('pve2', 'pve3') },
     );
     const { model } = fixture;
-    const kindsOnPage = () => alarmBanners(model, model.clusters()).map(({ id }) => id.split(' ')[0]);
+    const kindsOnPage = () => alarmBanners(model, model.clusters()).map(({ id }) => kindOfAlarmId(id));
     assert.deepEqual(kindsOnPage(), ['partitioned']);
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', fixture.clock.now());
     await fixture.clock.advance(300);

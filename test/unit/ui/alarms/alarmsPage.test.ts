@@ -145,8 +145,8 @@ describe('the history on the Alarms page', () => {
     onlyConnection(view).responder = (_path, query) => {
       queries.push(query);
       return query.before === undefined
-        ? { kept: 'store', alarms: [pastAlarm('newer', 0)], next: '5' }
-        : { kept: 'store', alarms: [pastAlarm('older', 60)], next: null };
+        ? { persistence: 'store', alarms: [pastAlarm('newer', 0)], next: '5' }
+        : { persistence: 'store', alarms: [pastAlarm('older', 60)], next: null };
     };
     await view.input('tab', 'history');
     await settle();
@@ -165,7 +165,7 @@ describe('the history on the Alarms page', () => {
 
   async function openHistory(...alarms: readonly object[]) {
     const view = openAlarms('cluster:c0.prod');
-    onlyConnection(view).responder = () => ({ kept: 'store', alarms, next: null });
+    onlyConnection(view).responder = () => ({ persistence: 'store', alarms, next: null });
     await view.input('tab', 'history');
     await settle();
     return view;

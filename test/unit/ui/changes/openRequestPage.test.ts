@@ -41,7 +41,9 @@ describe('an open approval request page', () => {
         Promise.resolve(requestWith({ state: 'rejected', reject_reason: 'still billed' })),
       compareRequest: () => {
         compared += 1;
-        return Promise.resolve(requestComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
+        return Promise.resolve(
+          requestComparisonSchema.parse({ liveState: 'same', message: '', changes: [] }),
+        );
       },
     } as unknown as IntentClient;
     poller = new ChangesPoller({

@@ -51,7 +51,7 @@ const page = (fields: Partial<RequestPageInput> = {}) =>
   requestContent({
     requestId: 42,
     request: requestWith(),
-    comparison: { kind: 'read', comparison: compared({ live: 'same' }) },
+    comparison: { kind: 'read', comparison: compared({ liveState: 'same' }) },
     me: meWith(),
     failure: null,
     clockOffsetMs: 0,
@@ -92,9 +92,10 @@ describe('the page of an approval request', () => {
   it('disables Approve whenever the comparison shows that the server would refuse it', () => {
     const canApprove = (fields: Record<string, unknown>) =>
       enabledButtons({ comparison: { kind: 'read', comparison: compared(fields) } }).includes(approveButton);
-    for (const live of ['unknown', 'gone', 'replaced']) assert.equal(canApprove({ live }), false, live);
-    assert.equal(canApprove({ live: 'changed', isSignificant: true }), false);
-    assert.equal(canApprove({ live: 'changed', isSignificant: false }), true);
+    for (const liveState of ['unknown', 'deleted', 'replaced'])
+      assert.equal(canApprove({ liveState }), false, liveState);
+    assert.equal(canApprove({ liveState: 'changed', isSignificant: true }), false);
+    assert.equal(canApprove({ liveState: 'changed', isSignificant: false }), true);
   });
 
   it('predicts nothing after the guest was destroyed', () => {
@@ -186,9 +187,9 @@ describe('the page of an approval request', () => {
         .blocks.flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
         .flatMap((button) => ('action' in button && button.isPrimary === true ? [button.action] : []));
     const read = (state: string) =>
-      ({ kind: 'read', comparison: compared({ live: 'same', last_backup: { state } }) }) as const;
+      ({ kind: 'read', comparison: compared({ liveState: 'same', last_backup: { state } }) }) as const;
     assert.deepEqual(primary(read('found')), [{ kind: 'input', name: 'approve', value: '' }]);
-    assert.deepEqual(primary(read('none_visible')), [{ kind: 'operate', verb: 'backup', ids: [id] }]);
+    assert.deepEqual(primary(read('none_visible')), [{ kind: 'operate', operation: 'backup', ids: [id] }]);
     assert.deepEqual(primary(read('none_visible'), 'Not permitted.'), []);
     assert.deepEqual(primary(read('unknown')), []);
     assert.deepEqual(primary({ kind: 'loading' }), []);
@@ -198,7 +199,7 @@ describe('the page of an approval request', () => {
   it('warns about the disks that backups omit, even if a backup was found', () => {
     const comparison = {
       kind: 'read',
-      comparison: compared({ live: 'same', last_backup: { state: 'found' } }),
+      comparison: compared({ liveState: 'same', last_backup: { state: 'found' } }),
     } as const;
     const textFor = (kind: 'qemu' | 'lxc', config: Record<string, string>) =>
       pageText(
@@ -317,8 +318,8 @@ describe('the page of an approval request', () => {
       requestPageMessages.unchanged(),
       requestPageMessages.unchangedSettings({ count: 4 }),
     );
-    for (const live of ['gone', 'replaced', 'word of tomorrow'])
-      assert.doesNotMatch(text(live), messagePattern(requestPageMessages.unchangedSettings), live);
+    for (const liveState of ['deleted', 'replaced', 'word of tomorrow'])
+      assert.doesNotMatch(text(liveState), messagePattern(requestPageMessages.unchangedSettings), liveState);
   });
 
   it('totals the disk sizes, and marks the total as a minimum if a size is missing', () => {
@@ -335,9 +336,9 @@ describe('the page of an approval request', () => {
   });
 
   it('shows a warning for a changed guest and an error for a replaced one', () => {
-    const changes = [{ key: 'name', requestedValue: 'db-01', now: 'db-01-new' }];
+    const changes = [{ key: 'name', requestedValue: 'db-01', currentValue: 'db-01-new' }];
     const changed = page({
-      comparison: { kind: 'read', comparison: compared({ live: 'changed', changes }) },
+      comparison: { kind: 'read', comparison: compared({ liveState: 'changed', changes }) },
     });
     assert.equal(changed.banners[0]?.tone, 'warn');
     assert.equal(
@@ -349,31 +350,41 @@ describe('the page of an approval request', () => {
       '- name · db-01 · db-01-new',
       requestPageMessages.unchangedSettings({ count: 3 }),
     );
-    const replaced = page({ comparison: { kind: 'read', comparison: compared({ live: 'replaced' }) } });
+    const replaced = page({ comparison: { kind: 'read', comparison: compared({ liveState: 'replaced' }) } });
     assert.equal(replaced.banners[0]?.tone, 'fail');
   });
 
   it('blocks approval unless the live guest is the requested one', () => {
     const blocker = (fields: Record<string, unknown>) => approvalBlocker(requestWith(), compared(fields));
-    const changes = [{ key: 'name', requestedValue: 'db-01', now: 'payroll-prod' }];
-    assert.equal(blocker({ live: 'same' }), null);
-    assert.equal(blocker({ live: 'changed', changes, isSignificant: false }), null);
+    const changes = [{ key: 'name', requestedValue: 'db-01', currentValue: 'payroll-prod' }];
+    assert.equal(blocker({ liveState: 'same' }), null);
+    assert.equal(blocker({ liveState: 'changed', changes, isSignificant: false }), null);
     const changed = approvalViewMessages.guestChanged({ guest, keys: 'name' });
-    assert.equal(blocker({ live: 'changed', changes, isSignificant: true }), changed);
-    assert.equal(blocker({ live: 'changed', changes }), changed, 'a server that does not report `material`');
+    assert.equal(blocker({ liveState: 'changed', changes, isSignificant: true }), changed);
+    assert.equal(
+      blocker({ liveState: 'changed', changes }),
+      changed,
+      'a server that does not report `isSignificant`',
+    );
     assert.match(
-      blocker({ live: 'replaced' }) ?? '',
+      blocker({ liveState: 'replaced' }) ?? '',
       messagePattern(approvalViewMessages.guestReplaced, { guest }),
     );
-    assert.equal(blocker({ live: 'gone' }), approvalViewMessages.guestDeleted({ guest }));
-    for (const live of ['unknown', 'word of tomorrow'])
-      assert.match(blocker({ live }) ?? '', messagePattern(approvalViewMessages.comparisonFailed, { guest }));
+    assert.equal(blocker({ liveState: 'deleted' }), approvalViewMessages.guestDeleted({ guest }));
+    for (const liveState of ['unknown', 'word of tomorrow'])
+      assert.match(
+        blocker({ liveState }) ?? '',
+        messagePattern(approvalViewMessages.comparisonFailed, { guest }),
+      );
   });
 
   it('never shows a failed or unrecognized comparison as unchanged', () => {
     for (const [comparison, label] of [
       [{ kind: 'failed', message: 'no answer' }, requestPageMessages.notCompared()],
-      [{ kind: 'read', comparison: compared({ live: 'word of tomorrow' }) }, stateMessages.notReported()],
+      [
+        { kind: 'read', comparison: compared({ liveState: 'word of tomorrow' }) },
+        stateMessages.notReported(),
+      ],
     ] as const)
       assert.ok(
         firstLineOf(page({ comparison }), requestPageMessages.comparisonTitle()).startsWith(label),
@@ -397,12 +408,12 @@ describe('the page of an approval request', () => {
   it('builds both sides of the diff key by key', () => {
     const texts = comparisonTexts(
       requestWith(),
-      compared({ live: 'changed', changes: [{ key: 'cores', requestedValue: '2', now: '4' }] }),
+      compared({ liveState: 'changed', changes: [{ key: 'cores', requestedValue: '2', currentValue: '4' }] }),
     );
     assert.match(texts.requested, /^cores: 2$/m);
     assert.match(texts.current, /^cores: 4$/m);
     assert.match(texts.current, /^scsi0: /m);
-    const gone = comparisonTexts(requestWith(), compared({ live: 'gone' }));
+    const gone = comparisonTexts(requestWith(), compared({ liveState: 'deleted' }));
     assert.match(gone.current, messagePattern(requestPageMessages.guestDeleted));
     assert.doesNotMatch(gone.current, /scsi0/);
   });

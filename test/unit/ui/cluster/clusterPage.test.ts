@@ -228,7 +228,7 @@ describe('the summary strip of the cluster page', () => {
       buildGuest(2, { ...unmanaged, status: 'stopped' }),
     ];
     const { fixture, strip } = open({ ...buildFleet(), guests });
-    const quorum = { holds: true };
+    const quorum = { remainsQuorate: true };
     const tolerance = evaluateFailureTolerance(
       [whatIfSchema.parse({ cluster: 'prod', isExact: true, quorum })],
       [],
@@ -360,7 +360,7 @@ describe('the Backups tab', () => {
     );
     assert.ok(rows.every(({ cells }) => cells.nextStep?.text));
     assert.deepEqual(second?.kind === 'buttons' && second.buttons.map(({ action }) => action), [
-      { kind: 'operate', verb: 'backup', ids: ['guest:demo.prod/101', 'guest:demo.prod/102'] },
+      { kind: 'operate', operation: 'backup', ids: ['guest:demo.prod/101', 'guest:demo.prod/102'] },
     ]);
   });
 

@@ -183,11 +183,15 @@ describe('the guest table', () => {
     assert.equal(start?.()?.disabledReason, messages.selectGuests());
     await shown.send('selectRange', '0,3');
     await shown.send('selectRange', '0,2');
-    assert.deepEqual(start?.()?.action, { kind: 'operate', verb: 'start', ids: ['guest:c.prod/103'] });
+    assert.deepEqual(start?.()?.action, { kind: 'operate', operation: 'start', ids: ['guest:c.prod/103'] });
     assert.match(start?.()?.label ?? '', messagePattern(messages.partialOperation, { count: 1, total: 3 }));
     await shown.send('filter', 'web-9');
     await shown.send('filter', '');
-    assert.deepEqual(shutDown?.()?.action, { kind: 'operate', verb: 'shutdown', ids: ['guest:c.prod/102'] });
+    assert.deepEqual(shutDown?.()?.action, {
+      kind: 'operate',
+      operation: 'shutdown',
+      ids: ['guest:c.prod/102'],
+    });
     assert.equal(typeof start?.()?.disabledReason, 'string');
   });
 
@@ -203,7 +207,7 @@ describe('the guest table', () => {
     await shown.send('selectRange', '0,2');
     assert.deepEqual(shown.toolbar.buttons[0]?.action, {
       kind: 'operate',
-      verb: 'start',
+      operation: 'start',
       ids: ['guest:c.prod/103'],
     });
   });

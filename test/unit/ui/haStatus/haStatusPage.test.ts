@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
 import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
+import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
@@ -63,7 +64,7 @@ function page(
 
 /** Finds a banner by the suffix of its id, or an alarm banner by its kind. */
 function banner(model: FullHaStatus, part: string): Banner {
-  const found = model.header.banners.find(({ id }) => id.endsWith(part) || id.startsWith(`${part} `));
+  const found = model.header.banners.find(({ id }) => id.endsWith(part) || kindOfAlarmId(id) === part);
   assert.ok(
     found !== undefined,
     `no banner ${part} in ${model.header.banners.map(({ id }) => id).join(', ')}`,

@@ -53,11 +53,11 @@ describe('draining a node', () => {
 
   it('runs the described steps and skips unrecognized ones', () => {
     assert.deepEqual(drainSteps(plan), [
-      { action: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
-      { action: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
-      { action: 'shutdown', vmid: 201, name: 'dongle' },
+      { operation: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
+      { operation: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
+      { operation: 'shutdown', vmid: 201, name: 'dongle' },
     ]);
-    assert.deepEqual(drainSteps(plan, [202]).at(-1), { action: 'shutdown', vmid: 202, name: 'silent' });
+    assert.deepEqual(drainSteps(plan, [202]).at(-1), { operation: 'shutdown', vmid: 202, name: 'silent' });
   });
 
   it('names every guest that is left, including those left to HA maintenance', () => {
