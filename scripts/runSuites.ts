@@ -68,14 +68,14 @@ async function createNetBoxTables(): Promise<void> {
   await program.exited;
 }
 
-/** Keeps the start of a failure report, the expected values that were missing and the places in the tests. */
+/** Keeps the start of a failure report, the expected values that were missing and the stack frames in test files. */
 function shorten(report: string): string {
   const lines = report.split('\n');
   const details = lines.slice(8).filter((line) => /^\s+(- |at .*\btest[\\/])/.test(line));
   return [...lines.slice(0, 8), ...details.slice(0, 4), ...details.slice(4).slice(-4)].join('\n');
 }
 
-/** Some overbooking keeps the cores busy while tests wait. Much more would slow them enough to cause timeouts. */
+/** Some oversubscription keeps the cores busy while tests wait. Much more would slow them enough to cause timeouts. */
 const overbookingFactor = 1.5;
 const budget = new CpuBudget(availableParallelism() * overbookingFactor);
 

@@ -103,7 +103,7 @@ async function updatePackageLists({ retryDelayMs = 5_000 } = {}) {
   await runAsRoot('Debian package lists', [...apt, 'update'], { prefix, retryDelayMs });
 }
 
-/** Installs the missing ones of these Debian packages, as root or with sudo. */
+/** Installs any of these Debian packages that are missing, as root or with sudo. */
 export async function setUpPackages(required, { retryDelayMs = 5_000 } = {}) {
   const missing = missingPackages(required);
   if (missing.length === 0) {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import path from 'node:path';
 import { resultsDir, rootDir } from './base.mjs';
 
-/** Milliseconds by the path of a test file, relative to the project. */
+/** Durations in milliseconds, keyed by the relative path of the test file. */
 export type Durations = Readonly<Record<string, number>>;
 
 const recordedFile = path.join(rootDir, 'test', 'durations.json');

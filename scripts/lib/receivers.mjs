@@ -26,7 +26,7 @@ export function findReceiver(name) {
     .find((file) => existsSync(file));
 }
 
-/** Debian compiles the folder of the templates into Alertmanager. This makes it a relative path of the same length. */
+/** Debian's Alertmanager has a hard-coded template path. Patches it to a relative path of the same length. */
 function relocateAlertmanager(program) {
   const installed = '/usr/share/prometheus/alertmanager';
   const text = readFileSync(program, 'latin1').replaceAll(installed, installed.replace('/usr', './..'));

@@ -100,7 +100,7 @@ export interface FleetCollector extends Disposable {
   ensureFresh(maxAgeMs: number, waitMs: number, clusterKey?: string): Promise<void>;
   /**
    * Reads the local resources of these guests if they are missing or stale, and waits for up to `waitMs`. Guests that
-   * cannot be read stay unknown. Also reads Ceph, and the guests that may freeze if `lostNodes` go down.
+   * cannot be read stay unknown. Also reads Ceph, and the guests that may freeze if `failedNodes` go down.
    */
   ensureLocalResources(
     clusterKey: string,

@@ -11,8 +11,8 @@ export function formatAge(ageMs: number): string {
 }
 
 /**
- * Formats a duration in its two largest units: "42s", "1m 42s", "1h 2m", "3d". The units are always shown, because "0:42" could
- * be mistaken for a time of day.
+ * Formats a duration in its two largest units: "42s", "1m 42s", "1h 2m", "3d". The units are always shown, because
+ * "0:42" could be mistaken for a time of day.
  */
 export function formatDuration(durationMs: number): string {
   const seconds = Math.max(0, Math.floor(durationMs / 1000));

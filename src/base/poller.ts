@@ -56,8 +56,8 @@ export class Poller implements Disposable {
   }
 
   /**
-   * Polls immediately. A poll in progress may have started before the change that the caller wants to see, so another one is
-   * queued after it and shared by all callers in the meantime.
+   * Polls immediately. A poll in progress may have started before the change that the caller wants to see, so
+   * another one is queued after it and shared by all callers in the meantime.
    */
   pollNow(): Promise<void> {
     if (this.#inFlight === null) return this.#run();

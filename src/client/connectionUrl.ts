@@ -8,8 +8,8 @@ export interface ConnectionAddress {
 }
 
 /**
- * Returns a connection's base URL. Only Use HTTPS determines the scheme. Verify SSL controls certificate verification
- * and has no effect without HTTPS.
+ * Returns a connection's base URL. Only the "Use HTTPS" setting determines the scheme. "Verify SSL" controls
+ * certificate verification and has no effect without HTTPS.
  */
 export function connectionUrl({ host, port, useHttps }: ConnectionAddress): string {
   const bare = host.replace(/^\[|\]$/g, '');

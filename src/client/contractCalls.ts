@@ -55,8 +55,8 @@ interface ContractCalls {
 }
 
 /**
- * Returns functions that call one server's routes. They reject with {@link ServerRejectionError} if the server rejects the
- * request, and with `ClientError` if it is unreachable or its response is invalid.
+ * Returns functions that call one server's routes. They reject with {@link ServerRejectionError} if the server
+ * rejects the request, and with `ClientError` if it is unreachable or its response is invalid.
  *
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */

@@ -80,7 +80,7 @@ const backoff = { baseMs: 1_000, maxMs: 60_000 };
  */
 const slowBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
-/** Failures that halt a first attempt, but are treated as temporary if the server was live before. */
+/** Failures that are fatal on the first connection, but are retried if the server was live before. */
 const transientCodes: ReadonlySet<FleetErrorCode> = new Set([
   'unsupported',
   'redirected',

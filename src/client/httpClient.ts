@@ -7,9 +7,9 @@ export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH';
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
-  /** JSON. */
+  /** The serialized JSON body. */
   readonly body?: string;
-  /** Covers connecting, headers and body. Milliseconds. */
+  /** The total time allowed for connecting and receiving the whole response. */
   readonly timeoutMs: number;
 }
 

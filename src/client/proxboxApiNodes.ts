@@ -42,8 +42,8 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
 }
 
 /**
- * Builds a cluster's nodes from the member list, the resource rows and the LRM rows. If one of the latter failed to
- * load, the previous values are kept.
+ * Builds a cluster's nodes from the member list, the resource rows and the LRM rows. If the resource or LRM rows
+ * failed to load, the previous values are kept.
  */
 export function toNodes(
   cluster: string,

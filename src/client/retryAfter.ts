@@ -9,8 +9,8 @@ type Headers = Readonly<Record<string, string | undefined>>;
 
 /**
  * Parses the `Retry-After` header to seconds. A date is relative to the response's `Date` header (see {@link
- * withDateHeader}). Returns `null` if the header is invalid. The result is capped at {@link maxRetryAfterSeconds}, so that a
- * bad value cannot stop polling.
+ * withDateHeader}). Returns `null` if the header is invalid. The result is capped at
+ * {@link maxRetryAfterSeconds}, so that a bad value cannot stop polling.
  */
 export function retryAfterSeconds(headers: Headers): number | null {
   const text = headers['retry-after']?.trim() ?? '';

@@ -150,7 +150,7 @@ export const netboxPluginConfigSchema = z
   .strictObject({
     /** Encrypts the stored credentials that NetBox sends. It must be long and random. */
     encryptionKey: z.string().min(32).optional(),
-    /** Environment variable that holds it. */
+    /** Environment variable that holds the encryption key. */
     encryptionKeyEnv: z.string().min(1).optional(),
   })
   .refine((plugin) => (plugin.encryptionKey === undefined) !== (plugin.encryptionKeyEnv === undefined), {

@@ -1,6 +1,6 @@
 import { defineMessages } from '../base/messageCatalog.ts';
 
-/** Validation errors of the aggregator's configuration and of simple request fields. Each follows the path of the field. */
+/** Validation errors for the aggregator's configuration and simple request fields, shown after the field's path. */
 export const configSchemaMessages = defineMessages('configSchema', {
   invalidToken: 'expected a token in the form user@realm!tokenid=secret',
   urlNotOrigin: 'specify only the scheme, host and port, without a path or credentials',

@@ -63,9 +63,15 @@ export const netboxConfigSchema = z
      * that of the NetBox cluster.
      */
     tenants: z.record(z.string(), z.string().min(1).max(100)).default({}),
-    /** Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`); `null` for the global table. */
+    /**
+     * Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`). `null` selects the
+     * global table.
+     */
     vrfs: z.record(z.string(), z.string().min(1).max(100).nullable()).default({}),
-    /** ID or name of the existing NetBox object for a cluster (`prod`) or node (`prod/pve1`); `new` rejects likely matches. */
+    /**
+     * ID or name of the existing NetBox object for a cluster (`prod`) or node (`prod/pve1`). `new` creates a new object
+     * even if there is a possible match.
+     */
     mappings: z
       .record(z.string(), z.union([z.number().int().positive(), z.string().min(1).max(100)]))
       .refine((mappings) => !Object.keys(mappings).some((name) => /\/\d+$/.test(name)), {

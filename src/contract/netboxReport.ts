@@ -81,7 +81,7 @@ export const netboxReportSchema = z.object({
   changes: lenientRows(netboxChangeSchema),
   /** The number of objects that were up to date. */
   unchanged: z.number(),
-  /** Objects that could not be read or written, with the reason in `reason`. `cluster` is `null` for shared objects. */
+  /** Objects that could not be read or written. `cluster` is `null` for shared objects. */
   failed: lenientRows(
     z.object({ object: z.string(), cluster: lenientText, reason: wireName('why', z.string()) }),
   ),
@@ -89,9 +89,9 @@ export const netboxReportSchema = z.object({
   possibleMatches: wireName('questions', lenientRows(netboxPossibleMatchSchema)),
   /** Orphaned VMs: NetBox VMs whose guests no longer exist. */
   orphans: wireName('gone', lenientRows(netboxOrphanSchema)),
-  /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
+  /** The code that confirms a sweep of exactly these orphaned VMs. `null` if there are none. */
   sweepCode: lenientText,
-  /** Clusters that were skipped because their data was unavailable. `reason` is the reason. */
+  /** Clusters that were skipped because their data was unavailable. */
   skippedClusters: wireName(
     'unreadClusters',
     lenientRows(z.object({ cluster: z.string(), reason: wireName('why', z.string()) })),

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 
-/** Records what the transforms in schemas return, which zod cannot derive. */
+/** Stores the output schema of each zod transform, because zod cannot infer it at runtime. */
 
 const outputSchemas = new WeakMap<object, z.ZodType>();
 

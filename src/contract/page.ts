@@ -81,7 +81,7 @@ export interface TextBlock {
   readonly line: Line;
 }
 
-/** A verdict or warning among the blocks. Unlike the banners of the head, it is never collapsed. */
+/** A verdict or warning among the blocks. Unlike the banners in the page header, it is never collapsed. */
 export interface BannerBlock {
   readonly kind: 'banner';
   readonly banner: Banner;

@@ -102,12 +102,12 @@ export interface ActionMenu {
   readonly groups: readonly (readonly ActionButton[])[];
 }
 
-/** A banner with a statement, a reason, a next step and at most three buttons. */
+/** A banner with a summary, a reason, a next step and at most three buttons. */
 export interface Banner {
   readonly id: string;
   readonly tone: Tone;
   readonly icon: string;
-  /** The statement: the condition that the banner reports. */
+  /** The condition that the banner reports. */
   readonly summary: string;
   /** The reason for the condition. */
   readonly reason: string | null;
@@ -147,13 +147,13 @@ export interface Cell {
 export interface Column {
   readonly id: string;
   readonly title: string;
-  /** 1 always shown, 2 from 640 px, 3 from 900 px; below that the value moves to the row's second line. */
+  /** 1 is always shown, 2 from 640 px, and 3 from 900 px. In a narrower table, the value moves to a second line. */
   readonly priority: 1 | 2 | 3;
   readonly align?: 'end';
 }
 
 export interface TableRow {
-  /** Fleet record id, or that of an event. */
+  /** The ID of a fleet record or an event. */
   readonly id: string;
   /** The record that the row's menu applies to, if it differs from `id`. `null` if there is none. */
   readonly recordId?: string | null;

@@ -115,11 +115,11 @@ export const selectorQuery = z.strictObject({
 });
 export type SelectorQuery = z.infer<typeof selectorQuery>;
 
-/** Path parameter of a guest. */
+/** A VMID as a path parameter. */
 export const vmid = z.coerce.number().int().min(1).max(999_999_999);
 /** For proxbox-api routes, which accept any integer. An invalid VMID is simply not found. */
 const anyVmid = z.coerce.number().int();
-/** Path parameter of a name. */
+/** A name as a path parameter. */
 export const segment = z.string().min(1).max(255);
 
 const storeStates = ['ok', 'unwritable', 'unreachable', 'none'] as const;

@@ -16,7 +16,7 @@ const enumValues = new WeakMap<Schema, ReadonlyMap<unknown, string>>();
 
 /** Declares the wire name of the object field that has this schema. */
 export function wireName<Field extends z.ZodType>(name: string, schema: Field): Field {
-  // Fields share schemas, so the name belongs to a copy.
+  // Several fields can share one schema, so attach the name to a clone.
   const field = schema.clone();
   fieldNames.set(field, name);
   return field;
@@ -25,7 +25,7 @@ export function wireName<Field extends z.ZodType>(name: string, schema: Field): 
 /** The wire names of enum values. */
 export type WireValues<Value extends string> = { readonly [Name in Value]?: string };
 
-/** Returns an enum of which some values have another name on the wire. */
+/** Returns an enum in which some values have a different name on the wire. */
 export function wireEnum<const Values extends readonly string[]>(
   values: Values,
   wireValues: WireValues<string>,
@@ -40,12 +40,12 @@ export function wireNameOf(key: string, field: Schema): string {
   return fieldNames.get(field) ?? key;
 }
 
-/** Returns a value with the wire's names, for `JSON.stringify`. Parts without such names are not copied. */
+/** Converts a value to wire names before it is serialized. Nested values that need no renaming are not copied. */
 export function toWire(schema: Schema, value: unknown): unknown {
   return (mapperOf(schema, 'toWire') ?? identity)(value);
 }
 
-/** Returns unvalidated JSON with the code's names. Parts that do not match the schema are left for it to handle. */
+/** Converts unvalidated JSON from wire names to internal names. Invalid values are left unchanged for validation. */
 export function fromWire(schema: Schema, value: unknown): unknown {
   return (mapperOf(schema, 'fromWire') ?? identity)(value);
 }
@@ -55,7 +55,7 @@ export function wireValue<Value extends string>(schema: z.ZodType<Value>, value:
   return String(toWire(schema, value));
 }
 
-/** Parses JSON that has the wire's names. */
+/** Parses JSON that uses wire names. */
 export function parseWire<Reply extends z.ZodType>(
   schema: Reply,
   value: unknown,

@@ -53,7 +53,7 @@ export interface LoadMetrics {
  */
 export interface HaEnvironment extends LoadMetrics {
   readonly node: string;
-  /** The daemon's clock, whole seconds. */
+  /** Returns the daemon's time in whole seconds. */
   now(): number;
   emit(event: string, fields?: HaEventFields): void;
 

@@ -3,6 +3,8 @@ import type tls from 'node:tls';
 import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
+/** Extracts the details of TLS certificates, from a handshake or from PEM text. */
+
 /** Extracts the fields that a user compares before trusting a certificate. Returns `null` if the server sent none. */
 export function certificateDetails(certificate: tls.PeerCertificate): PresentedCertificate | null {
   if (certificate.fingerprint256 === undefined) return null;

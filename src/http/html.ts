@@ -1,5 +1,7 @@
 import { plainText } from '../base/text.ts';
 
+/** Recognizes a web page that a server returned instead of JSON. */
+
 /** Returns the title of an HTML page, which helps identify what responded instead of the expected server. */
 export function htmlTitle(body: string): string | null {
   const title = /<title[^<>]*>([^<]{1,200})/i.exec(body)?.[1]?.trim();

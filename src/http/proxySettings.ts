@@ -6,7 +6,7 @@ import net from 'node:net';
 /** The environment variables `HTTPS_PROXY` and `NO_PROXY`, in uppercase or lowercase. */
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 
-/** A host whose DNS lookup takes longer than this goes through the proxy. Milliseconds. */
+/** A host whose DNS lookup takes longer than this goes through the proxy. */
 const lookupTimeoutMs = 1_000;
 
 /** Loopback, private, shared (used by VPNs) and link-local addresses. */

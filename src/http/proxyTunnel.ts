@@ -11,7 +11,7 @@ export class ProxyConnectionError extends Error {}
 
 /**
  * Timeout for connecting to the proxy, and again for the direct attempt. Both must fit in the shortest request
- * deadline. Milliseconds.
+ * deadline.
  */
 const connectTimeoutMs = 1_400;
 

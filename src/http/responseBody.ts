@@ -3,6 +3,8 @@ import { gunzip } from 'node:zlib';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
+/** Decompresses HTTP response bodies and reports those that exceed the size limit. */
+
 /**
  * Decompresses a gzip body. Compression is never requested, but Proxmox compresses a node's journal regardless.
  *

@@ -105,7 +105,7 @@ export const kindDefinitions = {
     ],
     requiredFields: ['device_type', 'role', 'site'],
   },
-  // Read only to determine the scope of its VLANs.
+  // Never written. VLAN groups are read to determine the scope of their VLANs.
   vlanGroup: {
     path: '/ipam/vlan-groups/',
     displayName: 'VLAN group',

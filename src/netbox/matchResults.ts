@@ -5,7 +5,7 @@ import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
-/** A view of the NetBox matches found so far, used to match dependent objects. See `Matching` for the members. */
+/** A view of the NetBox matches found so far, used to match dependent objects. `Matching` implements it. */
 export interface MatchResults {
   readonly options: MatchOptions;
   readonly subjects: SubjectMatching;

@@ -1,6 +1,6 @@
 import { defineMessages } from '../base/messageCatalog.ts';
 
-/** Problems and remarks of a NetBox comparison. Each is shown after the label of its object. */
+/** Problems and notes of a NetBox comparison. Each is shown after the label of its object. */
 export const netboxFindingMessages = defineMessages('netboxFinding', {
   duplicateCluster: 'appears to be the same Proxmox cluster as {cluster}',
   clusterNotPolled: 'not polled yet',

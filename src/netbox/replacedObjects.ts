@@ -9,6 +9,8 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, FieldChange, ValueToWrite } from './plan.ts';
 import { sourceInfoField, vmidField } from './sharedObjects.ts';
 
+/** Handles NetBox objects that were replaced in Proxmox or that duplicate a synced object. */
+
 /**
  * Detaches NetBox objects whose node name or VMID now belongs to something else. A VM's VMID is cleared in the custom
  * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.

@@ -6,6 +6,8 @@ import { ensureVsix } from '../../scripts/lib/vsix.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';
 import type { Figure } from './figure.ts';
 
+/** Benchmarks the activation time of the extension. */
+
 /** The number of window loads. Each starts a new extension host. */
 const rounds = 5;
 

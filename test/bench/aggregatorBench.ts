@@ -8,6 +8,8 @@ import type { Simulator } from '../../src/simulator/simulator.ts';
 import { startProgram } from '../support/processes.ts';
 import type { Figure } from './figure.ts';
 
+/** Benchmarks the response time of the aggregator's HA summary. */
+
 const key = 'k'.repeat(32);
 const latencyMs = 20;
 /** The pause between two requests of an occasional client. */

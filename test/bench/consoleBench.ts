@@ -18,6 +18,8 @@ import {
 } from '../support/fleetBuilders.ts';
 import { HaStatusHarness } from '../support/haStatusHarness.ts';
 
+/** Benchmarks the extension's view models with a large cluster. */
+
 /** A measured figure and its target. */
 export interface BenchResult {
   readonly name: string;

@@ -14,6 +14,8 @@ import {
 import { waitUntil } from '../support/processes.ts';
 import type { Figure } from './figure.ts';
 
+/** Benchmarks the reliability of webhook delivery by counting lost and duplicate messages. */
+
 /** `PROXBOX_BENCH_INCIDENTS` selects a smaller run. */
 const incidentCount = Number(process.env.PROXBOX_BENCH_INCIDENTS ?? 200);
 const incidentsPerCluster = 4;
@@ -26,7 +28,7 @@ interface Inbox {
   readonly messages: Map<string, WebhookBody>;
   /** The messages that were sent again after their confirmation, or with other content. */
   readonly unjustifiedRepeats: string[];
-  /** Excuses a repeat of the latest message, whose confirmation a killed process may not have stored. */
+  /** Allows a duplicate of the latest message, because a killed process may not have stored its confirmation. */
   recordKill(): void;
 }
 

@@ -28,7 +28,7 @@ export async function measureFailover(): Promise<Figure[]> {
     Object.entries(failureModes).map(async ([description, failureMode]) => {
       const nodes = [new FakeNode('n1'), new FakeNode('n2')] as const;
       const urls = await Promise.all(nodes.map((node) => node.start()));
-      return { way: description, death: failureMode, nodes, urls };
+      return { description, failureMode, nodes, urls };
     }),
   );
   const config = resolveConfig(
@@ -52,7 +52,7 @@ export async function measureFailover(): Promise<Figure[]> {
   const watch = collector.watch();
   try {
     return await Promise.all(
-      clusters.map(async ({ way: description, death: failureMode, nodes }, index): Promise<Figure> => {
+      clusters.map(async ({ description, failureMode, nodes }, index): Promise<Figure> => {
         // The first polls open connections and measure the response times.
         await waitForFreshData(collector, index, 0, null);
         const answering = await waitForFreshData(collector, index, Date.now(), null);

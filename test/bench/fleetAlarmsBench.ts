@@ -58,7 +58,7 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
           headers: { authorization: `Bearer ${admin.token}`, 'content-type': 'application/json' },
           body: JSON.stringify({ on: false }),
         });
-      // The samples are too far apart to be a storm.
+      // Space the outages apart, so that they are not treated as an alarm storm.
       await pause(6_700);
       outagesMs.push(await timeNodeSwitch(cluster, false, switchOff, receiver));
     }

@@ -36,7 +36,7 @@ export async function measureGuestTable(): Promise<Figure[]> {
   const shown = await openPage(1090);
   try {
     await shown.page.evaluate(timingScript);
-    // An editor has evaluated the alarms before a page opens.
+    // In the editor, the alarms have already been evaluated when a page opens.
     model.clusters();
     await pause(1_000);
     return await measure(model, changeLoad, shown);

@@ -7,7 +7,9 @@ import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
 /** The size that the extension is designed for. */
 export const size = { clusters: 100, guests: 1_000 };
 
-/** Creates the fleet, which is empty until `load` is called. Its server responds in a later turn of the event loop, as a real one does. */
+/**
+ * Creates a large fleet for benchmarks, which is empty until `load` is called. Its fake server responds asynchronously.
+ */
 export function createLargeFleet() {
   const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
   const connection = new FakeConnection();

@@ -12,7 +12,10 @@ const plan = (diffs: string): string => `{"cluster":"lab","diffs":[${diffs}]}`;
 const fields = (prefix: number): string =>
   Array.from({ length: 290 }, (_, at) => `"k${prefix}_${at}":0`).join();
 
-/** Bodies of `POST /intent/plan` of nearly 4 MB. One within every limit is parsed in full, like a valid plan of that size. */
+/**
+ * Invalid request bodies of nearly 4 MB for `POST /intent/plan`. A body that is within every limit is parsed in full,
+ * like a valid plan of that size.
+ */
 const bodies: Readonly<Record<string, () => string>> = {
   'empty items': () => plan(repeated('{}', 1_300_000)),
   'empty items in nested lists': () =>

@@ -34,7 +34,7 @@ export async function measureNotifications(): Promise<Figure[]> {
   try {
     const samples = await Promise.all(
       service.simulator.clusters.map(async (cluster, index) => {
-        // The samples are too far apart to be a storm.
+        // Space the outages apart, so that they are not treated as an alarm storm.
         await pause(pollIntervalMs + index * 6_700);
         return { firingMs: await switchNode(cluster, false), resolvedMs: await switchNode(cluster, true) };
       }),

@@ -9,7 +9,7 @@ interface Field {
   readonly types: readonly string[];
 }
 
-/** Parses a line from schemaPromises.ts. Any other line is a fact that must stay unchanged. */
+/** Parses a line from schemaGuarantees.ts. Returns `null` for any other line, which must stay unchanged. */
 function readField(line: string): Field | null {
   const match = /^(.+?) (gives|may give|needs|takes) (\S+): (.*)$/.exec(line);
   if (match === null) return null;
@@ -59,7 +59,7 @@ function restrictToKnown(line: string, known: ReadonlySet<string>): string {
     .join(', ')}`;
 }
 
-/** Returns one sentence for each promise of a release that no longer holds. Additions are allowed. */
+/** Returns one sentence for each guarantee of a release that no longer holds. Additions are allowed. */
 export function breakingChanges(released: readonly string[], current: readonly string[]): string[] {
   const releasedPermissions = new Set(
     released.flatMap((line) => / lets in (.+)$/.exec(line)?.[1]?.split(', ') ?? []),
@@ -78,7 +78,7 @@ export function breakingChanges(released: readonly string[], current: readonly s
       if (!facts.has(line)) broken.push(`No longer true: ${line}`);
       continue;
     }
-    // Streams and empty responses were recorded like this, which promises no JSON.
+    // Streams and empty responses were recorded like this, so the line does not guarantee a JSON body.
     if (line.endsWith(' gives value: anything')) continue;
     releasedKeys.add(keyOf(before));
     const after = fields.get(keyOf(before));

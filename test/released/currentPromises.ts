@@ -1,5 +1,5 @@
-// Lists the product's current public interface, one promise per line, from the running programs, the manifest and the
-// schemas. brokenPromises.ts compares two such lists.
+// Lists the product's current public interface, one compatibility guarantee per line, from the running programs, the
+// manifest and the schemas. breakingChanges.ts compares two such lists.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, fi
 /** Cached, because it is the same for every store and starts a dozen processes. */
 let commandLinePromises: Promise<string[]> | undefined;
 
-/** Returns the sorted list of promises. It adds keys and runs to the store of `running`. */
+/** Returns the sorted list of guarantees. It adds keys and runs to the store of `running`. */
 export async function currentPromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
   commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
   const lines = [

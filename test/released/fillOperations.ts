@@ -1,4 +1,4 @@
-// Adds the data that releases since 0.2.0 can store: operations, drains, rollbacks, acknowledgements and plugin
+// Adds the data that releases since 0.2.0 can store: operations, drains, rollbacks, acknowledgments and plugin
 // registrations.
 import { waitUntil } from '../support/processes.ts';
 import { registrations } from './registeredServers.ts';

@@ -1,5 +1,5 @@
-// Converts JSON schemas to one promise per line: what a response contains, and what a request, document or setting
-// accepts.
+// Converts JSON schemas to one compatibility guarantee per line: what a response contains, and what a request, document
+// or setting accepts.
 
 export interface JsonSchema {
   readonly $ref?: string;

@@ -6,7 +6,7 @@ export interface AuditedCall {
   readonly sends?: readonly string[];
   /** Parameters that every call must have with a matching value, because their default deletes, overwrites or exposes something. */
   readonly requires?: Readonly<Record<string, RegExp>>;
-  /** The same for calls on a guest that HA manages. */
+  /** Like `requires`, for calls on a guest that HA manages. */
   readonly requiresWithHa?: Readonly<Record<string, RegExp>>;
   /** Parameters that are never sent and whose default is harmless. */
   readonly omits?: readonly string[];

@@ -15,6 +15,8 @@ import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
 import { configFor } from './harness.ts';
 
+/** Runs aggregators with a store against the simulator, for service tests that change a cluster. */
+
 export const people = {
   mira: 'mira-key-of-at-least-thirty-two-characters',
   tom: 'tom-key-of-at-least-thirty-two-characters',

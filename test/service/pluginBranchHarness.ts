@@ -9,6 +9,8 @@ import { BranchStandIn, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { type PluginCalls, type PluginReply, pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
+/** A fixture for tests that plan and apply the changes of a NetBox branch. */
+
 export const endpointsPath = '/plugins/proxbox/endpoints/proxmox/';
 
 /** The clusters `lab` and `edge`, which both have a VM 101, synced into a NetBox stand-in that has one open branch. */

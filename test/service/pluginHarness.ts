@@ -12,6 +12,8 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { PluginCalls, pushedEndpoint } from '../support/plugin/pluginCalls.ts';
 import { configFor } from './harness.ts';
 
+/** Runs an aggregator as the backend of the NetBox plugin, for service tests. */
+
 export const pluginKey = 'the-key-that-was-entered-in-netbox-0001';
 export const adminKey = 'the-key-of-an-administrator-of-ours-001';
 const operatorKey = 'the-key-of-somebody-at-the-console-0001';

@@ -11,6 +11,8 @@ import { putBackup, putGuest } from '../support/putGuest.ts';
 import { until } from './harness.ts';
 import type { IntentService, Person } from './intentHarness.ts';
 
+/** Test cases for each kind of write call to Proxmox: how to trigger it, and how to observe its actual effect. */
+
 /**
  * The actual state of the simulated cluster after a change: unchanged, as desired, pending until the guest's next
  * start, or in between.

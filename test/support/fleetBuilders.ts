@@ -34,6 +34,8 @@ import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
 import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 
+/** Builders for the fleet records that tests use, and a fake connection that serves them. */
+
 /** The time at which built records were loaded. The fake clock starts at the same time. */
 export const builtAtMs = Date.UTC(2026, 0, 1);
 

@@ -9,6 +9,8 @@ import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { settle } from './fakeClock.ts';
 import { buildDetail, buildEvents, buildFleet, buildGuest, builtAtMs } from './fleetBuilders.ts';
 
+/** A fixture that opens the guest page with sample data. */
+
 const nowSeconds = builtAtMs / 1000;
 const mib = 1024 ** 2;
 

@@ -26,8 +26,8 @@ export async function bundleAggregator(folder: string): Promise<void> {
 }
 
 /**
- * Starts the result of {@link bundleAggregator} with the `config.json` in the same folder. Its clock runs `times` as
- * fast from `sinceMs` on.
+ * Starts the result of {@link bundleAggregator} with the `config.json` in the same folder. From `sinceMs` on, its
+ * clock is accelerated by the given factor.
  */
 export async function startKillable(folder: string, times = 1, sinceMs = 0): Promise<KillableAggregator> {
   const args = [path.join(folder, 'aggregator.mjs'), path.join(folder, 'config.json')];

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 
+/** An assertion that detects quadratic running time. */
+
 const factor = 32;
 /**
  * The allowed factor lies between linear (32) and quadratic (1,024) growth, because larger inputs exceed the CPU

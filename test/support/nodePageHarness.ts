@@ -7,6 +7,8 @@ import { settle } from './fakeClock.ts';
 import { buildFleet, buildNode, buildStorage, builtAtMs } from './fleetBuilders.ts';
 import { buildNodeUpdates, pendingUpdate } from './updateFixtures.ts';
 
+/** A fixture that opens the node page with sample data. */
+
 const gib = 2 ** 30;
 const nowSeconds = builtAtMs / 1000;
 

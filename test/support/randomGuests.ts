@@ -1,5 +1,7 @@
 import { publicKey } from './publicKey.ts';
 
+/** Generates random guests for tests of intent documents. */
+
 /** Returns a seeded random number generator (mulberry32), so that failures are reproducible. */
 export function seeded(seed: number): () => number {
   let state = seed;

@@ -14,6 +14,8 @@ import { settle } from './fakeClock.ts';
 import { buildFleet, builtAtMs } from './fleetBuilders.ts';
 import { buildNodeUpdates, buildPreview, buildRollingUpdate, pendingUpdate } from './updateFixtures.ts';
 
+/** Fixtures that open the Updates page and the rolling update page. */
+
 function openFleet() {
   const fixture = openModel({ api: buildFleet('prod') });
   const calls: unknown[][] = [];

@@ -1,6 +1,6 @@
 /** Builds the `when` clauses that select the rows of the Clusters tree and of the pages. */
 
-/** The rows that have a menu item. The item is absent from a place that has no condition. */
+/** Selects the rows that show a menu item. Omit `tree` or `page` to hide the item there. */
 export interface Rows {
   /** A condition on the context value of a tree row; see `TreeRow.contextValue`. */
   readonly tree?: string;

@@ -292,7 +292,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     if (this.#isAwaitingFirstPoll(entry)) return null;
     const state = this.#clusters.get(entry.record.key) ?? new ClusterAlarmState();
     this.#clusters.set(entry.record.key, state);
-    // The first message about an offline node must already say what HA will do.
+    // The first notification about an offline node must already say what HA will do.
     if (!state.isBasedOn(this.model.alarms.cached(entry.id))) {
       if (state.isIncomplete) this.#predictions.updateRecovery(entry.id);
       else this.#predictions.ensureRecovery(entry.id);

@@ -45,7 +45,7 @@ export class AlarmRecorder {
   readonly #options: AlarmRecorderOptions;
   readonly #subscription: Disposable;
   readonly #createdMs: number;
-  /** The open occurrences as of the last load, by alarm id. */
+  /** The open occurrences as of the last load, by alarm ID. */
   #openOccurrences = new Map<string, AlarmOccurrence>();
   /** The row numbers of the open occurrences whose alarms this aggregator has raised itself. */
   readonly #raisedRows = new Set<number>();

@@ -19,7 +19,7 @@ async function readNodeTime(api: Reader, node: string): Promise<number | null> {
   return parsed.success ? parsed.data.time * 1000 : null;
 }
 
-/** Returns what a node's clock showed `ageSeconds` seconds ago, rounded down; `null` if the node does not report its time. */
+/** Returns a node's time as of `ageSeconds` ago, in whole epoch seconds; `null` if it cannot be read. */
 export async function readPastNodeTime(
   api: Reader,
   node: string,

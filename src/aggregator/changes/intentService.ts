@@ -231,7 +231,7 @@ export class IntentService {
     return readTaskLog(cluster, upid, this.#options.clock);
   }
 
-  /** Resolves when this process is working on no run and executing no approved request. */
+  /** Resolves when this process has no runs or approved requests in progress. */
   async allSettled(): Promise<void> {
     await Promise.all([this.runs.allSettled(), this.executor.allSettled()]);
   }

@@ -16,7 +16,7 @@ import { testNotificationMessages } from './testNotificationMessages.ts';
 import { runWritesCommand } from './writesCommand.ts';
 import { writesMessages } from './writesMessages.ts';
 
-/** The table of the aggregator's subcommands. */
+/** Registers the aggregator's subcommands. */
 
 /** A command that does one job and exits. */
 export interface Subcommand {

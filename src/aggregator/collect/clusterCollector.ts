@@ -44,7 +44,7 @@ export interface CollectorEvents {
 
 const noEvents: CollectorEvents = { changed: () => undefined, internalError: () => undefined };
 
-/** What has been observed about a cluster's guests and cannot be read again, as plain data. */
+/** Serializable guest state that the aggregator has observed and cannot fetch from Proxmox again. */
 export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save']> {
   readonly missedStarts: readonly number[];
   readonly lastSyncs: readonly LastSync[];
@@ -239,8 +239,8 @@ export class ClusterCollector {
    * Reads the local resources of these guests and the state of Ceph if they are missing or stale, and adds them to the
    * records.
    *
-   * @param lostNodes the nodes assumed to fail. If Ceph depends on them, all running guests are read, because their I/O
-   * may block.
+   * @param failedNodes the nodes assumed to fail. If Ceph depends on them, all running guests are read, because
+   * their I/O may block.
    */
   async ensureLocalResources(
     vmids: Iterable<number>,

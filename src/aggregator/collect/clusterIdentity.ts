@@ -58,7 +58,7 @@ export class ClusterIdentity<Address> {
   }
 
   /**
-   * A single mismatch may be an accident. An address that mismatches again is in front of several clusters, and is
+   * A single mismatch may be transient. An address that mismatches again is in front of several clusters, and is
    * not trusted until it has matched for a while.
    *
    * @param otherCluster a description of the other cluster, or `null` if the address matched.

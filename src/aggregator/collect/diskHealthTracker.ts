@@ -115,7 +115,7 @@ export class DiskHealthTracker {
     });
   }
 
-  /** What has been read, by node name. The same map is returned until something is read again. */
+  /** The disk data by node name. The same map is returned until something is read again. */
   get disksByNode(): ReadonlyMap<string, KnownNodeDisks> {
     this.#disksByNode ??= new Map([...this.#nodes.keys()].map((node) => [node, this.#describe(node)]));
     return this.#disksByNode;

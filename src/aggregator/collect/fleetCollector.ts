@@ -98,7 +98,7 @@ export interface MutableFleetCollector extends FleetCollector {
   remove(clusterKey: string): void;
   /** Loads a cluster's backups, certificates and similar data now, and waits for up to `waitMs`. */
   loadBackgroundData(clusterKey: string, waitMs: number): Promise<void>;
-  /** Returns what has been observed about a cluster's guests, or `null` for an unknown key. */
+  /** Returns the observed state of a cluster's guests, or `null` for an unknown key. */
   saveGuestState(clusterKey: string): SavedGuestState | null;
   /** Restores a saved state. Call it before the cluster's first round. */
   restoreGuestState(clusterKey: string, state: SavedGuestState, savedAtMs: number): void;

@@ -132,7 +132,7 @@ export class PartitionFilter {
     this.#offline = new Set(inquorateViews.map(([, { view }]) => view.node));
   }
 
-  /** Discards the views that a change of membership has outdated. */
+  /** Discards the views that are out of date after a membership change. */
   #recordOffline(names: readonly string[]): void {
     const offline = new Set(names);
     for (const [key, { view }] of this.#views) {

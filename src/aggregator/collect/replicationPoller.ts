@@ -42,7 +42,7 @@ export interface LastSync {
   readonly lastSyncMs: number;
 }
 
-/** What is known about the replication jobs of a cluster. */
+/** The last known state of a cluster's replication jobs. */
 export interface KnownReplication {
   /** The jobs by VMID. `null` until they have been read. */
   readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;

@@ -22,7 +22,7 @@ const maxPauseMs = 3_500;
 
 /**
  * Reads a cluster's status between rounds while the poll interval is longer than configured, so that an outage is
- * noticed as quickly as before.
+ * detected as quickly as at the configured interval.
  */
 export class StatusChecker {
   readonly #options: StatusCheckerOptions;

@@ -359,7 +359,7 @@ export interface NotificationChannelsTable {
 /** The occurrences of alarms. Each alarm has at most one ongoing occurrence. */
 export interface AlarmOccurrencesTable {
   id: Generated<number>;
-  /** The SHA-256 hash of the alarm's id. */
+  /** The SHA-256 hash of the alarm's ID. */
   alarm_hash: string;
   /** `null` for an alarm about an aggregator. */
   cluster: string | null;
@@ -388,7 +388,7 @@ export interface RollingUpdatesTable {
 
 export interface StoreSchema {
   alarm_occurrences: AlarmOccurrencesTable;
-  /** What the alarm rules have observed about each cluster and need after a restart. */
+  /** The state of the alarm rules for each cluster, which is restored after a restart. */
   alarm_rule_states: { cluster: string; updated_ms: number; state_json: string };
   keys: KeysTable;
   settings: SettingsTable;

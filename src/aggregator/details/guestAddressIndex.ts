@@ -66,7 +66,7 @@ export class GuestAddressIndex implements Disposable {
     }, idleTimeoutMs);
   }
 
-  /** Resolves when every guest was attempted or the timeout expires. */
+  /** Resolves when every read has succeeded or failed, or when the timeout expires. */
   waitUntilIdle(timeoutMs: number): Promise<void> {
     return this.#view.waitUntilIdle(timeoutMs);
   }

@@ -31,7 +31,7 @@ type NodeResult = { readonly tasks: readonly FailedTask[] } | { readonly error: 
 
 /**
  * Reads the newest tasks of a cluster. It queries each node, because nodes keep weeks of tasks, including those from
- * before the aggregator started. Never rejects. Nodes that do not respond are listed in `unread`.
+ * before the aggregator started. Never rejects. Nodes that do not respond are listed in `unreadableNodes`.
  */
 export async function readNodeTasks(
   { key, get }: ClusterApiClient,

@@ -31,7 +31,7 @@ export interface GuestConfigViewOptions<T> {
 
 /**
  * Lets the views of a cluster alternate their background reads, so that they share one connection and keep it from
- * idling out. `lastStartMs` is on the monotonic clock.
+ * timing out. `lastStartMs` is on the monotonic clock.
  */
 export interface SharedReadSchedule {
   lastStartMs: number;
@@ -137,7 +137,7 @@ export class GuestConfigView<T> implements Disposable {
   }
 
   /**
-   * Reads the given guests if their values are missing or stale. Resolves when all were attempted or the timeout
+   * Reads the given guests if their values are missing or stale. Resolves when the reads have settled or the timeout
    * expires. Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
@@ -150,7 +150,7 @@ export class GuestConfigView<T> implements Disposable {
     await waitWithTimeout(attempted, this.#options.clock, timeoutMs);
   }
 
-  /** Resolves when all due guests were attempted or the timeout expires. */
+  /** Resolves when every due read has succeeded or failed, or when the timeout expires. */
   async waitUntilIdle(timeoutMs: number): Promise<void> {
     const attempted = new Promise<void>((resolve) => {
       if (this.#isReading) this.#idleWaiters.add(resolve);

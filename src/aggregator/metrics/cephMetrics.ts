@@ -26,7 +26,7 @@ function byState(counts: Readonly<Record<string, number | null | undefined>>): S
   return Object.entries(counts).map(([state, count]) => [{ state }, count]);
 }
 
-/** The metrics of a cluster's Ceph. */
+/** The Ceph metrics of one cluster. */
 export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_up',

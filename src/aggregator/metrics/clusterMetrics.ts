@@ -12,7 +12,7 @@ import { countBy, type Metric, type Sample, singleSample, toSeconds } from './me
 
 /** One cluster at the time of a scrape. */
 export interface ScrapedCluster {
-  /** The cluster's id in the model. */
+  /** The cluster's ID in the model. */
   readonly id: string;
   readonly model: FleetModel;
   readonly cluster: Cluster;

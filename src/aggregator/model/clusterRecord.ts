@@ -77,8 +77,8 @@ export function buildCluster(
 }
 
 /**
- * Whether a missing row is really absent: the quorum row, which Proxmox always sends, is present and no rows were
- * dropped.
+ * Whether the HA status is complete: no rows were dropped, and it includes the quorum row, which Proxmox always
+ * sends.
  */
 function isHaStatusComplete(parts: ClusterParts): boolean {
   return parts.sections.haStatus.droppedRows === 0 && haRow(parts, 'quorum') !== undefined;

@@ -20,7 +20,7 @@ function isStale(parts: ClusterParts, part: 'status' | 'haStatus', other: 'statu
 export function quorumFlags(parts: ClusterParts): Pick<QuorumInput, 'statusQuorate' | 'haQuorate'> {
   const statusQuorate = parts.status?.find((row) => row.type === 'cluster')?.quorate ?? null;
   const row = haRow(parts, 'quorum');
-  // Without a flag, the status text is trusted to report a loss of quorum, but not its presence.
+  // Without a flag, use the status text only to detect a loss of quorum, never to confirm quorum.
   const haQuorate = row?.quorate ?? (/^no quorum/i.test(row?.status ?? '') ? false : null);
   const isStatusStale = haQuorate !== null && isStale(parts, 'status', 'haStatus');
   const isHaStale = statusQuorate !== null && isStale(parts, 'haStatus', 'status');

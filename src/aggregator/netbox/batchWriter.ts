@@ -17,7 +17,7 @@ export interface WriteFailure {
 const maxBatchSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
 /**
- * Objects are split across concurrent requests as long as each request still gets about this many. Batches are larger
+ * The target batch size when objects are split across concurrent requests. Batches are larger
  * when other kinds are written at the same time, because NetBox is already busy.
  */
 const targetBatchSizes = { exclusive: 20, shared: 50 } as const;

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Errors of reading and writing NetBox. Those in lower case follow a host name or an object's label. */
+/** Errors from reading and writing NetBox. Those in lowercase follow a host name or an object's label. */
 export const netboxSyncMessages = defineMessages('netboxSync', {
   runFailed: 'NetBox at {endpoint}: {cause}.',
   connectionFailed: 'Cannot connect to NetBox: {cause}',

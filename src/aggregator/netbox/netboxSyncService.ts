@@ -34,12 +34,12 @@ export interface NetBoxSyncServiceOptions {
   readonly logger: Logger;
 }
 
-/** Another sync of the same NetBox is running. */
+/** Another sync to the same NetBox instance is running. */
 export class NetBoxBusyError extends Error {}
 
 const fullSync = { adopt: [], subjects: null, sweep: null } as const;
 
-/** Syncs a NetBox while the aggregator runs: on a schedule, after changes in Proxmox, and on request. */
+/** Syncs NetBox while the aggregator runs: on a schedule, after changes in Proxmox, and on request. */
 export class NetBoxSyncService implements Disposable {
   readonly #options: NetBoxSyncServiceOptions;
   readonly #changeTrigger: ChangeSyncTrigger;

@@ -169,7 +169,7 @@ export async function readClusters(client: NetBoxClient): Promise<ActualObjects>
  * Reads the tags and custom fields that later queries filter by. NetBox rejects a filter by an unknown tag, and
  * ignores one by an unknown custom field.
  *
- * @param forSingleGuests whether guests will be queried by VMID
+ * @param isIncremental whether guests will be queried by VMID
  */
 export async function readTagsAndCustomFields(
   client: NetBoxClient,
@@ -204,7 +204,7 @@ export async function readClusterMembers(
     await readPluginRecordsOnce(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
   const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
-  // The slowest requests start first, so that none is left running alone at the end.
+  // The slowest requests start first, which minimizes the total time.
   await Promise.all([
     reader.readByValues('vmInterface', 'cluster_id', clusters),
     reader.readByValues('vm', 'cluster_id', clusters),

@@ -10,7 +10,7 @@ export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'>
    * sync modes then apply.
    */
   readonly readsSyncOptions?: boolean;
-  /** True when a request of the plugin turns on `netbox-metadata` blocks in guests' notes. */
+  /** True when a plugin request enables `netbox-metadata` blocks in guests' notes. */
   readonly parsesMetadata?: boolean;
 }
 

@@ -113,7 +113,7 @@ export class ChannelLease {
     const { store, channel, owner, logger } = this.#options;
     if (await ledger.save((changes) => store.save(channel, owner, changes))) return;
     this.#ledger = null;
-    // The failure has not ended just because another process sends now.
+    // Keep reporting the failure, because a takeover does not resolve it.
     this.#senderFailure = ledger.failure;
     logger.info('another process has taken over a channel', { channel });
   }

@@ -35,7 +35,7 @@ export interface ChannelStatus {
   readonly isSender: boolean;
   readonly pendingCount: number;
   readonly isFailing: boolean;
-  /** When the receiver last confirmed a request of this process, in epoch milliseconds. */
+  /** When the receiver last confirmed a request from this process, in epoch milliseconds. */
   readonly lastSuccessMs: number | null;
 }
 

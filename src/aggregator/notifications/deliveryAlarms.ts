@@ -6,7 +6,7 @@ import type { ChannelFailure } from './incident.ts';
 
 const common = { severity: 'warning', cluster: null, guests: [] as [], acknowledgement: null } as const;
 
-/** Returns the id of the alarm about a channel. The name is encoded, because spaces separate the parts of an id. */
+/** Returns the ID of the alarm about a channel. The name is encoded, because spaces separate the parts of an ID. */
 export function channelAlarmId(name: string): string {
   return `channelFailing channel:${encodeURIComponent(name)}`;
 }

@@ -37,7 +37,7 @@ export const outboxEntrySchema = z.object({
   /** The position in the channel's outbox. */
   seq: z.number(),
   event: incidentEventSchema,
-  /** Assigned and stored before the first attempt, so that every repeat has the same id and content. */
+  /** Assigned and stored before the first attempt, so that every retry has the same ID and content. */
   messageId: z.string().nullable(),
 });
 export type OutboxEntry = z.infer<typeof outboxEntrySchema>;
@@ -58,7 +58,7 @@ export function statusOf({ change }: IncidentEvent): Notification['status'] {
   return change === 'resolved' ? 'resolved' : 'firing';
 }
 
-/** Identifies an alarm across severities. Some alarms get a new id when they turn critical. */
+/** Identifies an alarm across severities. Some alarms get a new ID when they become critical. */
 export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
   return id.replace(/ critical$/, '');
 }

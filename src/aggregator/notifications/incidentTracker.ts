@@ -27,7 +27,7 @@ export interface AlarmView {
   pollIntervalMs(): number;
 }
 
-/** The longest time for which an alarm must be absent before it is resolved. */
+/** The upper limit on the delay between an alarm clearing and its resolved notification. */
 const maxResolveDelayMs = 6_000;
 /** How long an alarm must have improved before a relapse is sent as a worsened alarm. */
 const improvementSettleMs = 5 * 60_000;
@@ -199,7 +199,7 @@ export class IncidentTracker {
   }
 }
 
-/** Whether the message about the end of an outage must name an alarm that remains in its cluster. */
+/** Whether the notification that an outage has ended must list this alarm as still active. */
 function blocksAllClear(alarm: FleetAlarm): boolean {
   const { severity, kind } = alarm;
   return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);

@@ -5,7 +5,7 @@ import { isPartOfOutage } from './outages.ts';
 
 /** Decides which events of an outbox form the next message, so that a burst of alarms is sent as one digest. */
 
-/** This many messages with one status are sent without delay within {@link windowMs}. */
+/** The number of messages per status that can be sent without delay within {@link windowMs}. */
 const burstSize = 3;
 const windowMs = 10_000;
 /**

@@ -21,7 +21,7 @@ export interface NotificationText {
   readonly body: string;
 }
 
-/** Formats a message. The result depends only on its events, so a repeat has the same text. */
+/** Formats a message. The result depends only on its events, so a retry has the same text. */
 export function notificationText(notification: Notification): NotificationText {
   const { events, status } = notification;
   const [first, ...others] = events;

@@ -26,7 +26,7 @@ const clusterOutageKinds = kinds('quorumLost', 'partitioned');
 const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
 /** Alarms about a node that precede or follow its outage. */
 const nodeKinds = kinds('nodeFailing', 'nodeUnresponsive', 'nodeWarning');
-/** Alarms that an outage causes briefly. If they outlast the failover, they are problems of their own. */
+/** Alarms that an outage causes briefly. If they outlast the failover, they are reported separately. */
 const transientEffectKinds = kinds(
   'haStatusIncomplete',
   'statusUnavailable',
@@ -35,7 +35,7 @@ const transientEffectKinds = kinds(
   'nodeExhausted',
   'cephUnknown',
 );
-/** Alarms that an outage causes elsewhere in its cluster while it lasts. A kind that is in no list is always sent. */
+/** Alarms that an outage causes elsewhere in its cluster while it lasts. Unlisted kinds are always sent. */
 const sideEffectKinds = kinds(
   'masterUnresponsive',
   'noVoteMargin',
@@ -234,7 +234,7 @@ function isSameOutage(
   );
 }
 
-/** Whether an alarm is about the node of an outage, or about a storage on it. Ids look like `kind node:prod/pve1`. */
+/** Whether an alarm is about the node of an outage, or about a storage on it. IDs look like `kind node:prod/pve1`. */
 function isAboutOutageNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
   return nodeOutageKinds.has(outage.kind) && id.split(' ')[1]?.split('/')[1] === outage.subject;
 }

@@ -70,7 +70,7 @@ export class CapabilityTracker {
     this.#mappingKinds.add(kind);
   }
 
-  /** Fills in what has not been read yet with the values from before a restart. */
+  /** Restores the values from before a restart, except those that have already been read again. */
   restore(node: string, stored: NodeCapabilities): void {
     const { bridges, inactiveBridges, cpu, mappings } = this.#byNode.get(node) ?? unknownCapabilities;
     this.#update(node, {

@@ -10,7 +10,7 @@ import { authorize, type StepContext, type StepResult } from './stepContext.ts';
  * logs, sends and verifies its call. Crash recovery only looks up the result, so no call bypasses the safety checks.
  */
 
-/** The reasons for which a step was not sent, and which usually resolve on their own. */
+/** Transient reasons why a step was not sent. The step is retried. */
 const temporaryReasons: ReadonlySet<string | null> = new Set([
   ...['interrupted', 'not_sent', 'cluster_unreachable', 'no_quorum', 'node_offline', 'journal_unavailable'],
   ...['guest_locked', 'guest_stopping', 'ha_busy'],

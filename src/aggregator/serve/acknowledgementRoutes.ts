@@ -17,7 +17,7 @@ import {
   type SuppressionRoutesOptions,
 } from './suppressionRequests.ts';
 
-/** Registers the routes that list, create and remove acknowledgements. */
+/** Registers the routes that list, create and remove acknowledgments. */
 export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
   options: SuppressionRoutesOptions,
@@ -105,7 +105,7 @@ function getServerAlarmScope({ alarms }: SuppressionRoutesOptions, id: string): 
 }
 
 /**
- * Returns the severity and the guests that an acknowledgement covers. A request that lists guests may refer to an
+ * Returns the severity and the guests that an acknowledgment covers. A request that lists guests may refer to an
  * alarm that only the client has evaluated.
  */
 async function resolveAcknowledgedScope(

@@ -49,7 +49,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     return { client, records };
   };
 
-  /** Returns the given cluster, or else all clusters of the request's key, after reading them if necessary. */
+  /** Returns the key of the given cluster, or of all clusters that the caller can access. Refreshes stale data. */
   const loadClusterKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
     if (cluster !== undefined) return [(await loadCluster(cluster)).client.key];
     await ensureVisibleClustersFresh(collector, identityOf(request), options);

@@ -381,7 +381,7 @@ export function translateErrors<Input, Result>(
   };
 }
 
-/** Whether the NetBox plugin sent a request. Its changes name NetBox objects in any cluster, so a limited key is rejected. */
+/** Whether the NetBox plugin sent a request. Rejects a cluster-limited key, because a change may affect any cluster. */
 function isFromPlugin(request: FastifyRequest): boolean {
   const identity = identityOf(request);
   if (!isPluginKey(identity)) return false;

@@ -174,7 +174,7 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
   return plain;
 }
 
-/** Replaces the code's names in the JSON Schema of one object or enum. */
+/** Replaces internal field names and enum values with their wire names in the JSON Schema of one object or enum. */
 function useWireNames(schema: z.core.$ZodTypes, jsonSchema: z.core.JSONSchema.BaseSchema): void {
   const { def } = schema._zod;
   const { properties, required } = jsonSchema;

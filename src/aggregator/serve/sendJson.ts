@@ -59,7 +59,7 @@ export function sendJsonChunks(
   return reply.header('content-encoding', 'gzip').send(text.pipe(compressed));
 }
 
-/** Batches small chunks, because each yield is slow in a busy process. */
+/** Batches small chunks, because yielding to the event loop is slow in a busy process. */
 async function* batchAndYield(chunks: Iterable<string>): AsyncGenerator<string, void> {
   let text = '';
   for (const chunk of chunks) {

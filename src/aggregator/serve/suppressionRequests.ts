@@ -10,7 +10,7 @@ import { auditActorOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import { silenceMessages } from './silenceMessages.ts';
 
-/** Helpers shared by the routes for acknowledgements, silences and intentionally-off marks. */
+/** Helpers shared by the routes for acknowledgments, silences and intentionally-off marks. */
 
 export interface SuppressionRoutesOptions {
   readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit'>;
@@ -45,7 +45,7 @@ export function readNote(
 }
 
 /**
- * Journals a change, makes it and publishes the result.
+ * Records a change in the audit journal, applies it and publishes the result.
  *
  * @param write returns `false` if there was nothing to change.
  */

@@ -32,8 +32,8 @@ type EndReason = 'alarm_ended' | 'alarm_worsened' | 'expired';
  */
 const absenceGraceMs = 30_000;
 /**
- * The grace period for the aggregator's own alarms. After a restart, they are raised again only once several attempts
- * have timed out again.
+ * The grace period for the aggregator's own alarms. After a restart, such an alarm reappears only after several
+ * attempts have timed out.
  */
 const serverAlarmGraceMs = 120_000;
 const retryDelayMs = 5_000;
@@ -50,7 +50,7 @@ interface Observation {
   nextAttemptMs: number;
 }
 
-/** Deletes an acknowledgement when its alarm ends or gets worse, or when it expires, and journals that. */
+/** Deletes an acknowledgment when its alarm ends or gets worse, or when it expires, and journals that. */
 export class AcknowledgementCleaner implements Disposable {
   readonly #options: AcknowledgementCleanerOptions;
   readonly #subscription: Disposable;
@@ -99,7 +99,7 @@ export class AcknowledgementCleaner implements Disposable {
       }
   }
 
-  /** Updates the observation, and returns why the acknowledgement has ended; `null` if it has not. */
+  /** Updates the observation, and returns why the acknowledgment has ended; `null` if it has not. */
   #observe(
     cluster: string | null,
     acknowledgement: SharedAcknowledgement,
@@ -133,7 +133,7 @@ export class AcknowledgementCleaner implements Disposable {
   }
 
   /**
-   * Deletes an acknowledgement. Never rejects. Of several aggregators, only the one that deletes the row writes the
+   * Deletes an acknowledgment. Never rejects. Of several aggregators, only the one that deletes the row writes the
    * journal entry.
    */
   async #delete(

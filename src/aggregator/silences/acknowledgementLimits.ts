@@ -2,10 +2,10 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 
 /** Limits the number and size of a cluster's alarm acknowledgments. */
 
-/** Acknowledgements are part of every client's snapshot of a cluster, so their size per cluster is limited. */
+/** Acknowledgments are part of every client's snapshot of a cluster, so their size per cluster is limited. */
 export const acknowledgementLimits = { alarms: 200, guests: 20_000 } as const;
 
-/** Returns the newest acknowledgements that fit the limits. The input and the result are sorted oldest first. */
+/** Returns the newest acknowledgments that fit the limits. The input and the result are sorted oldest first. */
 export function trimToLimits(all: readonly SharedAcknowledgement[]): readonly SharedAcknowledgement[] {
   const newest = all.slice(-acknowledgementLimits.alarms);
   let guests = newest.reduce((sum, entry) => sum + entry.guests.length, 0);
@@ -16,5 +16,5 @@ export function trimToLimits(all: readonly SharedAcknowledgement[]): readonly Sh
 /** The maximum number of silences per cluster. The same limit applies to intentionally-off marks. */
 export const maxSilences = 200;
 
-/** An acknowledgement without an expiry time ends after a month, when its reason is likely to be forgotten. */
+/** An acknowledgment without an expiry time ends after a month, when its reason is likely to be forgotten. */
 export const retentionMs = 30 * 24 * 3_600_000;

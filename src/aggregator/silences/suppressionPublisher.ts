@@ -37,10 +37,10 @@ export interface SuppressionPublisherOptions {
 /** The minimum time between reloads from the store, which pick up other aggregators' changes. */
 const reloadIntervalMs = 2_000;
 
-/** Publishes acknowledgements, silences and marks in the cluster records, where the alarm rules and clients read them. */
+/** Publishes acknowledgments, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
   readonly #publishEmitter = new Emitter<readonly SharedAcknowledgement[]>();
-  /** Fires with the acknowledgements of the alarms about the aggregator, which belong to no cluster record. */
+  /** Fires with the acknowledgments of the alarms about the aggregator, which belong to no cluster record. */
   readonly onDidPublishServerAcknowledgements = this.#publishEmitter.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
@@ -48,7 +48,7 @@ export class SuppressionPublisher implements Disposable {
   #acknowledgements: ReadonlyMap<string | null, readonly SharedAcknowledgement[]> = new Map();
   #silences: ReadonlyMap<string | null, readonly Silence[]> = new Map();
   #marks: ReadonlyMap<string | null, readonly IntentionallyOffMark[]> = new Map();
-  /** The acknowledgements that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
+  /** The acknowledgments that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
   readonly #withdrawn = new Set<string>();
   #reloadedMs = Number.NEGATIVE_INFINITY;
   #lastReload: Promise<void> = Promise.resolve();
@@ -103,13 +103,13 @@ export class SuppressionPublisher implements Disposable {
     this.#publish();
   }
 
-  /** Stops publishing an acknowledgement immediately, so that it covers no new alarm while it is being deleted. */
+  /** Stops publishing an acknowledgment immediately, so that it covers no new alarm while it is being deleted. */
   withdraw(cluster: string | null, acknowledgement: SharedAcknowledgement): void {
     this.#withdrawn.add(acknowledgementKey(cluster, acknowledgement));
     this.#publishFor(cluster);
   }
 
-  /** Returns the stored acknowledgements of all clusters, including withdrawn and expired ones. */
+  /** Returns the stored acknowledgments of all clusters, including withdrawn and expired ones. */
   get storedAcknowledgements(): ReadonlyMap<string | null, readonly SharedAcknowledgement[]> {
     return this.#acknowledgements;
   }
@@ -153,7 +153,7 @@ export class SuppressionPublisher implements Disposable {
   }
 }
 
-/** Returns a unique key for an acknowledgement, from its cluster, timestamp and alarm. */
+/** Returns a unique key for an acknowledgment, from its cluster, timestamp and alarm. */
 export function acknowledgementKey(cluster: string | null, { alarm, atMs }: SharedAcknowledgement): string {
   return `${cluster ?? ''} ${atMs} ${alarm}`;
 }

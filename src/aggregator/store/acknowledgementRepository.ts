@@ -3,15 +3,15 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
-/** Stores the latest acknowledgement of each alarm. The cluster is `null` for an alarm about the aggregator. */
+/** Stores the latest acknowledgment of each alarm. The cluster is `null` for an alarm about the aggregator. */
 export interface AcknowledgementRepository {
-  /** Returns the acknowledgements that were made or expire after a time, by cluster key, oldest first. */
+  /** Returns the acknowledgments that were made or expire after a time, by cluster key, oldest first. */
   list(sinceMs: number): Promise<ReadonlyMap<string | null, readonly SharedAcknowledgement[]>>;
   save(cluster: string | null, acknowledgement: SharedAcknowledgement): Promise<void>;
-  /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
+  /** Deletes an acknowledgment unless the alarm was acknowledged again since. Returns whether it existed. */
   end(cluster: string | null, alarm: string, atMs: number): Promise<boolean>;
   /**
-   * Deletes acknowledgements that expired before `ms`, or were made before it and have no expiry. Keeps the newest
+   * Deletes acknowledgments that expired before `ms`, or were made before it and have no expiry. Keeps the newest
    * 1,000 in case the clock is wrong.
    */
   deleteBefore(ms: number): Promise<void>;

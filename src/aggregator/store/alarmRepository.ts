@@ -8,7 +8,7 @@ import { parseStoredJson } from './storedJson.ts';
 
 /** Stores the alarm history and the state of the alarm rules. */
 
-/** The rows per update or delete. SQLite is synchronous, so a large statement would block everything else. */
+/** The maximum rows per statement. SQLite is synchronous, so a large statement would block everything else. */
 const rowsPerStatement = 500;
 /** This many of the newest occurrences are never deleted because of their age, in case the clock is wrong. */
 const minRetained = 1_000;

@@ -167,7 +167,7 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     listTagged: (): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
-    /** Returns the approved requests whose execution was requested, but not sent before an aggregator stopped. */
+    /** Returns the approved requests whose execution started but had not reached Proxmox when an aggregator stopped. */
     listUnsent: (): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
 

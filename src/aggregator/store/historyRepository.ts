@@ -23,9 +23,9 @@ import { taskEvent } from '../history/taskEvents.ts';
 
 /** Stores the timeline in the database. */
 
-/** The rows per insert. SQLite keeps one prepared statement per row count, and their memory grows with it. */
+/** The maximum rows per insert. SQLite keeps one prepared statement per row count, and their memory grows with it. */
 const rowsPerStatement = 100;
-/** The rows per delete. SQLite is synchronous, so a large delete would block everything else. */
+/** The maximum rows per delete. SQLite is synchronous, so a large delete would block everything else. */
 const rowsPerDelete = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */
 const maxAttempts = 10;

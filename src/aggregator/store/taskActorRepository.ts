@@ -21,7 +21,7 @@ type Match = { readonly upid: string | null; readonly actor: string | null };
 const clockToleranceMs = 10 * 60_000;
 const maxRows = 2_000;
 
-/** Creates the lookup of the people who started Proxmox tasks. Only a recorded UPID counts as a match. */
+/** Creates the repository that finds the user who started a task. Only a recorded UPID counts as a match. */
 export function taskActorRepository(db: Database) {
   return {
     /** Returns the actor by UPID, for the tasks that a run, an approval request or a console started. */

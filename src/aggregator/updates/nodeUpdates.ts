@@ -48,8 +48,8 @@ export function unknownNodeUpdates(node: string, error: FleetError | null): Node
 }
 
 /**
- * Reads a node's versions and pending updates with four requests. Never rejects; what could not be read is unknown.
- * `reboot` is never `pinned`, because that takes two observations (`withPinnedKernel`).
+ * Reads a node's versions and pending updates with four requests. Never rejects. Unreadable values are unknown.
+ * `reboot` is never `pinned`, because detecting a pin requires two observations (see `withPinnedKernel`).
  */
 export async function readNodeUpdates(
   get: ClusterApiClient['get'],

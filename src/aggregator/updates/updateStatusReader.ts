@@ -20,7 +20,7 @@ import { type KernelObservationStore, withPinnedKernel } from './pinnedKernel.ts
 const timeoutMs = 4_000;
 /** A node whose read failed is read again after this long. */
 const retryMs = 15_000;
-/** How many nodes are read at once. It is low because all requests pass through the node that is also polled. */
+/** How many nodes are read at once. It is low because all requests go through the node that also serves the polls. */
 const concurrentNodes = 2;
 
 export interface UpdateStatusOptions {

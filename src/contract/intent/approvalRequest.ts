@@ -9,7 +9,7 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterSelector, haConsequenceSchema } from './plan.ts';
 
-/** Schemas of approval requests, which are deletions, rollbacks and restores that need a second person. */
+/** Schemas of approval requests: deletions, rollbacks and restores that a second person must approve. */
 
 /**
  * Actions that need approval. `rollback` restores a snapshot and discards everything written since. `restore`
@@ -253,7 +253,7 @@ export type LatestBackup = z.infer<typeof latestBackupSchema>;
 /** Compares the current state of a guest with its state at the time of the request. */
 export const requestComparisonSchema = z.object({
   /**
-   * `gone`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
+   * `deleted`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
    * respond.
    */
   liveState: wireName('live', openEnum(['same', 'changed', 'replaced', 'deleted'], { deleted: 'gone' })),

@@ -161,7 +161,7 @@ function withoutNulls(payload: Readonly<Record<string, unknown>>): Record<string
   return Object.fromEntries(Object.entries(payload).filter(([, value]) => value !== null));
 }
 
-/** Converts the plan route's short fields to a payload. */
+/** Converts the plan route's shorthand fields to a payload. */
 function shortForm(diff: IntentDiff): Record<string, unknown> {
   const entries: [string, unknown][] = [
     ['vmid', diff.desired_vmid],

@@ -23,7 +23,7 @@ const alarmDisplaySchema = z.object({
   /** `null` if the alarm is about the cluster itself. */
   subject: lenientText,
   condition: messageSchema,
-  /** The condition, split around its elapsed time. */
+  /** The text of the condition before and after the point where the elapsed time is inserted. */
   timedCondition: z.object({ before: z.string(), after: z.string() }).nullable().catch(null),
   impact: messageSchema.nullable().catch(null),
   /** False if `sinceMs` is only the time at which the aggregator found an existing condition. */
@@ -47,7 +47,7 @@ export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;
 export const alarmUpdateSchema = z.object({
   /** The key of the cluster, or `null` for the alarms about the aggregator itself. */
   cluster: z.string().nullable(),
-  /** The offset from UTC of the times of day in the alarms' texts. */
+  /** The UTC offset that was used to format times in the alarm texts. */
   utcOffsetMinutes: lenientNumber,
   /** One invalid row invalidates the update, because a shorter list would hide an alarm. */
   alarms: z.array(streamedAlarmSchema),

@@ -5,7 +5,8 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 
 /**
  * The states of a job, from worst to best. `missed`: a scheduled run did not start. `missing`: the job's storage has no
- * backup of a guest that was backed up to it. `notRun`: no run is on record, and none was due since the aggregator first saw the job.
+ * backup of a guest that was backed up to it. `notRun`: no run is on record, and none was due since the aggregator
+ * first saw the job.
  */
 export const backupJobStates = [
   'failed',

@@ -79,8 +79,8 @@ export type Quorum = z.infer<typeof quorumSchema>;
 export const haMasterSchema = z.object({
   node: lenientText,
   /**
-   * `silent`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is no
-   * master row yet.
+   * `unresponsive`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is
+   * no master row yet.
    */
   state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'never'], { unresponsive: 'silent' }),
   /** The scheduler mode from the row's suffix, or `basic` if there is none. */
@@ -108,7 +108,7 @@ export const haFencingSchema = z.object({
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
 /**
- * The load state of one section of a cluster's data: `read` (loaded), `unsupported` (unsupported by this Proxmox
+ * The load state of one section of a cluster's data: `read` (loaded), `unsupported` (not available in this Proxmox
  * version), `movedToRules` (groups were migrated to rules), `failed`, or `never` (not loaded yet).
  */
 export const sectionSchema = z.object({
@@ -233,7 +233,7 @@ export const clusterSchema = z.object({
   configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
   /** `null` if the cluster does not use Ceph. */
   ceph: cephSchema.nullable().catch(null).default(null),
-  /** Present while a rolling update is paused, or has been waiting for long. */
+  /** Present while a rolling update is paused, or has been waiting for a long time. */
   blockedRollingUpdate: z
     .object({
       runUuid: z.string(),

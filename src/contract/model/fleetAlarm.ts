@@ -4,7 +4,7 @@ import { alarmSeverities } from './alarmSeverity.ts';
 
 /** An alarm as the aggregator reports it. */
 
-/** The reason why an alarm sends no notifications. It never affects the alarm's severity. */
+/** The acknowledgment or silence that suppresses an alarm's notifications. It never affects the severity. */
 export const alarmAcknowledgementSchema = z.object({
   /** The actor of the API key. */
   by: z.string(),
@@ -35,7 +35,7 @@ export const fleetAlarmSchema = z.object({
   guests: lenientRows(z.object({ vmid: z.number(), name: z.string() })),
   /** When the condition started or was first observed, in epoch milliseconds. */
   sinceMs: z.number(),
-  /** The acknowledgement or silence that covers the alarm. */
+  /** The acknowledgment or silence that covers the alarm. */
   acknowledgement: alarmAcknowledgementSchema.nullable().catch(null).default(null),
 });
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;

@@ -5,10 +5,10 @@ import { sidPattern } from './placement.ts';
 
 /** The events of the timeline, and the queries for them. */
 
-/** The stored kind and subject of the events about whether the aggregator can poll the cluster. */
+/** The stored `kind` and `subject` of polling events, which record whether the aggregator can poll the cluster. */
 export const pollingEventName = 'reading';
 
-/** The stored subject that holds when recording started, and the detail of the first event. */
+/** The stored subject whose timestamp marks the start of recording. It is also the `detail` of the first event. */
 export const recordingStartName = 'began';
 
 /** The stored prefix of the subject that holds the requested state of an HA resource. */

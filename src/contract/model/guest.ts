@@ -15,11 +15,11 @@ export const guestSchema = z.object({
   name: lenientText,
   /** The node that owns its configuration. */
   node: lenientText,
-  /** Run state, raw (`running`, `stopped`, `paused`, `io-error`, `unknown`, …). */
+  /** The raw run state (`running`, `stopped`, `paused`, `io-error`, `unknown`, …). */
   status: lenientText,
   /** `unknown` if neither the guest's entry nor the HA rows determine it. Never treat that as not managed. */
   haManaged: openEnum(['managed', 'notManaged']),
-  /** HA state of `/cluster/resources`, raw. */
+  /** The raw HA state from `/cluster/resources`. */
   haState: lenientText,
   template: z.boolean().catch(false).default(false),
   lock: lenientText,

@@ -89,7 +89,7 @@ export const guestBackupsSchema = z.object({
   count: lenientNumber.optional(),
   /** False if some may be missing, because a storage did not respond or the credential cannot see all backups. */
   hasAllBackups: lenientFlag,
-  /** True if the credential lacks the privileges to see all backups, so an empty list does not mean that there are none. */
+  /** True if the credential lacks the privileges to see all backups, so an empty list is inconclusive. */
   isHidden: z.boolean().catch(false).optional(),
   /** The guest's backup jobs and excluded disks. Omitted by older servers. */
   coverage: guestCoverageSchema.nullable().catch(null).optional(),

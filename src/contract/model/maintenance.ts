@@ -20,7 +20,7 @@ export type RemainingGuest = z.infer<typeof remainingGuestSchema>;
 export const drainProgressSchema = z.object({
   /**
    * `inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. `poweredOff`: drained
-   * and offline. `lost`: went offline before it was drained.
+   * and offline. `failed`: went offline before it was drained.
    */
   state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'failed'], { failed: 'lost' }),
   /** Running resources that remain, including those being migrated. */
@@ -46,20 +46,20 @@ export const maintenanceReadinessSchema = z.object({
    * tight. `blocked`: the node cannot be drained, or quorum needs it. `unknown`: an input is missing.
    */
   verdict: wireName('answer', openEnum(['ready', 'attention', 'blocked'])),
-  /** Sentences that explain an answer other than `ready`, most severe first. */
+  /** Sentences that explain a verdict other than `ready`, most severe first. */
   reasons: lenientRows(z.string()),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */
   missingInputs: wireName('unknowns', lenientRows(z.string())),
   drain: drainProgressSchema,
-  /** Votes once the node is off. */
+  /** The votes before and after the node is powered off. */
   quorum: z
     .object({
       votesBefore: lenientNumber,
       votesAfter: lenientNumber,
       neededVotes: lenientNumber,
-      /** How many more voters can fail then. */
+      /** How many more voters can fail while the node is off. */
       marginAfter: lenientNumber,
       /** Whether the cluster keeps quorum; `null` if unknown. */
       remainsQuorate: wireName('holds', lenientFlag),

@@ -46,7 +46,7 @@ export const clusterNodeSchema = z.object({
   local: lenientFlag,
   /** The raw status from `/cluster/resources` (`online`, `offline`, `unknown`). */
   status: lenientText,
-  /** HA manager's node state, raw (`online`, `maintenance`, `unknown`, `fence`, `gone`); `null` when not reported. */
+  /** The raw HA node state (`online`, `maintenance`, `unknown`, `fence`, `gone`); `null` when not reported. */
   haState: lenientText,
   lrm: lrmSchema.nullable().catch(null).default(null),
   cpuRatio: lenientNumber,
@@ -60,7 +60,7 @@ export const clusterNodeSchema = z.object({
   uptimeSeconds: wireName('uptimeS', lenientNumber),
   /** Corosync votes of this node; `null` when not reported. */
   votes: lenientNumber,
-  /** Subscription level, raw. */
+  /** The raw subscription level. */
   level: lenientText,
   sslFingerprint: lenientText,
   /** When the aggregator first saw the node offline, in epoch milliseconds. `null` while it is online. */
@@ -79,7 +79,7 @@ export const clusterNodeSchema = z.object({
   storages: z.array(nodeStorageSchema).nullable().catch(null).default(null),
   /** The node's ZFS pools and physical disks, as last read. `null` if they are not being read. */
   diskHealth: diskHealthSchema.nullable().catch(null).default(null),
-  /** What the node offers to guests. Absent if the server does not report it. */
+  /** The bridges, CPU and resource mappings available to guests. Absent if the server does not report it. */
   capabilities: nodeCapabilitiesSchema.optional().catch(undefined),
 });
 export type ClusterNode = z.infer<typeof clusterNodeSchema>;

@@ -47,7 +47,7 @@ export const nodeMappingSchema = z.object({
 });
 export type NodeMapping = z.infer<typeof nodeMappingSchema>;
 
-/** The last known capabilities of a node. Each is `null` until it has been read, which happens only if a guest needs it. */
+/** The last known capabilities of a node. Each is read only if a guest needs it, and is `null` until then. */
 export const nodeCapabilitiesSchema = z.object({
   /** The active bridges and SDN vnets that the token can see. */
   bridges: z.array(z.string()).nullable().catch(null),

@@ -4,7 +4,7 @@ import { wireName } from '../wireNames.ts';
 
 /** The records of HA groups, rules and resources. */
 
-/** Id of an HA resource, `vm:101` or `ct:201`. */
+/** The ID of an HA resource, `vm:101` or `ct:201`. */
 export const sidPattern = /^(vm|ct):[1-9]\d{0,8}$/;
 
 /** A node listed in a group or rule. A higher priority wins. */
@@ -68,11 +68,11 @@ export const haResourceSchema = z.object({
   vmid: lenientNumber,
   /** Guest name, joined from the guest list. */
   name: lenientText,
-  /** Requested state, raw; defaults are filled in (`started`). */
+  /** The raw requested state. Defaults to `started`. */
   requestState: lenientText,
-  /** CRM state, raw; `null` when the CRM does not know the resource (yet). */
+  /** The raw CRM state. `null` if the CRM has not picked up the resource yet. */
   crmState: lenientText,
-  /** Verbose state, raw; `null` when no status row reported it. */
+  /** The raw verbose state. `null` if no status row reported it. */
   state: lenientText,
   /** The unparsed status text. */
   rawStatus: lenientText,
@@ -88,7 +88,7 @@ export const haResourceSchema = z.object({
   target: lenientText,
   /** The node that it returns to after maintenance, from the manager status. `null` in the same cases as `target`. */
   maintenanceNode: lenientText,
-  /** In the resource configuration; false while it is being removed. */
+  /** Whether it is listed in the HA resource configuration. False while it is being removed. */
   configured: lenientFlag,
   /** When the aggregator first saw the current `state`, in epoch milliseconds. */
   stateSinceMs: lenientNumber,

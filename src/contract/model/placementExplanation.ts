@@ -23,11 +23,11 @@ export const evaluatedNodeSchema = z.object({
 });
 export type EvaluatedNode = z.infer<typeof evaluatedNodeSchema>;
 
-/** A rule or group that lists the resource or one that is kept together with it. */
+/** A rule or group that lists the resource, or lists another resource that must run on the same node. */
 export const consideredRuleSchema = z.object({
   name: z.string(),
   kind: openEnum(['rule', 'group']),
-  /** `decides`: it narrows the choice of nodes. `holds`: it is satisfied either way. `ignored`: HA ignores it. */
+  /** `restricts`: it narrows the choice of nodes. `satisfied`: it is met either way. `ignored`: HA ignores it. */
   effect: openEnum(['restricts', 'satisfied', 'ignored'], { restricts: 'decides', satisfied: 'holds' }),
   /** The rule's constraint, or the reason why it is ignored. */
   text: z.string(),

@@ -32,8 +32,8 @@ const nodeUpdatesSchema = z.object({
    */
   reboot: openEnum(['needed', 'notNeeded', 'pinned']),
   /**
-   * Which packages `pending` covers. `main` are those of `pveversion -v`, without most of Debian's. Only `all` can
-   * prove that a node is up to date.
+   * Which packages `pending` covers. `main` covers those that `pveversion -v` lists, which excludes most Debian
+   * packages. Only `all` can prove that a node is up to date.
    */
   pendingScope: openEnum(['all', 'main']),
   /** The pending updates, as of the node's last refresh of its package lists. */

@@ -48,7 +48,7 @@ export const targetNodeSchema = z.object({
   beforeBytes: lenientNumber,
   afterBytes: lenientNumber,
   maxBytes: lenientNumber,
-  /** 0…1. */
+  /** CPU usage from 0 to 1. */
   cpuBefore: lenientNumber,
   cpuAfter: lenientNumber,
 });
@@ -57,7 +57,7 @@ export type TargetNode = z.infer<typeof targetNodeSchema>;
 /** Response of `POST /fleet/what-if`: the predicted effect of node failures. Times are seconds after the failure. */
 export const whatIfSchema = z.object({
   cluster: z.string(),
-  /** Names of the nodes that were requested to fail. */
+  /** Names of the nodes whose failure is simulated. */
   failedNodes: wireName('lost', z.array(z.string()).catch([]).default([])),
   /** Names of the nodes that are already offline. The prediction includes them and their guests. */
   alreadyOffline: z.array(z.string()).catch([]).default([]),

@@ -11,8 +11,8 @@ export const drainStepSchema = z.object({
   kind: openEnum(['qemu', 'lxc']),
   /**
    * `maintenance`: HA will move the guest once the node is in maintenance mode, and would move it back if it were
-   * migrated earlier. `undecided`: its possible targets could not be read, or a migration has a risk, so the user must decide. `migrating`:
-   * another migration is already moving it.
+   * migrated earlier. `undecided`: its possible targets could not be read, or a migration has a risk, so the user
+   * must decide. `migrating`: another migration is already moving it.
    */
   action: wireName('verb', openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating'])),
   /** Target node. */

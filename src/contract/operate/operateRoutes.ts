@@ -31,13 +31,18 @@ const wireStepSchema = z.strictObject({
   vmid: z.number().int().min(1).max(999_999_999).optional(),
   /** Target node of a node operation or of `restore`. */
   node: z.string().min(1).max(63).optional(),
-  /** Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name. */
+  /**
+   * Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name.
+   */
   name: z.string().max(255).nullable().optional(),
   /** Validated against the operation's option schema. */
   options: z.record(z.string(), z.unknown()).optional().describe(optionDocs),
 });
 
-/** One operation on a guest, a node or HA. It is renamed after validation, so that errors name the request's fields. */
+/**
+ * One operation on a guest, a node or HA. `verb` becomes `operation` only after validation, so that errors use the
+ * field names of the request.
+ */
 const operateStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({ operation: verb, ...target }));
 export type OperateStep = z.output<typeof operateStepSchema>;
 

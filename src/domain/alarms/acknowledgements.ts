@@ -7,7 +7,7 @@ import { type Alarm, severityOf } from './alarm.ts';
 
 /** Tracks which alarms are acknowledged. */
 
-/** An acknowledgement as it is stored between sessions. */
+/** An acknowledgment as it is stored between sessions. */
 export interface StoredAcknowledgement extends Acknowledgement {
   readonly alarmId: string;
   /** The guests that were affected at that time. If another guest is affected later, the alarm becomes active again. */
@@ -18,10 +18,10 @@ export interface StoredAcknowledgement extends Acknowledgement {
   readonly isEndedByServer?: boolean;
 }
 
-/** Stored acknowledgements are dropped after 30 days, unless they have a later expiry time. */
+/** Stored acknowledgments are dropped after 30 days, unless they have a later expiry time. */
 const retentionMs = 30 * 24 * 3_600_000;
 
-/** An acknowledgement stored on a server for an alarm that has ended. */
+/** An acknowledgment stored on a server for an alarm that has ended. */
 export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm' | 'atMs'> {
   readonly connectionId: string;
   /** The key of the cluster. */
@@ -36,18 +36,18 @@ export class Acknowledgements {
   readonly #local = new Map<string, StoredAcknowledgement>();
   readonly #changed = new Emitter<void>();
   readonly #saveRequested = new Emitter<readonly StoredAcknowledgement[]>();
-  /** Fires when acknowledgements were added, removed or restored. */
+  /** Fires when acknowledgments were added, removed or restored. */
   readonly onDidChange = this.#changed.event;
-  /** Fires with the local acknowledgements whenever they need to be saved. */
+  /** Fires with the local acknowledgments whenever they need to be saved. */
   readonly onDidRequestSave = this.#saveRequested.event;
   readonly #ended = new Emitter<EndedAcknowledgement>();
-  /** Fires for each acknowledgement that a server should delete because its alarm has ended. */
+  /** Fires for each acknowledgment that a server should delete because its alarm has ended. */
   readonly onDidEnd = this.#ended.event;
 
   /**
-   * Returns the acknowledgement that applies to an alarm; `null` if there is none, or if the alarm got worse.
+   * Returns the acknowledgment that applies to an alarm; `null` if there is none, or if the alarm got worse.
    *
-   * @param shared the acknowledgements reported by the cluster's server.
+   * @param shared the acknowledgments reported by the cluster's server.
    */
   find(alarm: Alarm, shared: readonly StoredAcknowledgement[], nowMs: number): Acknowledgement | null {
     const applicable = [...shared, ...this.#local.values()].find(
@@ -73,24 +73,24 @@ export class Acknowledgements {
     this.#saveRequested.fire([...this.#local.values()]);
   }
 
-  /** Removes the local acknowledgements of an alarm that is still active. */
+  /** Removes the local acknowledgments of an alarm that is still active. */
   remove(alarmId: string): void {
     this.end([...this.#local.keys()].filter((id) => baseAlarmId(id) === baseAlarmId(alarmId)));
     this.#changed.fire();
   }
 
-  /** Removes the local acknowledgements of alarms that have ended, so that they are active if they recur. */
+  /** Removes the local acknowledgments of alarms that have ended, so that they are active if they recur. */
   end(alarmIds: readonly string[]): void {
     const ended = alarmIds.filter((id) => this.#local.delete(id));
     if (ended.length > 0) this.#saveRequested.fire([...this.#local.values()]);
   }
 
-  /** Requests the removal of acknowledgements that are stored on a server. */
+  /** Requests the removal of acknowledgments that are stored on a server. */
   endShared(ended: readonly EndedAcknowledgement[]): void {
     for (const entry of ended) this.#ended.fire(entry);
   }
 
-  /** Restores saved acknowledgements, skipping invalid and expired entries. */
+  /** Restores saved acknowledgments, skipping invalid and expired entries. */
   restore(saved: unknown, nowMs: number): void {
     for (const entry of Array.isArray(saved) ? saved : [])
       if (
@@ -103,12 +103,12 @@ export class Acknowledgements {
   }
 }
 
-/** Whether an acknowledgement still covers the alarm. */
+/** Whether an acknowledgment still covers the alarm. */
 function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
   const { alarmId, severity, guests, atMs, isEndedByServer } = acknowledgement;
   if (baseAlarmId(alarmId) !== baseAlarmId(alarm.id)) return false;
   // An alarm that started after it was acknowledged is a new occurrence. Start times differ between servers and after a
-  // restart, so this check is skipped if the server removes ended acknowledgements itself.
+  // restart, so this check is skipped if the server removes ended acknowledgments itself.
   const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayHaveStartedEarlier !== true;
   if (isLater && isEndedByServer !== true) return false;
   return isCoveredByAcknowledgement(

@@ -46,9 +46,12 @@ export interface AlarmGuest {
   readonly name: string;
 }
 
-/** A condition that needs an operator's attention. It lasts as long as its cause, regardless of what HA has done about it. */
+/**
+ * A condition that needs an operator's attention. It lasts as long as its cause, regardless of what HA has done about
+ * it.
+ */
 export interface Alarm {
-  /** Stable for as long as the alarm lasts. Acknowledgements store it, so its format must not change. */
+  /** Stable for as long as the alarm lasts. Acknowledgments store it, so its format must not change. */
   readonly id: string;
   readonly kind: AlarmKind;
   /** The message code of the condition. It is more specific than the kind. */
@@ -96,7 +99,7 @@ export interface Alarm {
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */
   readonly isRecoveryFinished: boolean;
-  /** The acknowledgement or silence that stops the alarm's notifications. */
+  /** The acknowledgment or silence that stops the alarm's notifications. */
   readonly acknowledged: Acknowledgement | null;
 }
 

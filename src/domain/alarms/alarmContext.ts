@@ -7,7 +7,10 @@ export interface AlarmContext {
   readonly source: AlarmSource;
   readonly entry: ClusterEntry;
   readonly context: ClusterContext;
-  /** Whether any node is offline and not intentionally off, which would explain missing votes and an unresponsive HA master. */
+  /**
+   * Whether any node is offline and not intentionally off, which would explain missing votes and an unresponsive HA
+   * master.
+   */
   readonly hasOfflineNodes: boolean;
   readonly nowMs: number;
 }

@@ -1,6 +1,6 @@
 import type { Alarm } from './alarm.ts';
 
-/** Holds back alarms until their condition has lasted long enough. */
+/** Delays alarms until their condition has lasted long enough. */
 
 interface Condition {
   /** When the condition was first seen, in epoch milliseconds. */
@@ -8,7 +8,7 @@ interface Condition {
   readonly isRaised: boolean;
 }
 
-/** Holds back alarms whose condition must last for some time first. Once raised, an alarm stays until its condition ends. */
+/** Tracks how long each alarm's condition has lasted. Once raised, an alarm stays until its condition ends. */
 export class AlarmDelays {
   /** The current conditions, by cluster id and alarm id. */
   readonly #conditions = new Map<string, ReadonlyMap<string, Condition>>();

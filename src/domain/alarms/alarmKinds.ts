@@ -19,7 +19,7 @@ export const notificationKinds = [
 ] as const;
 export type NotificationKind = (typeof notificationKinds)[number];
 
-/** When a notification is shown. */
+/** The setting that enables a notification, and the delay before it is shown. */
 export interface NotificationRule {
   readonly kind: NotificationKind;
   /** How long the condition must last first. */
@@ -41,7 +41,7 @@ export interface AlarmKindDefinition {
    */
   readonly isInformational?: boolean;
   /**
-   * The alarm starts as a warning. When it turns critical, it becomes a new alarm that an earlier acknowledgement
+   * The alarm starts as a warning. When it turns critical, it becomes a new alarm that an earlier acknowledgment
    * does not cover.
    */
   readonly escalates?: boolean;
@@ -53,7 +53,10 @@ export interface AlarmKindDefinition {
   readonly sortSeverity?: AlarmSeverity;
   /** The alarm's guests are down. */
   readonly hasGuestsDown?: boolean;
-  /** `cluster`: it affects every guest. `guests`: it applies to each of its guests separately. Default: its subject only. */
+  /**
+   * `cluster`: it affects every guest. `guests`: it applies to each of its guests separately. Default: its subject
+   * only.
+   */
   readonly scope?: 'cluster' | 'guests';
   /** Omitted if it causes no notification. */
   readonly notification?: NotificationRule;
@@ -133,7 +136,7 @@ const definitions = {
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
   // An online node reports no statistics or no LRM status.
   nodeUnresponsive: { channelSettleMs: 60_000 },
-  // A rolling update is paused, or has been waiting for long.
+  // A rolling update is paused, or has been waiting for a long time.
   rollingUpdatePaused: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
   // A bug in a rule or a prediction prevented part of the cluster's evaluation.
   evaluationFailed: { isUrgentWarning: true },
@@ -250,7 +253,7 @@ export function causesNotification(kind: AlarmKind): kind is NotifyingAlarmKind 
   return 'notification' in definitions[kind];
 }
 
-/** Returns when a kind causes a notification. */
+/** Returns the notification rule of a kind. */
 export function notificationRuleOf(kind: NotifyingAlarmKind): NotificationRule {
   return definitions[kind].notification;
 }

@@ -3,7 +3,7 @@ import { type Alarm, severityOf } from './alarm.ts';
 import { alarmKind, alarmKinds } from './alarmKinds.ts';
 import { needsAttention } from './alarmProminence.ts';
 
-/** The order of alarms and of the clusters that have them. It never depends on acknowledgements. */
+/** The order of alarms and of the clusters that have them. It never depends on acknowledgments. */
 
 const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
 

@@ -2,7 +2,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import { type Alarm, isPersistent, severityOf } from './alarm.ts';
 import { alarmKind } from './alarmKinds.ts';
 
-/** Decides how prominently alarms are shown. Acknowledgements play no part in it. */
+/** Decides how prominently alarms are shown. Acknowledging an alarm does not make it less prominent. */
 
 /**
  * Whether an alarm affects its cluster's status color. Informational alarms do so only if guests are down, as in a

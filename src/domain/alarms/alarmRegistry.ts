@@ -77,7 +77,9 @@ export class AlarmRegistry {
     return this.#delays.isDelayed(clusterId, alarmId);
   }
 
-  /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
+  /**
+   * Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable.
+   */
   sortForDisplay(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
     if (this.#order?.entries === entries) return this.#order.ordered;
     const ordered = sortClusters(entries, (id) => this.forCluster(id));
@@ -104,7 +106,9 @@ export class AlarmRegistry {
     );
   }
 
-  /** Returns the alarms for the status bar and the badge. Simulated clusters are excluded unless there are no others. */
+  /**
+   * Returns the alarms for the status bar and the badge. Simulated clusters are excluded unless there are no others.
+   */
   prominentAlarms(): readonly Alarm[] {
     const alarms = this.all();
     return this.#source.connections.every(({ kind }) => kind === 'demo')
@@ -135,7 +139,7 @@ export class AlarmRegistry {
     );
   }
 
-  /** Adds to each alarm the acknowledgement or silence that covers it. */
+  /** Adds to each alarm the acknowledgment or silence that covers it. */
   #withAcknowledgements(clusterId: string, alarms: readonly Alarm[]): readonly Alarm[] {
     const entry = this.#source.clusterEntry(clusterId);
     if (entry === undefined) return alarms;
@@ -170,7 +174,7 @@ export class AlarmRegistry {
   }
 
   /**
-   * Removes the acknowledgements of alarms that have ended. Risks keep theirs, because they disappear briefly while
+   * Removes the acknowledgments of alarms that have ended. Risks keep theirs, because they disappear briefly while
    * they are recalculated.
    */
   #clearEndedAcknowledgements(clusterId: string, alarms: readonly Alarm[]): void {
@@ -185,7 +189,7 @@ export class AlarmRegistry {
     const { record, connection } = entry;
     this.acknowledgements.endShared(
       record.acknowledgements
-        // If the severity is set, the server tracks the alarm and removes the acknowledgement itself.
+        // If the severity is set, the server tracks the alarm and removes the acknowledgment itself.
         .filter(
           ({ alarm, severity }) => severity === null && endedIds.includes(toFleetId(connection.id, alarm)),
         )

@@ -68,7 +68,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
 function alarmKey(backup: FailedBackup, all: readonly FailedBackup[]): string {
   const keyOf = ({ node, storage, vmid }: FailedBackup): string => `${node}/${storage ?? ''}/${vmid ?? ''}`;
   const first = all.find((other) => other.hasFailed && keyOf(other) === keyOf(backup));
-  // Older servers report no storage, and store acknowledgements by UPID.
+  // Older servers report no storage, and store acknowledgments by UPID.
   return first === backup && backup.storage !== undefined ? keyOf(backup) : backup.upid;
 }
 

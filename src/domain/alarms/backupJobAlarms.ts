@@ -12,7 +12,10 @@ import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 import { guestsWithVmids } from './guestNames.ts';
 
-/** Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no job. */
+/**
+ * Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no
+ * job.
+ */
 export function backupJobAlarms(input: AlarmContext): Alarm[] {
   const { backups } = input.entry.record;
   if (backups === null) return [];

@@ -38,7 +38,7 @@ const lastQuorumImpacts = {
 export function connectivityAlarms(input: AlarmContext): Alarm[] {
   const { staleReason, hasCurrentQuorumFailure } = input.context;
   const { record, connection } = input.entry;
-  // Polling is paused on purpose, so the data is not missing.
+  // Polling is paused on purpose, so stale data is expected.
   if (connection.connection.state.kind === 'idle') return [];
   const failure = connectionFailure(connection, input.nowMs);
   if (failure !== null) return [unreachableAlarm(input, failure, true)];
@@ -49,7 +49,10 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   return isFirstRead ? [] : [plannedUnreachableAlarm(input, error) ?? unreachableAlarm(input, error, false)];
 }
 
-/** @param isServerFailure whether the connection to the server failed, rather than the server's connection to the cluster. */
+/**
+ * @param isServerFailure whether the connection to the server failed, rather than the server's connection to the
+ * cluster.
+ */
 function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServerFailure: boolean): Alarm {
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;

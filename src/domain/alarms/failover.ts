@@ -98,7 +98,7 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   };
 }
 
-/** Returns the countdown marks of a failover, earliest first. */
+/** Returns the countdown milestones of a failover, earliest first. */
 export function failoverMilestones({ fence, recovery }: Failover): CountdownMilestone[] {
   return fence === null ? [recovery] : [fence, recovery];
 }

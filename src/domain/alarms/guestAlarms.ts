@@ -22,7 +22,7 @@ import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
 /** A problem that guests can have. All guests with the same problem share one alarm. */
 interface GuestProblem {
   readonly kind: AlarmKind;
-  /** The last part of the alarm's id. Acknowledgements store it, so it must not change. */
+  /** The last part of the alarm's id. Acknowledgments store it, so it must not change. */
   readonly key: string;
   readonly tone: 'fail' | 'warn';
   readonly condition: MessageFormat;

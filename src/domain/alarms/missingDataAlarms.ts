@@ -34,7 +34,10 @@ function failingSinceMs({ source, entry }: AlarmContext, { state, error }: Secti
   return sinceMs === null ? null : source.toLocalTime(entry.connection.id, sinceMs);
 }
 
-/** Returns the alarm for missing data about nodes, HA resources and their configuration. A single failed poll is ignored. */
+/**
+ * Returns the alarm for missing data about nodes, HA resources and their configuration. A single failed poll is
+ * ignored.
+ */
 function haStatusAlarm(input: AlarmContext): Alarm | null {
   const { source, entry, hasOfflineNodes, nowMs } = input;
   const { record } = entry;

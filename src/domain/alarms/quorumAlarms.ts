@@ -22,7 +22,9 @@ import { describeRecovery } from './recoveryText.ts';
 
 /** The alarm rules for lost quorum, network partitions and missing votes. */
 
-/** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
+/**
+ * Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale.
+ */
 export function quorumAlarms(input: AlarmContext): Alarm[] {
   if (!input.context.hasCurrentQuorumFailure) return [];
   return [input.entry.record.quorum.state === 'split' ? splitAlarm(input) : noQuorumAlarm(input)];

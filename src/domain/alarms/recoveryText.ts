@@ -11,7 +11,10 @@ import { recoveryMessages as messages } from './recoveryMessages.ts';
 export interface RecoveryStatus {
   /** The predicted outcomes of its HA resources; `null` until the prediction is available. */
   readonly outcomes: readonly ResourceOutcome[] | null;
-  /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
+  /**
+   * Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from
+   * starting one.
+   */
   readonly managed: ReadonlyMap<string, { readonly name: string; readonly detailedName: string }>;
   /** The names of its frozen HA resources, which are not in `managed`. */
   readonly frozen: readonly string[];

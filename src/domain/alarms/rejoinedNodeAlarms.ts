@@ -16,7 +16,7 @@ const maxNames = 3;
 const staleStatusMs = 60_000;
 
 /**
- * Returns an alarm for each node that is back while its guests are not. It covers the time until they run or get an
+ * Returns an alarm for each rejoined node whose guests are still stopped. It lasts until they start or get an
  * alarm of their own.
  */
 export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
@@ -58,7 +58,7 @@ export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, node
   return [...rejoin.affectedGuests].filter((id) => {
     const guest = source.guest(id);
     if (guest?.status !== 'stopped' && guest?.status !== 'unknown') return false;
-    // It has run and stopped again since the return.
+    // The guest has started and stopped again since its node rejoined.
     if ((source.transitionOf(id)?.sinceMs ?? 0) > rejoin.atMs + staleStatusMs) return false;
     const resourceId = source.resourceIdOf(id) ?? '';
     const resource = source.resource(resourceId);

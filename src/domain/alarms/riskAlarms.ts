@@ -32,7 +32,7 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
       clusterAlarm(entry, {
         ...fieldsFromState(state),
         kind: isRejected(rule) ? 'ruleIgnored' : 'ruleViolated',
-        // Both kinds use the `ruleViolated` prefix, so that stored acknowledgements still match.
+        // Both kinds use the `ruleViolated` prefix, so that stored acknowledgments still match.
         id: alarmIdOf('ruleViolated', id),
         tone: 'warn',
         recordId: id,

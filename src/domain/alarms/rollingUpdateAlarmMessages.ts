@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The alarm for a rolling update that needs a user. */
+/** The alarm for a rolling update that needs the user's attention. */
 export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
   paused: 'Rolling update paused at {node}',
   waiting: 'Rolling update waiting at {node}',

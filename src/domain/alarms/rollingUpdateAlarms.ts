@@ -4,7 +4,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { rollingUpdateAlarmMessages as messages } from './rollingUpdateAlarmMessages.ts';
 
-/** Returns the alarm for a rolling update that is paused or has been waiting for long. It needs no data from Proxmox. */
+/** Returns the alarm for a rolling update that is paused or has been waiting too long. It needs no Proxmox data. */
 export function rollingUpdateAlarms({ source, entry }: AlarmContext): Alarm[] {
   const run = entry.record.blockedRollingUpdate;
   if (run === undefined) return [];

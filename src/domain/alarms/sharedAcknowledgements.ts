@@ -8,7 +8,7 @@ import { serverAlarmId } from './reportedAlarms.ts';
 
 /** Converts alarm acknowledgments between the server's format and the client's. */
 
-/** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
+/** Returns the acknowledgments stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
   source: FleetRecordLookup,
   { id, record, connection }: ClusterEntry,

@@ -36,7 +36,9 @@ const offsetToleranceMs = 1_000;
 const maxClustersPerBatch = 20;
 const alarmTimeSliceMs = 25;
 
-/** The records of all connections with their health, alarms and background results. Every view reads from this model. */
+/**
+ * The records of all connections with their health, alarms and background results. Every view reads from this model.
+ */
 export class FleetModel extends EvaluatedRecords implements Disposable {
   readonly #events: ChangeEvents;
   /** The active alarms. */

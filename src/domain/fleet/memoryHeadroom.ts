@@ -13,7 +13,10 @@ function onlineNodes(model: FleetModel, clusterId: string) {
     .filter((node) => isNodeOffline(node) !== true);
 }
 
-/** Returns the memory that is configured for a node's guests that are not stopped, or `null` if the list is incomplete or stale. */
+/**
+ * Returns the memory that is configured for a node's guests that are not stopped, or `null` if the list is incomplete
+ * or stale.
+ */
 export function allocatedMemoryBytes(model: FleetModel, clusterId: string, node: string): number | null {
   const cluster = model.cluster(clusterId);
   if (cluster === undefined || missingPrivilegeFor(cluster, 'guests') !== null) return null;

@@ -24,7 +24,10 @@ export class RecordChangeDetector {
     this.#fieldsOf = fieldsOf;
   }
 
-  /** Starts tracking the records of a cluster, unless it is already tracked. {@link changedClusters} keeps them up to date. */
+  /**
+   * Starts tracking the records of a cluster, unless it is already tracked. {@link changedClusters} keeps them up to
+   * date.
+   */
   track(clusterId: string): void {
     if (this.#seen.has(clusterId)) return;
     const seen = new Map<string, FleetRecord>();

@@ -208,7 +208,7 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
     return this.indexer.outages.shutdownOf(nodeId);
   }
 
-  /** Returns a node's recent return from a reboot or an outage. */
+  /** Returns when a node rejoined its cluster after a reboot or an outage, if that was recent. */
   recentRejoin(nodeId: string, asOfMs = this.clock.now()): NodeRejoin | undefined {
     return this.indexer.outages.recentRejoin(nodeId, asOfMs);
   }

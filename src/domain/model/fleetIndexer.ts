@@ -33,7 +33,9 @@ const guestListGapMs = 60_000;
 
 const emptyIndex = new ClusterIndex();
 
-/** Keeps the index of each cluster and the health of its records up to date, reevaluating only what a change affects. */
+/**
+ * Keeps the index of each cluster and the health of its records up to date, reevaluating only what a change affects.
+ */
 export class FleetIndexer {
   readonly outages = new NodeOutageTracker();
   readonly departures = new NodeDepartureTracker();
@@ -119,7 +121,10 @@ export class FleetIndexer {
     }
   }
 
-  /** Reevaluates the health of records. Nodes come first, because the states of guests depend on whether their node is online. */
+  /**
+   * Reevaluates the health of records. Nodes come first, because the states of guests depend on whether their node is
+   * online.
+   */
   reevaluate(affected: AffectedRecords, change: MutableChange): void {
     for (const id of affected.related) {
       if (!this.#clusterOf.has(id)) continue;
@@ -264,7 +269,9 @@ export class FleetIndexer {
     affected.addWithRelated(model, id, clusterId, before, after);
   }
 
-  /** The cluster's record lists the unexpectedly stopped guests, so guests that are or were listed must be reevaluated. */
+  /**
+   * The cluster's record lists the unexpectedly stopped guests, so guests that are or were listed must be reevaluated.
+   */
   #updateStoppedGuests(clusterId: string, affected: AffectedRecords): void {
     const { unexpectedStops = [], missedStarts = [] } = this.#model.cluster(clusterId) ?? {};
     const previous = this.#stoppedGuests.get(clusterId) ?? [];

@@ -62,7 +62,7 @@ export interface Health {
   readonly isTimeDependent: boolean;
   /** Guests only: the label of the run state, even if `state` shows something else, such as a lock. */
   readonly runState?: string;
-  /** Storages with a problem only. */
+  /** Set only for storages that have a problem. */
   readonly storageProblems?: StorageProblems;
 }
 

@@ -11,12 +11,12 @@ export interface NodeDepartures {
   readonly lastMs: number;
 }
 
-/** A node is flapping from its third departure on. */
+/** A node counts as flapping once it has left its cluster this many times. */
 export const flappingThreshold = 3;
 /** The count is reset once a node has stayed in its cluster for this long. */
 export const stableAfterMs = 30 * 60_000;
 
-/** The departures of a node, and its last return. */
+/** The departures of a node, and when it last rejoined. */
 export interface TrackedDepartures extends NodeDepartures {
   /** When the node last rejoined; `null` while it is offline. */
   readonly returnedMs: number | null;

@@ -104,7 +104,7 @@ export class NodeOutageTracker {
     return this.#shutdowns.get(id);
   }
 
-  /** Returns the node's return, unless it was more than ten minutes before `nowMs`. */
+  /** Returns the node's last rejoin, unless it was more than ten minutes before `nowMs`. */
   recentRejoin(id: string, nowMs: number): NodeRejoin | undefined {
     const known = this.#rejoins.get(id);
     return known !== undefined && nowMs - known.atMs < rejoinRetentionMs ? known : undefined;
@@ -214,7 +214,7 @@ export class NodeOutageTracker {
     this.#rejoins.delete(id);
   }
 
-  /** Returns the earliest time at which the node may have started to shut down; `null` without a sign of that. */
+  /** Returns the earliest time at which the node may have started to shut down; `null` if no shutdown was detected. */
   #shutdownStartMs(id: string, { node, nowMs, clockOffsetMs }: NodeObservation): number | null {
     const seenMs = this.#shutdowns.get(id)?.seenMs ?? (announcedMode(node) === null ? null : nowMs);
     if (node.shutdownSinceMs !== null)
@@ -222,7 +222,9 @@ export class NodeOutageTracker {
     return seenMs === null ? null : seenMs - guestShutdownMs;
   }
 
-  /** Proxmox reports the LRM's mode for only 30s after its last update, so the mode is kept while the node is offline. */
+  /**
+   * Proxmox reports the LRM's mode for only 30s after its last update, so the mode is kept while the node is offline.
+   */
   #nextShutdownMode(id: string, node: ClusterNode, nowMs: number): ShutdownMode | null {
     const announced = announcedMode(node);
     const previous = this.#shutdowns.get(id)?.mode ?? null;
@@ -254,7 +256,9 @@ function announcedMode({ lrm }: ClusterNode): ShutdownMode | null {
   return lrm?.state === 'restarting' ? 'freeze' : null;
 }
 
-/** Returns when a node went offline. If the server did not see that, the last report of its LRM is the best estimate. */
+/**
+ * Returns when a node went offline. If the server did not see that, the last report of its LRM is the best estimate.
+ */
 function offlineSinceMs({ node, nowMs, clockOffsetMs }: NodeObservation): number {
   if (node.offlineSinceMs === null) return nowMs;
   const reportSeconds = isOutageStartKnown(node) ? null : (node.lrm?.timestampSeconds ?? null);

@@ -8,7 +8,7 @@ export interface TaskReference {
   readonly upid: string;
 }
 
-/** Returns the address of a task in a cluster; `null` if `clusterId` is not the fleet id of a cluster. */
+/** Returns a reference to a task in a cluster; `null` if `clusterId` is not the fleet id of a cluster. */
 export function toTaskReference(clusterId: string, upid: string): TaskReference | null {
   const { connectionId, kind, recordId } = parseFleetId(clusterId) ?? {};
   return connectionId === undefined || kind !== 'cluster' || recordId === undefined

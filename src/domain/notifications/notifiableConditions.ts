@@ -12,7 +12,10 @@ export interface NotifiableCondition {
   readonly alarm: Alarm;
 }
 
-/** Returns the conditions among a cluster's alarms that can cause a notification. Informational, acknowledged and silenced alarms cause none. */
+/**
+ * Returns the conditions among a cluster's alarms that can cause a notification. Informational, acknowledged and
+ * silenced alarms cause none.
+ */
 export function notifiableConditions(
   alarms: readonly Alarm[],
   settings: Pick<NotificationSettings, 'stuckAfterMs' | 'disarmReminderMs'>,

@@ -31,7 +31,7 @@ export const transitionNames: readonly TransitionName[] = [
   ...(Object.keys(followUps) as FollowUp[]),
 ];
 
-/** Returns when a transition causes a notification. */
+/** Returns the notification rule of a transition. */
 export function transitionRule(transition: TransitionName): NotificationRule {
   return isFollowUp(transition) ? followUps[transition] : notificationRuleOf(transition);
 }

@@ -72,7 +72,9 @@ function memoryRatioOf(node: ClusterNode | undefined): number | null {
     : memoryBytes / maxMemoryBytes;
 }
 
-/** Detects the changes that affect predictions, ignoring those that come with every poll, such as load and timestamps. */
+/**
+ * Detects the changes that affect predictions, ignoring those that come with every poll, such as load and timestamps.
+ */
 export class PredictionChangeDetector {
   readonly #model: FleetModel;
   readonly #records: RecordChangeDetector;

@@ -63,7 +63,9 @@ interface FailureImpact {
   readonly downCount: number | null;
   /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
   readonly failedCount: number;
-  /** Whether I/O on Ceph would block, or would probably block. `downCount` then includes the guests that would freeze. */
+  /**
+   * Whether I/O on Ceph would block, or would probably block. `downCount` then includes the guests that would freeze.
+   */
   readonly blocksCeph?: boolean;
   readonly isUncertain?: boolean;
   readonly details: readonly string[];

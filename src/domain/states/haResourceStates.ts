@@ -124,7 +124,9 @@ function isStartOverdue(resource: HaResource, context: ResourceContext, sinceMs:
   return !isMoving && (sinceMs === null || context.nowMs - sinceMs > startLimitMs);
 }
 
-/** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
+/**
+ * Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this.
+ */
 export function shouldBeRunning(resource: HaResource): boolean {
   return (
     requestedStateOf(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze')

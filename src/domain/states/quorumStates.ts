@@ -147,7 +147,10 @@ export function lastQuorumState(quorum: Quorum, cluster: ClusterWithFreshness): 
   return lastKnownState(quorum.state === 'quorate' ? withVotes(state, quorum) : state);
 }
 
-/** Returns the state of the quorum device. `unknown` differs from `none`: the cluster may have a device that is not reported. */
+/**
+ * Returns the state of the quorum device. `unknown` differs from `none`: the cluster may have a device that is not
+ * reported.
+ */
 export function quorumDeviceState(quorum: Quorum): StateView {
   switch (quorum.device.state) {
     case 'connected':

@@ -13,7 +13,9 @@ export type ConnectionState =
   | { readonly kind: 'live'; readonly via: 'stream' | 'polling'; readonly intervalMs: number }
   /** The connection failed and will be retried automatically. */
   | { readonly kind: 'waiting'; readonly error: FleetError; readonly retryAtMs: number }
-  /** The connection failed and will not be retried until the user fixes the cause, such as a wrong key or certificate. */
+  /**
+   * The connection failed and will not be retried until the user fixes the cause, such as a wrong key or certificate.
+   */
   | { readonly kind: 'halted'; readonly error: FleetError };
 
 /** The capabilities of a server, detected while connecting. */

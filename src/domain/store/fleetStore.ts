@@ -197,7 +197,9 @@ export class FleetStore {
     this.#apply(records, staleIds.filter(isReceived), unparsedIds.filter(isReceived));
   }
 
-  /** Returns the reported alarms of a cluster, or of the server itself for `null`; `undefined` if there is no report. */
+  /**
+   * Returns the reported alarms of a cluster, or of the server itself for `null`; `undefined` if there is no report.
+   */
   alarmsOf(clusterKey: string | null): AlarmUpdate | undefined {
     return this.#alarms.get(clusterKey);
   }

@@ -82,7 +82,7 @@ export function messageText({ text }: RollingMessage): string {
   return plainText(text, 1_000);
 }
 
-/** Returns the name of a step, and marks one that a user must do. */
+/** Returns the name of a step, with a suffix if the step is manual. */
 export function plannedStepText({ kind, is_manual: isManual }: PlannedStep): string {
   return isManual ? messages.manualStep({ step: stepLabels[kind]() }) : stepLabels[kind]();
 }

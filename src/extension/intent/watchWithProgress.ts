@@ -15,7 +15,7 @@ import { showWarning, withProgressNotification } from '../dialogs.ts';
 /** Shows a progress notification for a long-running task. */
 
 export interface WatchedTask {
-  /** Identifies the task in the prompt that appears when it takes long, such as "VM 105 (db-01)". */
+  /** Identifies the task in the prompt about a long-running task, such as "VM 105 (db-01)". */
   readonly label: string;
   readonly ended: Promise<unknown>;
   /** Returns the current Proxmox task, if known. */

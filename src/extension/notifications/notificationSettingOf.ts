@@ -1,6 +1,8 @@
 import type { NotificationKind } from '../../domain/alarms/alarmKinds.ts';
 
-/** The settings that are not named like their kind. */
+/** Maps each kind of notification to the setting that turns it on or off. */
+
+/** Setting names for the notification kinds whose setting has a different name. */
 const settingNames: { readonly [Kind in NotificationKind]?: string } = {
   connectivity: 'reading',
   approval: 'deletion',

@@ -18,7 +18,7 @@ import { tabIcon } from './tabIcon.ts';
 
 /** Connects a page to the webview panel that displays it. */
 
-/** The state that a webview saves. `about` is the page key. */
+/** The state that a webview saves. The page key is stored as `about`. */
 const savedStateSchema = z.object({ pageKey: wireName('about', z.string().max(2_000)) });
 
 /** Returns the page key from a restored webview's state, or an empty string if the state is invalid. */

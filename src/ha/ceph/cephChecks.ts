@@ -2,7 +2,7 @@ import type { CephCheck } from '../../contract/model/ceph.ts';
 
 /** Classifies Ceph's health checks. The codes are those of the "Health checks" page in Ceph's documentation. */
 
-/** Warnings that last for days on clusters that work well. They include those that Proxmox's rolling restart ignores. */
+/** Warnings that can persist for days on a healthy cluster, including those that Proxmox's rolling restart ignores. */
 const harmlessCodes: ReadonlySet<string> = new Set([
   'AUTH_INSECURE_GLOBAL_ID_RECLAIM',
   'AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED',

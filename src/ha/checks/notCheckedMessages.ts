@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The finding for checks that could not run. */
+/** Texts of the finding for HA checks that could not run. */
 export const notCheckedMessages = defineMessages('notChecked', {
   notCheckedTitle: 'Checks could not be run',
   partlyCheckedTitle: 'Some checks could not be run',

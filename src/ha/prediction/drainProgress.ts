@@ -51,7 +51,7 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   return { state: remaining.length > 0 ? 'draining' : isReported ? 'drained' : 'unknown', ...counts };
 }
 
-/** Counts the resources that have no other eligible node or are held by local disks or devices. */
+/** Counts the resources that have no other eligible node or cannot migrate because of local disks or devices. */
 function countStuck(snapshot: ClusterSnapshot, name: string, remaining: readonly HaResource[]): number {
   const { round } = simulateDrain(snapshot, name);
   const localResources = new LocalResourceChecker(snapshot);

@@ -1,6 +1,8 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
+/** Predicts quorum after node failures, and recognizes the quorate side of a network partition. */
+
 /**
  * Calculates the votes that remain after nodes fail. The required votes do not change, because corosync does not
  * lower them when nodes leave. The result is unknown if a vote count was not reported or a node is not in the

@@ -22,7 +22,7 @@ const cephChangeSchema = z.strictObject({
     .optional(),
 });
 
-/** The admin route that changes a cluster's Ceph. Omitted fields keep their values. */
+/** The admin route that changes a cluster's Ceph state. Omitted fields keep their values. */
 export const cephAdminRoutes: readonly AdminRoute[] = [
   post('/clusters/{name}/ceph', cephChangeSchema, (services, segments, change) =>
     runCommand(services, segments, () => {

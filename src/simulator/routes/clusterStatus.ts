@@ -6,7 +6,7 @@ import { get, type Route, reply } from './route.ts';
 
 const audit = ['/', 'Sys.Audit'] as const;
 
-/** `/version`, `/cluster/status` and `/cluster/config/…`. */
+/** Routes for the version and cluster membership: `/version`, `/cluster/status` and `/cluster/config/…`. */
 export const clusterStatusRoutes: readonly Route[] = [
   get('/version', null, ({ view }) => {
     const { name, repoid } = view.cluster.release;
@@ -58,7 +58,7 @@ function statusRows(view: ClusterView): Record<string, unknown>[] {
   return rows;
 }
 
-/** A section of the corosync configuration: every value is text. */
+/** Returns a node's section of the Corosync configuration, in which every value is a string. */
 function corosyncNode(node: {
   name: string;
   nodeId: number;

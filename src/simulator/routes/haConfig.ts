@@ -12,7 +12,7 @@ const groupsMigratedMessage = 'ha groups have been migrated to rules\n';
 
 type Row = Record<string, unknown>;
 
-/** `/cluster/ha/resources`, `/cluster/ha/groups` and `/cluster/ha/rules`. */
+/** Routes that read the HA configuration: `/cluster/ha/resources`, `/cluster/ha/groups` and `/cluster/ha/rules`. */
 export const haConfigRoutes: readonly Route[] = [
   get('/cluster/ha/resources', audit, ({ view, query, random }) => {
     const type = enumParameter(query, 'type', ['ct', 'vm']);

@@ -5,7 +5,7 @@ import { get, type Route, reply } from './route.ts';
 
 const audit = ['/', 'Sys.Audit'] as const;
 
-/** `/cluster/ha` and `/cluster/ha/status/…`. */
+/** Routes for the HA status: `/cluster/ha` and `/cluster/ha/status/…`. */
 export const haStatusRoutes: readonly Route[] = [
   get('/cluster/ha', audit, ({ view }) =>
     reply([

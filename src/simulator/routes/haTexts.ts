@@ -2,7 +2,7 @@ import type { ServiceRecord } from '../../ha/haRecords.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { HaResource, LrmStatus, ManagerStatus } from '../world/model.ts';
 
-/** The status texts of `/cluster/ha/status/current`, worded as Proxmox words them. */
+/** The status texts of `/cluster/ha/status/current`, in the format that Proxmox uses. */
 
 const futureToleranceSeconds = 2;
 

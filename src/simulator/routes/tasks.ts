@@ -17,7 +17,6 @@ const tasksPerNode = 25;
 /** Syslog priorities. */
 const [errorPriority, infoPriority] = [3, 6];
 
-/** Task lists, task states and task logs. */
 export const taskRoutes: readonly Route[] = [
   get('/cluster/tasks', null, (context) => {
     const { view } = context;
@@ -26,7 +25,7 @@ export const taskRoutes: readonly Route[] = [
       .flatMap((node) =>
         view.cluster.tasks
           .listByNode(node.name)
-          // Proxmox compares without the token's name here, so a token does not see even its own tasks.
+          // Proxmox strips the token name from the task's user, so a token needs Sys.Audit to see its own tasks.
           .filter(
             (task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'),
           )

@@ -11,7 +11,7 @@ import { scenarios } from './scenarios.ts';
 export interface ScenarioState {
   readonly id: ScenarioId;
   readonly cluster: string;
-  /** The progress messages so far, newest last. The key is part of the admin API. */
+  /** The progress messages so far, newest last. */
   readonly messages: readonly { readonly atMs: number; readonly text: string }[];
   /** Whether the scenario has finished or was stopped. */
   readonly isFinished: boolean;

@@ -38,7 +38,7 @@ export const backupFailure: Scenario = {
   },
 };
 
-/** Scenario: replication jobs fail, so their copies age. */
+/** Scenario: replication jobs fail, so the replicas become outdated. */
 export const replicationFailure: Scenario = {
   id: 'replication-failure',
   title: scenarioMessages.replicationFailureTitle(),

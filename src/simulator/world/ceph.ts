@@ -8,7 +8,7 @@ import type { SimStorage } from './storage.ts';
  * determine its state. This is deliberately independent of the product's prediction logic.
  */
 
-/** The layout of a cluster's Ceph. By default, it tolerates as many node failures as Corosync, up to two. */
+/** The layout of a Ceph cluster. By default, it tolerates as many node failures as Corosync, up to two. */
 export interface CephSpec {
   readonly nodes?: readonly string[];
   readonly monitors?: readonly string[];

@@ -13,7 +13,7 @@ export interface GeneratedFleetSize {
   readonly guests: number;
   /** How many of the guests are HA resources. */
   readonly ha: number;
-  /** Releases given to the clusters in turn. */
+  /** The releases to assign to the clusters, in round-robin order. */
   readonly releases: readonly ReleaseName[];
 }
 

@@ -31,7 +31,7 @@ export interface GuestSpec {
   readonly cloudInitUser?: string;
   /** The cloud-init user's public keys. */
   readonly sshKeys?: readonly string[];
-  /** VLAN tag of its network card. */
+  /** The VLAN tag of its NIC. */
   readonly vlan?: number;
   /** Whether the VM has a serial port, which a terminal console requires. */
   readonly serial?: boolean;

@@ -8,7 +8,7 @@ const hourMs = 60 * minuteMs;
 
 /** A running guest's resource usage. It is a pure function of time, so series and current values agree. */
 export interface GuestLoad {
-  /** Share of its cores, 0..1. */
+  /** CPU usage as a fraction of its cores. */
   readonly cpu: number;
   readonly memoryBytes: number;
   readonly netInBytesPerSecond: number;

@@ -111,7 +111,7 @@ export interface SimNode {
   readyAtMs: number;
   /** The node's last copy of the cluster file system; null while the node is in the main partition. */
   frozenStore: ClusterStore | null;
-  /** CPU share 0..1, refreshed with the node's statistics. */
+  /** CPU usage from 0 to 1, refreshed with the node's statistics. */
   cpu: number;
   usedMemoryBytes: number;
   usedRootBytes: number;

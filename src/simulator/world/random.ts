@@ -2,19 +2,19 @@
 export interface Random {
   /** Next number in [0, 1). */
   next(): number;
-  /** Whole number in [min, max], both included. */
+  /** An integer in [min, max], inclusive. */
   between(min: number, max: number): number;
   /** One element of a non-empty list. */
   pick<T>(items: readonly T[]): T;
   /** A new list with the same elements in random order. */
   shuffle<T>(items: readonly T[]): T[];
-  /** Lower case hexadecimal digits. */
+  /** Lowercase hexadecimal digits. */
   hex(digits: number): string;
   /** Returns an independent generator without advancing this one. */
   fork(label: string): Random;
 }
 
-/** Creates a generator from a whole number (mulberry32). */
+/** Creates a generator from an integer seed (mulberry32). */
 export function createRandom(seed: number): Random {
   let state = seed >>> 0;
   const next = (): number => {
@@ -52,7 +52,7 @@ export function createRandom(seed: number): Random {
   };
 }
 
-/** 32 bit hash of a text (FNV-1a). */
+/** Returns the 32-bit FNV-1a hash of a string. */
 export function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index += 1) {
@@ -61,7 +61,7 @@ export function hashText(text: string): number {
   return hash >>> 0;
 }
 
-/** A number in [0, 1) that depends on nothing but its arguments. */
+/** Hashes its arguments to a number in [0, 1). */
 function hashUnit(key: number, step: number): number {
   let mixed = (Math.imul(key, 0x9e3779b1) ^ Math.imul(step | 0, 0x85ebca6b)) >>> 0;
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x2c1b3c6d);

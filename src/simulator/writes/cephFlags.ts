@@ -8,7 +8,7 @@ const knownFlags = [
   ...['notieragent', 'noup', 'pause'],
 ];
 
-/** `PUT /cluster/ceph/flags/{flag}`, which the receiving node handles itself and without a task. */
+/** `PUT /cluster/ceph/flags/{flag}`: sets or clears an OSD flag. It runs on the receiving node, without a task. */
 export const cephFlagRoute: WriteRoute = {
   method: 'PUT',
   template: '/cluster/ceph/flags/{flag}',

@@ -22,7 +22,7 @@ const controlRules: Rules = { delete: configIdList, revert: configIdList, digest
 const qemuRules: Rules = { ...configRules.qemu, ...controlRules, force: flag, skiplock: flag };
 const privileges = [{ path: '/vms/{vmid}', privileges: configPrivileges, any: true }];
 
-/** `PUT …/config`, which is synchronous, and `POST …/config` for VMs, which starts a task. */
+/** Routes that change a guest's configuration. `PUT` is synchronous, and `POST` (VMs only) starts a task. */
 export const configRoutes: readonly WriteRoute[] = [
   {
     method: 'PUT',

@@ -41,7 +41,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
   lxc: { ...common, bwlimit: number(0), hostname: name },
 };
 
-/** `POST /nodes/{node}/qemu/{vmid}/clone` and the same for containers. */
+/** `POST /nodes/{node}/{qemu|lxc}/{vmid}/clone`: creates a full or linked clone of a guest. */
 export const cloneRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',

@@ -15,7 +15,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
   lxc: { purge: flag, 'destroy-unreferenced-disks': flag, force: flag },
 };
 
-/** `DELETE /nodes/{node}/qemu/{vmid}` and the same for containers. */
+/** `DELETE /nodes/{node}/{qemu|lxc}/{vmid}`: destroys a guest and its disks. */
 export const destroyRoutes = forBothGuestTypes((type) => [
   {
     method: 'DELETE',

@@ -15,7 +15,7 @@ const settings: Rules = {
 };
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
 
-/** `POST /cluster/ha/groups`, `PUT` and `DELETE /cluster/ha/groups/{group}` in Proxmox VE 8. */
+/** Routes that create, update and delete HA groups (`/cluster/ha/groups`) in Proxmox VE 8. */
 export const haGroupRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',

@@ -21,7 +21,7 @@ const settings: Rules = {
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
 const groupsMigratedMessage = "invalid parameter 'group': ha groups have been migrated to rules\n";
 
-/** `POST /cluster/ha/resources`; `PUT`, `DELETE`, `…/migrate` and `…/relocate` below `/cluster/ha/resources/{sid}`. */
+/** Routes that add, update, remove, migrate and relocate HA resources (`/cluster/ha/resources`). */
 export const haResourceRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',

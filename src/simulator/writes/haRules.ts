@@ -25,7 +25,7 @@ const allowedKeys: Readonly<Record<HaRule['type'], readonly string[]>> = {
   'resource-affinity': ['affinity', 'comment', 'disable', 'resources'],
 };
 
-/** `POST /cluster/ha/rules`, `PUT` and `DELETE /cluster/ha/rules/{rule}` in Proxmox VE 9. */
+/** Routes that create, update and delete HA rules (`/cluster/ha/rules`) in Proxmox VE 9. */
 export const haRuleRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',
@@ -123,7 +123,10 @@ function storeRule(
   store.rules.set(id, rule);
 }
 
-/** Proxmox trims a rule's comment and decodes it as UTF-8 a second time, which damages Latin-1 letters and fails for others. */
+/**
+ * Proxmox trims a rule's comment and decodes it as UTF-8 a second time. This corrupts non-ASCII Latin-1 characters, and
+ * fails for characters outside Latin-1.
+ */
 function storedComment(comment: string): string {
   if (/[\u0100-\uffff]/.test(comment))
     throw new PveError(500, 'Wide character at /usr/share/perl5/PVE/ParseUtils.pm line 67.\n');

@@ -13,7 +13,7 @@ import {
 
 const rules: Rules = { disk: text() };
 
-/** `POST …/template`: starts a task for VMs, and is synchronous for containers. */
+/** `POST …/template`: converts a guest to a template, in a task for VMs and synchronously for containers. */
 export const templateRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',

@@ -5,7 +5,7 @@ import type { WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/nodes/{node}', privileges: ['Sys.PowerMgmt'] }];
 
-/** `POST /nodes/{node}/status`, which reboots or shuts down a node, and `…/wakeonlan`, which any other node handles. */
+/** Routes that reboot, shut down and wake a node. Wake-on-LAN is handled by the node that receives the call. */
 export const nodePowerRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',

@@ -10,7 +10,7 @@ import { forBothGuestTypes, requirePrivileges, requireUnlocked, type WriteContex
 
 const size: Rule = text({ pattern: /^\+?\d+(?:\.\d+)?[KMGT]?$/ });
 
-/** `PUT /nodes/{node}/qemu/{vmid}/resize` and the same for containers. Disks can only grow. */
+/** `PUT /nodes/{node}/{qemu|lxc}/{vmid}/resize`: resizes a disk. Disks can only grow. */
 export const resizeRoutes = forBothGuestTypes((type) => [
   {
     method: 'PUT',

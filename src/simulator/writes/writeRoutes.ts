@@ -53,7 +53,7 @@ export const writeRoutes: readonly WriteRoute[] = [
 
 const writeRouteIndex = prepareRoutes(writeRoutes);
 
-/** Finds the write for a method and a path below `/api2/json`. */
+/** Finds the write route for a method and a path below `/api2/json`. */
 export function matchWrite(method: string, path: string): RouteMatch<WriteRoute> | null {
   return findRoute(writeRouteIndex, method, path);
 }

@@ -20,7 +20,7 @@ import { ExpandedRows } from './expandedRows.ts';
 const silenceInput = 'silence';
 
 export interface AlarmListOptions {
-  /** Omits the headings and the column of objects, for a table that is only a part of its page. */
+  /** Omits the header row and the Object column, for a table that is embedded in another page. */
   readonly isCompact: boolean;
   /** Limits a collapsed row to two lines, so that the rest of the page fits on the screen. */
   readonly isBrief: boolean;

@@ -289,7 +289,7 @@ const stepLabels: Readonly<Record<Exclude<ApprovalRequest['state'], 'succeeded'>
   unknown: stateMessages.notReported,
 };
 
-/** Names the creator of the user's API key if that is a different user, because the creator could have used the key. */
+/** Formats a step with its user. If another user created the API key, that user is named too, as a possible actor. */
 function describeStepActor(step: string, actor: string | null, keyCreator: string | null): string {
   if (actor === null) return step;
   const user = actorName(actor);

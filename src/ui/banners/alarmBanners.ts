@@ -17,7 +17,7 @@ import { bannerMessages } from './bannerMessages.ts';
  * warnings, if none is critical), or the all-clear, with a link to the Alarms page.
  *
  * @param clusters one cluster, or all of them.
- * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
+ * @param recordId for the page of a node, guest or storage: limits the banner to alarms that affect it, and omits the
  * all-clear.
  * @param isFleetPage includes the servers that have not reported any cluster.
  * @param preferredAlarmKinds the alarms that concern the selected tab, which take precedence within their severity.
@@ -60,7 +60,7 @@ export function alarmBanners(
   ];
 }
 
-/** Returns the alarm line for a server's own alarms, such as a failed connection. */
+/** Returns the banner for a server's own alarms, such as a failed connection. */
 export function serverAlarmBanners(model: FleetModel, connectionId: string): Banner[] {
   const alarms = model.alarms
     .all()

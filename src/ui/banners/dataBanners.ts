@@ -139,7 +139,7 @@ export function droppedRows(cluster: Cluster): number {
   return sectionNames.reduce((sum, section) => sum + cluster.sections[section].droppedRows, 0);
 }
 
-/** Parts whose absence could be mistaken for an empty list or an idle cluster. */
+/** Kinds of data whose absence could be mistaken for an empty list or an idle cluster. */
 const essentialParts: ReadonlySet<MissingPrivilege['part']> = new Set([
   'guests',
   'load',

@@ -7,7 +7,7 @@ import { alarmBanners } from './alarmBanners.ts';
 import { emptyConnectionBanners } from './pageBanners.ts';
 
 /**
- * Returns the alarm line for a page with a cluster selector, such as Capacity or Timeline. It omits the
+ * Returns the alarm banner for a page with a cluster selector, such as Capacity or Timeline. It omits the
  * explanation, because alarms are not the subject of these pages.
  *
  * @param selected the id of the cluster, or {@link allClusters}.

@@ -14,7 +14,7 @@ import {
 import { groupMigrationBanners } from './groupMigrationBanners.ts';
 
 /**
- * Returns all banners for the top of a page: the alarm line, then notices about connections and incomplete data.
+ * Returns all banners for the top of a page: the alarm banner, then notices about connections and incomplete data.
  *
  * @param guestId the guest that the page shows; alarms of other guests are then omitted.
  * @param isFleetPage whether the page shows all clusters.

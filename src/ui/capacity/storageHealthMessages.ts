@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The tables of backup jobs and disks on the Capacity page. */
+/** Texts of the backup job and disk tables on the Capacity page. */
 export const storageHealthMessages = defineMessages('storageHealth', {
   backupJobs: 'Backup jobs',
   job: 'Job',

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The impact of a request to overwrite a guest with a backup. */
+/** Texts that describe the impact of a request to overwrite a guest with a backup. */
 export const restoreImpactMessages = defineMessages('restoreImpact', {
   target: 'The guest will be replaced with backup {backup}, created {time} ({age} ago).',
   targetUnknownAge: 'The guest will be replaced with backup {backup}.',

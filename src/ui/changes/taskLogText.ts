@@ -18,7 +18,7 @@ export interface TaskPickItem {
   readonly address: TaskReference;
 }
 
-/** Returns the address of a request's task; `null` if it has none. */
+/** Returns a reference to a request's task; `null` if it has none. */
 export function taskOfRequest(
   connectionId: string,
   { cluster, upid }: Pick<ApprovalRequest, 'cluster' | 'upid'>,

@@ -29,7 +29,7 @@ import { guestLink } from './recordLinks.ts';
 /** The maximum number of guests without a backup job to list by name. A link leads to the rest. */
 const maxNamedGuests = 5;
 
-/** Input names that open the Guests page with the preset of the same name. */
+/** Presets of the Guests page. A page input with the same name opens that page with the preset. */
 const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
 
 const unknown = withLabel(notReportedState(messages.backupProblemsUnknown()), commonMessages.unknown());
@@ -67,7 +67,7 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
       }
       return [
         ...overview,
-        // An empty table would show a count of 0.
+        // While the status is unknown, an empty table would wrongly report 0 problems.
         areBackupsKnown(model, view.entry)
           ? problemTable
           : section(

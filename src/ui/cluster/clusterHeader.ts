@@ -94,7 +94,7 @@ export function clusterHeader(
   };
 }
 
-/** Builds the head for a cluster that is not loaded, as after a window reload. */
+/** Builds the header for a cluster that is not loaded, as after a window reload. */
 export function missingClusterHeader(model: FleetModel, clusterId: string): PageHead {
   return {
     tab: commonMessages.cluster(),

@@ -226,7 +226,7 @@ function networkSettings(placed: PlacedGuest): CreationSetting[] {
   ];
 }
 
-/** A new container has its own login settings, and a cloned VM has those of cloud-init. */
+/** Returns the login settings of a new container, or the cloud-init settings of a cloned VM. */
 function loginSettings({ source, template, address, user, sshKey, password }: NewGuest): CreationSetting[] {
   const isContainer = source.type === 'ostemplate';
   if (!isContainer && template?.has_cloud_init !== true) return [];

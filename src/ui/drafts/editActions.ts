@@ -18,7 +18,7 @@ export const guestEdits = {
   disk: { command: 'proxbox.guest.resizeDisk', title: messages.diskTitle() },
 } as const satisfies Record<EditableSetting, { readonly command: string; readonly title: string }>;
 
-/** Returns the button that edits a setting of guests. Only tags can be edited for more than one. */
+/** Returns the button that edits a setting of guests. Only tags can be edited on several guests at once. */
 export function editButton(
   setting: EditableSetting,
   ids: readonly string[],

@@ -28,8 +28,8 @@ const noGuest = {
 };
 
 /**
- * Builds the state and the current usage for the guest page. Metrics from the details take precedence over the older ones from the
- * guest list.
+ * Builds the state and the current usage for the guest page. Metrics from the details take precedence over the older
+ * ones from the guest list.
  */
 export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] {
   const { model, guest, detail, entry, context } = input;

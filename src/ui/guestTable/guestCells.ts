@@ -17,7 +17,7 @@ import type { BackupSummary } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
-/** The cells of the guest table. */
+/** Builds the cells of the guest table. */
 
 /** A guest's CPU usage is highlighted at or above this ratio. */
 const highCpuRatio = 0.9;

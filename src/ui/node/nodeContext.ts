@@ -52,7 +52,7 @@ export function listContent<Row>(
   return [...partNotices(partResult), ...blocks];
 }
 
-/** Shows a state. A problem stays visible when the data is outdated, but a good state becomes "last known". */
+/** Shows a state. A problem stays visible when the data is outdated, but a healthy state becomes "last known". */
 export function stateLine(state: StateView, isOutdated: boolean): Line {
   return [{ state: isOutdated && toneRank[state.tone] <= toneRank.busy ? lastKnownState(state) : state }];
 }

@@ -9,6 +9,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, mutedText, type NodeContext, stateLine } from './nodeContext.ts';
 import { nodeNetworkMessages as messages } from './nodeTabMessages.ts';
 
+/** Builds the Network tab of the node page. */
+
 const typeLabels: ReadonlyMap<string | null, string> = new Map([
   ['eth', messages.device()],
   ['bridge', messages.bridge()],

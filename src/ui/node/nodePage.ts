@@ -39,6 +39,8 @@ import { offlineSummaryBlocks, summaryBlocks } from './nodeSummary.ts';
 import { alarmKindsByTab, type NodeTab, nodeTabs } from './nodeTabs.ts';
 import { versionBlocks } from './nodeVersions.ts';
 
+/** The node page: builds its header and tabs, and handles the user's input. */
+
 /** Opens the page of a node. Returns `null` if the ID is not a node's. */
 export function openNodePage(
   nodeId: string,

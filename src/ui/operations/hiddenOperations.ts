@@ -11,7 +11,10 @@ import { disabledTags } from './disabledOperations.ts';
 import { inapplicableReason } from './operationChecks.ts';
 import { placeholderGuest } from './placeholderGuest.ts';
 
-/** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
+/**
+ * Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but
+ * disabled.
+ */
 
 /** Returns the operations that do not apply to a guest. */
 export function hiddenGuestOperations(guest: Guest): OperationName[] {

@@ -2,7 +2,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 
-/** Works out from the run history which guests to move back to a node after a drain. */
+/** Determines from the run history which guests to move back to a node after a drain. */
 
 /** The last polled state of a cluster's guests. */
 export interface PolledGuests {

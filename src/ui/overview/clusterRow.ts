@@ -30,7 +30,7 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly isFullyChecked: boolean;
 }
 
-/** The input names of the links to the Guests page. Except for `all`, each is also the name of a filter preset. */
+/** Input names of the links to the Guests page. Each value except `guests` is also the name of a filter preset. */
 export const guestInputs = {
   all: 'guests',
   down: 'down',

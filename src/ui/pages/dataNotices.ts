@@ -35,7 +35,7 @@ export function requestErrorText(error: FleetError, server?: ModelConnection): s
   return joinSentences(summary, cause, nextStep);
 }
 
-/** States the time of data that could not be refreshed. Returns `null` if there is no such data. */
+/** Returns a sentence with the time at which stale data was loaded, or `null` if no data was ever loaded. */
 export function staleDataText(readAtMs: number | null): string | null {
   return readAtMs === null ? null : messages.staleData({ time: formatTime(readAtMs) });
 }

@@ -18,7 +18,7 @@ export interface BlockedCause {
 }
 
 /**
- * Returns the most fundamental cause of a bad result: quorum, then Ceph, then HA, then a single guest. Returns `null`
+ * Returns the root cause of a predicted problem: quorum, then Ceph, then HA, then a single guest. Returns `null`
  * if none of them applies.
  */
 export function blockedCause(

@@ -30,7 +30,7 @@ const failingFormats: Readonly<Record<FailingOutcome, OutcomeCount[1]>> = {
  * Summarizes a predicted node failure as its worst consequence and a row of tiles.
  *
  * @param areGuestsKnown false if guests are hidden or their HA status is unknown, so that more of them may stay down
- * @param cause is shown only with a bad result
+ * @param cause the root cause, which is shown only if the verdict's tone is `fail`
  */
 export function failureVerdict(
   prediction: WhatIf,

@@ -5,7 +5,7 @@ import { predictionPageMessages as messages } from './predictionPageMessages.ts'
 
 /** Builds the note about offline nodes that affect a prediction although the user did not select them. */
 
-/** Returns the parameters of a message that names some nodes. */
+/** Returns the `nodes` and `count` parameters for a message that lists nodes. */
 export function nodeListParams(names: readonly string[]): { nodes: string; count: number } {
   return { nodes: formatNameList(names.map(nameText), 3), count: names.length };
 }

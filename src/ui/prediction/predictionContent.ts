@@ -169,7 +169,7 @@ function isCurrent({ freshness }: PredictionContext): boolean {
   return freshness.tone === 'neutral' || freshness.tone === 'ok';
 }
 
-/** A good result that is based on stale data is not shown in green. */
+/** Replaces the green icon, because a result that is based on stale data must not look like an all-clear. */
 function withoutOkTone(tile: Tile): Tile {
   if (typeof tile.value === 'string') return tile;
   const stale = { icon: 'history', tone: 'unknown', label: messages.basedOnStaleData() } as const;

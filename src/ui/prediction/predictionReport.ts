@@ -41,7 +41,7 @@ export interface GuestOutcome {
 export interface PredictionReport {
   /** "pve3 fails in prod". */
   readonly subtitle: string;
-  /** The main result, the sentences that explain or qualify it, and the next step after a bad result. */
+  /** The main result, the sentences that explain or qualify it, and the next step if there is a problem. */
   readonly verdict: {
     readonly tone: Tone;
     readonly headline: string;

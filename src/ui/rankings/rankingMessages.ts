@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts of the lists of the most used guests, nodes and storages. */
+/** Texts for the lists of guests, nodes and storages with the highest usage. */
 export const rankingMessages = defineMessages('ranking', {
   guestCpu: 'Guests with the highest CPU usage',
   guestMemory: 'Guests with the highest memory usage',

@@ -12,7 +12,7 @@ import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 /** The name of the input that expands or collapses a node's row. */
 export const expandInput = 'expand';
 
-/** The cluster that a page is about. `clusterId` is `undefined` while the cluster is not loaded. */
+/** The cluster that a page shows. `clusterId` is `undefined` while the cluster is not loaded. */
 export interface PageScope {
   readonly model: FleetModel;
   readonly clusterId: string | undefined;

@@ -4,7 +4,7 @@ import { stepKey } from './rollingStates.ts';
 
 /** Detects when the user's rolling update ends or needs a manual step. */
 
-/** A moment at which a rolling update needs the attention of the user who started it. */
+/** An event that needs the attention of the user who started the rolling update. */
 export interface RollingEvent {
   readonly kind: 'manualStep' | 'ended';
   readonly snapshot: ChangesSnapshot;

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The preview and progress pages of a rolling update. */
+/** Texts of the preview and progress pages of a rolling update. */
 export const rollingPageMessages = defineMessages('rollingPage', {
   title: 'Rolling Update',
   startCommand: 'Start Rolling Update…',

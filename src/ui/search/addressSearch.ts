@@ -7,7 +7,7 @@ import { asFleetConnection } from '../asFleetConnection.ts';
 import { searchMessages } from './searchMessages.ts';
 import { parseQuery } from './searchTerms.ts';
 
-/** Finds guests by IP or MAC address, which only the servers know. */
+/** Finds guests by IP or MAC address. The fleet model has no addresses, so this queries the servers. */
 
 /** The delay after the last keystroke, and the interval between queries while servers are still scanning guests. */
 const debounceMs = 250;

@@ -24,7 +24,7 @@ import { silenceUiMessages as messages } from './silenceUiMessages.ts';
 /** What a silence applies to within its cluster. */
 export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' | 'kind'>>;
 
-/** An acknowledgement, a silence or a mark that the user can remove. */
+/** An acknowledgment, a silence or a mark that the user can remove. */
 export type SuppressionTarget =
   | { readonly type: 'local'; readonly alarm: Alarm }
   | { readonly type: 'acknowledgement'; readonly entry: ClusterEntry; readonly item: SharedAcknowledgement }
@@ -61,7 +61,7 @@ export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria): st
   return parts.length === 0 ? messages.allAlarms() : parts.join(', ');
 }
 
-/** Lists the acknowledgements, silences and marks of one cluster, or of all clusters and connections. */
+/** Lists the acknowledgments, silences and marks of one cluster, or of all clusters and connections. */
 export function suppressionRows(
   model: FleetModel,
   clusterId: string | null,
@@ -90,7 +90,7 @@ export function suppressionRows(
   return [...local, ...serverRows, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
 }
 
-/** Lists the acknowledgements of the alarms that a server has raised about itself. */
+/** Lists the acknowledgments of the alarms that a server has raised about itself. */
 function aggregatorRows(model: FleetModel, connection: ModelConnection): SuppressionRow[] {
   const alarms = connection.connection.store.alarmsOf(null)?.alarms ?? [];
   return alarms.flatMap(({ id: alarm, summary, acknowledgement }) =>

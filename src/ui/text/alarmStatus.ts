@@ -41,7 +41,7 @@ export function acknowledgedCountText(alarms: readonly Alarm[]): string | null {
   return count === 0 ? null : messages.acknowledgedCount({ count });
 }
 
-/** Formats a time with its date, because an acknowledgement can last for weeks: "21 Nov 12:03". */
+/** Formats a time with its date, because an acknowledgment can last for weeks: "21 Nov 12:03". */
 export function formatDayAndTime(epochMs: number): string {
   return `${formatDay(epochMs)} ${formatTime(epochMs)}`;
 }

@@ -6,7 +6,7 @@ import { isProblemTone, type StateLabel, stateView } from '../../domain/states/s
 import { cephStorageMessages as messages } from './cephStorageMessages.ts';
 import { hasLostQuorum } from './quorumLoss.ts';
 
-/** Adds the health of Ceph to the display state of a storage on it. */
+/** Adds Ceph's health to the display state of a Ceph-backed storage. */
 
 /** The label of a storage for each state of Ceph. A health check is labeled by its severity. */
 const labels = new Map<string, StateLabel>([
@@ -21,7 +21,7 @@ export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { c
   return code === cephStateMessages.blocked.code && hasLostQuorum(model, clusterId);
 }
 
-/** Adds the health of Ceph to the state of a storage on it, because Proxmox lists it as available regardless. */
+/** Adds Ceph's health to a storage's state, because Proxmox lists the storage as available even if Ceph is down. */
 export function withCephHealth(model: FleetModel, id: string, baseState: StateView): StateView {
   const entry = model.entryOf(id);
   const ceph = entry?.record.ceph;

@@ -13,7 +13,7 @@ import { withNodeProblems } from './nodeAlarmState.ts';
 import { hasLostQuorum, idleStateWithoutQuorum, outagesWithoutQuorum } from './quorumLoss.ts';
 import { quorumLossMessages } from './quorumLossMessages.ts';
 
-/** Combines a record's own state with the alarms that affect it into the state that views show. */
+/** Derives the state that views display from a record's own state and the alarms that affect it. */
 
 /*
  * The model derives a record's state from that record alone, and alarms are computed from those states. The displayed

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** States of an HA resource that is down with its node, before HA reports that. */
+/** States of an HA resource whose node is offline but which HA still reports as started. */
 export const downResourceMessages = defineMessages('downResource', {
   restartPending: 'Down, HA will restart it',
   restartPendingShort: 'Failover',

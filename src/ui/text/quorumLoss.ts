@@ -40,7 +40,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
   const outages = new Map<string, StateView>();
   const statesByNode = new Map<string, ReturnType<typeof outageStatesForNode>>();
   const isListCurrent = model.cluster(clusterId)?.sections.resources.state === 'read';
-  // The alarm names the guests that should be running.
+  // The quorum alarm lists the guests that should be running.
   for (const { id } of alarms.find(({ kind }) => kind === 'quorumLost')?.guests ?? []) {
     const guest = model.guest(id);
     // The resource may be listed without its guest.

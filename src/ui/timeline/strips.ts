@@ -196,7 +196,7 @@ export function stripText(label: string, segments: readonly StripSegment[], nowM
   return `${label}: ${parts.join(', ')}`;
 }
 
-/** Returns the spans in which the cluster was not polled, given the events of the subject `reading`, oldest first. */
+/** Returns the spans in which the cluster was not polled, given its polling events, oldest first. */
 export function gapSpans(events: readonly FleetEvent[], window: TimeSpan): TimeSpan[] {
   const spans: TimeSpan[] = [];
   let sinceMs: number | null = null;

@@ -18,6 +18,8 @@ import type { ListedRow, TreeMembers } from './treeMembers.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
+/** Renders the category and guest group rows of the Clusters tree. */
+
 /** Renders a category or a group of guests with a summary of its contents. Returns `undefined` if it no longer exists. */
 export function branchRow(
   model: FleetModel,

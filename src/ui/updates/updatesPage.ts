@@ -25,6 +25,8 @@ import {
   updateTiles,
 } from './updateTables.ts';
 
+/** The Updates page, which shows pending package updates and required reboots. */
+
 type Changes = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 
 const startInput = 'start';

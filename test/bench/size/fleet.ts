@@ -35,7 +35,7 @@ const serviceOptions =
 
 const usageHook = pathToFileURL(path.join(import.meta.dirname, 'usage.ts')).href;
 
-/** Starts a program with usage reporting. `watched` selects whether event loop stalls are reported too. */
+/** Starts a program with usage reporting. Event loop stalls are reported too, unless the options turn that off. */
 export async function startMeasured(
   file: string,
   args: readonly string[],
@@ -81,7 +81,10 @@ export function buildAggregator(): string {
   return 'bin/aggregator.cjs';
 }
 
-/** Starts the built aggregator for the clusters. Its configuration contains secrets and is deleted once it has been read. `BENCH_FROM_SOURCE` runs the sources instead, for readable profiles. */
+/**
+ * Starts the built aggregator for the clusters. Its configuration contains secrets and is deleted once it has been
+ * read. `BENCH_FROM_SOURCE` runs the sources instead, for readable profiles.
+ */
 export async function startServer(
   clusters: Simulator['clusters'],
   more: Partial<AggregatorConfigInput> = {},

@@ -132,13 +132,15 @@ function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline
   return { headline: withImpact(condition, impact), facts: [condition, withImpact('', impact)] };
 }
 
-/** The same for an alarm about the cluster as a whole, whose headline starts with the cluster's name. */
+/** Like `reportedAs`, for a cluster-wide alarm, whose headline starts with the cluster's name. */
 function clusterReportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
   const { headline, facts } = reportedAs(condition, impact);
   return { headline: withCluster('prod', headline), facts };
 }
 
-/** The same for an offline node, whose headline must come first and whose state must not repeat the impact. */
+/**
+ * Like `reportedAs`, for an offline node, whose headline must come first and whose state must not repeat the impact.
+ */
 function reportedAsOffline(node: string): Pick<Incident, 'headline' | 'facts'> {
   const detail = messagePattern(nodeStateMessages.unmanagedGuests, { count });
   const repeatedImpact = messagePattern(nodeStateMessages.offlineWithDetail, { state: '', detail });

@@ -7,7 +7,9 @@ import { toWireStep } from '../../../src/contract/operate/operateRoutes.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
 import type { Proxmox } from './proxmox.ts';
 
-/** The two people who have a key. */
+/** The acceptance suite's client for the aggregator. */
+
+/** The roles of the two API keys, for actions that need a second person's approval. */
 export type Person = 'requester' | 'approver';
 
 export interface Reply {

@@ -4,6 +4,8 @@ import type { ClusterLayout } from './preflight.ts';
 import type { Proxmox } from './proxmox.ts';
 import type { Settings } from './settings.ts';
 
+/** Removes what a run of the acceptance suite has created on a cluster. */
+
 /** Each run puts a tag with this prefix on its guests, and begins the names of its HA rules and groups with that tag. */
 export const runTagPrefix = 'proxbox-acceptance-';
 

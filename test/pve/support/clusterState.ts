@@ -1,5 +1,7 @@
 import type { Proxmox } from './proxmox.ts';
 
+/** Reads the state of the cluster under test directly from Proxmox. */
+
 export type GuestKind = 'qemu' | 'lxc';
 
 export interface ListedGuest {

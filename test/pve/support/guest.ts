@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { type GuestKind, guestPath, type HaService, haServices, listGuests } from './clusterState.ts';
 import type { Params, Proxmox } from './proxmox.ts';
 
+/** Inspects and prepares a guest of the acceptance suite, bypassing the aggregator. */
+
 export interface GuestState {
   readonly node: string;
   /** `running`, `stopped` or `paused`. */

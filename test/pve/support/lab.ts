@@ -9,6 +9,8 @@ import type { ClusterLayout } from './preflight.ts';
 import type { Params, Proxmox } from './proxmox.ts';
 import type { Settings } from './settings.ts';
 
+/** The shared fixture of the acceptance tests. */
+
 /** A bridge that no node has. */
 export const missingBridge = 'vmbr4093';
 
@@ -98,7 +100,7 @@ export class Lab implements CleanupTarget {
     return found;
   }
 
-  /** Destroys guests of this run. `undefined` stands for one that a failed set-up did not create. */
+  /** Destroys guests of this run. Skips `undefined` entries, which are guests that a failed setup did not create. */
   async destroy(...guests: readonly (Guest | undefined)[]): Promise<void> {
     await Promise.all(guests.map((guest) => guest && destroyGuest(this, guest, this.tag)));
   }

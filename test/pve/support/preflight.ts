@@ -2,6 +2,8 @@ import { haArmedState, listBackups, listGuests, listNodes, type NodeStatus } fro
 import type { Proxmox } from './proxmox.ts';
 import { RefusedError, type Settings } from './settings.ts';
 
+/** Safety checks that run before the acceptance suite changes a cluster. */
+
 /** What the tests need to know about the cluster. */
 export interface ClusterLayout {
   readonly version: string;

@@ -2,6 +2,8 @@ import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 
+/** The acceptance suite's client for the Proxmox API. */
+
 export type Params = Readonly<Record<string, string | number>>;
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 

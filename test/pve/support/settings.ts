@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 
+/** Reads the settings of the acceptance suite from environment variables. */
+
 /** The suite cannot start as configured. The message says what to change. */
 export class RefusedError extends Error {}
 

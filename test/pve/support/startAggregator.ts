@@ -14,6 +14,8 @@ import { permissions } from '../../../src/contract/intent/permissions.ts';
 import type { AggregatorAccess } from './aggregatorApi.ts';
 import type { Settings } from './settings.ts';
 
+/** Starts the aggregator that the acceptance suite tests. */
+
 interface Listening {
   readonly url: string;
   stop(): Promise<void>;

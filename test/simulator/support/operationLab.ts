@@ -6,6 +6,8 @@ import { shapeDifferences, shapeOf } from './shape.ts';
 import { testlab } from './testlab.ts';
 import { taskPath, WritingClient } from './writingClient.ts';
 
+/** Replays operations that were recorded on a real cluster against the simulator. */
+
 /** An operation recorded on a real cluster, with its response and the result of its task. */
 interface OperationRecording {
   readonly name: string;

@@ -1,4 +1,4 @@
-/** The columns of a run that is neither a drain nor continued after an interruption. */
+/** The empty column values of a run that is not a drain and cannot be resumed after an interruption. */
 export const notContinued = {
   key_id: null,
   at_once: null,

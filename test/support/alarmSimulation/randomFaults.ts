@@ -8,7 +8,9 @@ import { searchFleet } from '../../../src/ui/search/search.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { WatchedCluster } from './watchedCluster.ts';
 
-/** Runs random fault sequences against a simulated cluster, and compares what the product shows with the truth. */
+/**
+ * Runs random fault sequences against a simulated cluster, and compares what the product shows with the actual state.
+ */
 
 /** How long a guest may be down or unobservable before that must be shown: a minute, plus polling and Proxmox's lag. */
 const graceMs = 90_000;
@@ -47,7 +49,7 @@ const faults: readonly Fault[] = [
   ),
   onNode('migrate to', (cluster, node) => {
     const guest = cluster.random.pick([...cluster.truth.guests.values()]);
-    // Moving a stopped guest is a decision to leave it stopped.
+    // Skip stopped guests, because migrating one indicates that it is meant to stay stopped.
     if (isRunning(cluster, guest)) cluster.command((world, now) => world.migrateGuest(guest.vmid, node, now));
   }),
   (cluster) => {
@@ -111,7 +113,7 @@ function describeGuest({ engine: { model }, clusterId }: WatchedCluster, { vmid,
   return JSON.stringify({ vmid, status, reported, node, lock, haState });
 }
 
-/** Returns the surfaces that show the cluster as healthy. */
+/** Returns the views that show the cluster as healthy. */
 function greenSurfaces(cluster: WatchedCluster, tree: ReturnType<typeof createFleetTree>): string[] {
   const { clusterId, clock } = cluster;
   const { model } = cluster.engine;

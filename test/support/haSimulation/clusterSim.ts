@@ -10,6 +10,8 @@ import type { Scenario } from './scenario.ts';
 import { type CommandedCluster, executeCommand } from './simCommands.ts';
 import { SimulatedServices } from './simulatedServices.ts';
 
+/** Runs HA scenarios on a simulated cluster. */
+
 const loopSeconds = 20;
 const longestLoopSeconds = 60;
 const lastSecond = 10_000;

@@ -107,7 +107,7 @@ export class ClusterStores {
     delete this.staticStats[sid];
   }
 
-  /** @throws RoundFailure if the service is not on the source node. */
+  /** @throws RoundError if the service is not on the source node. */
   moveService(sid: string, from: string, to: string): void {
     if (this.service(sid)?.node !== from) throw new RoundError(`${sid} is not on ${from}`);
     this.changeService(sid, { node: to });

@@ -11,6 +11,8 @@ import {
 import type { Section } from '../../../src/ha/rules/sections.ts';
 import { serviceConfig } from './serviceConfig.ts';
 
+/** Parses the JSON scenarios of the HA simulation. */
+
 /** The initial hardware state of a node. */
 export interface NodeHardware {
   power: boolean;

@@ -3,6 +3,8 @@ import type { SimulatedCluster } from './daemonEnvironment.ts';
 import type { HostedNode } from './hostedNode.ts';
 import { serviceConfig } from './serviceConfig.ts';
 
+/** Executes the commands of an HA scenario, such as `power node1 off`. */
+
 /** The part of the simulation that commands use. */
 export interface CommandedCluster extends SimulatedCluster {
   readonly nodes: ReadonlyMap<string, HostedNode>;
@@ -28,7 +30,7 @@ const nodeCommands = new Set([
 /**
  * Executes one command of a scenario.
  *
- * @throws SimulationAbort for a command that cannot be executed.
+ * @throws SimulationAbortError for a command that cannot be executed.
  */
 export function executeCommand(sim: CommandedCluster, command: string, source: string): void {
   const words = command.trim().split(/\s+/);

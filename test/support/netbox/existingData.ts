@@ -4,6 +4,8 @@ import { partsOf, type Update, type UpdateOptions, update } from './netboxFleet.
 import type { Row } from './netboxRow.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
+/** Helpers for tests that sync into a NetBox that already contains data. */
+
 export const paths = {
   vms: '/virtualization/virtual-machines/',
   cards: '/virtualization/interfaces/',
@@ -18,7 +20,7 @@ export const paths = {
   customFields: '/extras/custom-fields/',
 } as const;
 
-/** A field as it is written: a relation's ID, a choice's value. */
+/** Converts a field to the form in which it is written: the ID of a relation, or the value of a choice. */
 export function plain(value: unknown): unknown {
   return (value as Row | null)?.value ?? (value as Row | null)?.id ?? value;
 }
@@ -28,7 +30,7 @@ export function on(card: unknown): Row {
   return { assigned_object_type: 'virtualization.vminterface', assigned_object_id: card };
 }
 
-/** The usual interface of a guest with other addresses. */
+/** Returns the default interface of a guest with the given addresses. */
 export function nicWith(vmid: number, ...addresses: string[]): GuestNic[] {
   return partsOf(vmid).nics.map((nic) => ({ ...nic, addresses }));
 }
@@ -51,7 +53,10 @@ export async function settle(
   return first;
 }
 
-/** Labels of the objects that a plan remarks on, without the cluster, which has no endpoint where NetBox has the plugin. */
+/**
+ * Returns the labels of the objects that have notes in a plan. Omits the cluster, which gets a note about its missing
+ * endpoint if the plugin is installed.
+ */
 export function remarkLabels({ notes }: Update['plan']): string[] {
   return notes.map(({ label }) => label).filter((label) => label !== 'prod');
 }
@@ -61,7 +66,7 @@ export async function rowOf(netbox: NetBoxUnderTest, path: string, id: unknown):
   return (await netbox.all(path)).find((row) => row.id === id);
 }
 
-/** Some fields of a row, as they are written. */
+/** Returns the given fields of a row, in the form in which they are written. */
 export async function valuesOf(
   netbox: NetBoxUnderTest,
   path: string,
@@ -72,13 +77,13 @@ export async function valuesOf(
   return names.map((name) => plain(row[name]));
 }
 
-/** Enters an object that has only a name and a slug, unless it exists. */
+/** Creates an object that has only a name and a slug, unless it exists. */
 export async function putNamed(netbox: NetBoxUnderTest, path: string, name: string): Promise<number> {
   const existing = (await netbox.all(path)).find((row) => row.name === name);
   return existing === undefined ? netbox.put(path, { name, slug: name.toLowerCase() }) : Number(existing.id);
 }
 
-/** Enters a server in a site. */
+/** Creates a device in a site. */
 export async function putDevice(
   netbox: NetBoxUnderTest,
   name: string,
@@ -105,7 +110,7 @@ export async function putCluster(netbox: NetBoxUnderTest, name: string, fields: 
   });
 }
 
-/** Several single-cluster fleets as one. */
+/** Merges several single-cluster fleets. */
 export function joined(...fleets: readonly FleetSource[]): FleetSource {
   const [first = assert.fail('no fleet')] = fleets;
   return {

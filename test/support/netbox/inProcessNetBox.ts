@@ -4,7 +4,7 @@ import { answerTo } from './netboxStandIn.ts';
 import { NetBoxTables } from './netboxTables.ts';
 import { accessThrough, type NetBoxUnderTest } from './netboxUnderTest.ts';
 
-/** The stand-in without sockets, for tests that run thousands of updates. */
+/** Creates a NetBox stand-in that is called without sockets, for tests that run thousands of syncs. */
 export function inProcessNetBox(): NetBoxUnderTest {
   const tables = new NetBoxTables('4.7');
   const call = async (method: string, target: string, sent: unknown = null): Promise<unknown> => {

@@ -5,9 +5,11 @@ import { pluginPath } from './netboxFields.ts';
 import { type FleetOfTest, fleetOf } from './netboxFleet.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
+/** Creates Proxmox endpoints and jobs of the NetBox plugin for tests. */
+
 export const endpointHost = 'pve1.example.net';
 
-/** Enters the cluster of {@link registeredFleet} into the plugin; returns the number of its endpoint. */
+/** Registers the cluster of {@link registeredFleet} with the plugin, and returns the endpoint ID. */
 export function registerEndpoint(netbox: NetBoxUnderTest, more: object = {}): Promise<number> {
   return netbox.put(`${pluginPath}/endpoints/proxmox/`, {
     name: 'prod',
@@ -21,7 +23,7 @@ export function registerEndpoint(netbox: NetBoxUnderTest, more: object = {}): Pr
   });
 }
 
-/** Enters simulated clusters into the plugin; returns the numbers of their endpoints. */
+/** Registers simulated clusters with the plugin, and returns their endpoint IDs. */
 export async function registerClusters(
   netbox: NetBoxUnderTest,
   clusters: readonly SimulatedCluster[],
@@ -47,7 +49,7 @@ export async function registerClusters(
   return ids;
 }
 
-/** A fleet whose cluster is at the address of that endpoint. */
+/** Builds a fleet whose cluster has the address that {@link registerEndpoint} uses. */
 export function registeredFleet(
   guests: NonNullable<FleetOfTest['guests']>,
   more: FleetOfTest = {},
@@ -59,7 +61,7 @@ export function registeredFleet(
   return fleetOf({ cluster: { endpoints }, guests, ...more });
 }
 
-/** Has the stand-in list a job of the plugin: a running _Full Update_ of all endpoints, unless told otherwise. */
+/** Adds a plugin job to the stand-in. By default, it is a running Full Update of all endpoints. */
 export function listJob({ standIn }: NetBoxUnderTest, parameters: object = {}, status = 'running'): void {
   if (standIn === null) throw new Error('a real NetBox lists its own jobs');
   const params = {

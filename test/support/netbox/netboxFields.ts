@@ -1,6 +1,6 @@
 /**
- * What NetBox's OpenAPI schema (4.7.3) says of the fields that are written or compared. A test holds this against the schema
- * where that is at hand.
+ * The constraints of a field that the sync writes or compares, from NetBox's OpenAPI schema (4.7.3). A test checks them
+ * against that schema if it is available.
  */
 export interface FieldFacts {
   readonly type: 'text' | 'number' | 'boolean' | 'choice' | 'relation' | 'tags' | 'list' | 'json';
@@ -8,9 +8,9 @@ export interface FieldFacts {
   readonly maxLength?: number;
   readonly maximum?: number;
   readonly choices?: readonly string[];
-  /** Route of what a relation leads to. */
+  /** The API path of the related object type. */
   readonly to?: string;
-  /** Whether what it leads to cannot be deleted. */
+  /** Whether the relation prevents the related object from being deleted. */
   readonly protects?: boolean;
 }
 
@@ -32,10 +32,10 @@ const vrf = relation('/ipam/vrfs/');
 const inVlan = { mode: choice('access', 'tagged', 'tagged-all'), untagged_vlan: relation('/ipam/vlans/') };
 const named = { name: text(100, true), slug: text(100, true), ...described };
 
-/** Where the plugin keeps its records. */
+/** The base path of the plugin's API. */
 export const pluginPath = '/plugins/proxbox';
 
-/** Has one row, which is neither made nor deleted. */
+/** The plugin's settings, a single row that cannot be created or deleted. */
 export const settingsPath = `${pluginPath}/settings/`;
 export const usualSettings = {
   node_device_name_template: '{node}',
@@ -226,7 +226,7 @@ export const emptyRoutes: readonly string[] = [
   '/vpn/l2vpn-terminations/',
 ];
 
-/** Records of the plugin netbox-proxbox, which a plain NetBox has not. */
+/** Returns the object types that the netbox-proxbox plugin adds to NetBox. */
 function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
   const vm = relation('/virtualization/virtual-machines/', true);
   const endpoint = relation('/plugins/proxbox/endpoints/proxmox/', true);

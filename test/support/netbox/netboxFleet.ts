@@ -13,16 +13,18 @@ import type { FleetSource, GuestParts } from '../../../src/netbox/source.ts';
 import { buildCluster, buildGuest, buildNode, type ClusterOverrides } from '../fleetBuilders.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
+/** Builds fleets for NetBox tests and syncs them into a NetBox. */
+
 export interface FleetOfTest {
-  /** What the configuration calls the cluster. Default: prod. */
+  /** The cluster's name in the configuration. Default: prod. */
   readonly key?: string;
   readonly cluster?: ClusterOverrides;
   readonly nodes?: readonly Partial<ClusterNode>[];
-  /** Record and parts of each guest, by VMID. */
+  /** Overrides for the record and the details of each guest, by VMID. */
   readonly guests?: Readonly<Record<number, Partial<Guest> & { readonly parts?: Partial<GuestParts> }>>;
 }
 
-/** One cluster that Proxmox calls prod, with the node pve1 and the given guests, each with a disk and a card. */
+/** Builds a fleet with the cluster prod, the node pve1 and the given guests, each with one disk and one NIC. */
 export function fleetOf(fleet: FleetOfTest = {}): FleetSource {
   const { key = 'prod' } = fleet;
   const guests = Object.entries(fleet.guests ?? {}).map(([vmid, { parts: _parts, ...over }]) =>
@@ -90,16 +92,16 @@ export interface UpdateOptions {
   readonly adopt?: readonly string[];
   readonly overwrite?: Partial<OverwriteFlags>;
   readonly sites?: Readonly<Record<string, string>>;
-  /** Further keys of the configuration. */
+  /** Additional configuration options. */
   readonly config?: Partial<
     Pick<NetBoxConfig, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>
   >;
-  /** Answers for single guests, as `--adopt NAME=ID` gives them. */
+  /** Mappings for individual guests, as given by `--adopt NAME=ID`. */
   readonly answers?: NetBoxConfig['mappings'];
-  /** Sweeps the guests that are gone in place of writing the difference. */
+  /** Marks or deletes the VMs of removed guests instead of writing the planned changes. */
   readonly sweep?: 'mark' | 'delete';
   readonly isDryRun?: boolean;
-  /** Keys of the guests that have changed, where that is known. */
+  /** The keys of the changed guests, if they are known. */
   readonly changed?: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import pg from 'pg';
 
-/** Runs a statement for each of NetBox's tables, whose name stands for `%1$I`. */
+/** Returns SQL that runs a statement for each of NetBox's tables. `%1$I` is replaced with the table name. */
 const forEachTable = (statement: string): string => `
   do $$ declare name text; begin
     for name in select tablename from pg_tables where schemaname = 'public' loop
@@ -9,8 +9,8 @@ const forEachTable = (statement: string): string => `
   end $$;`;
 
 /**
- * Empties a NetBox through its database, which takes a moment where its API takes many seconds. The first time it is emptied by
- * `empty`, and the tables are copied; later they are put back. Numbers go on counting.
+ * Empties a NetBox through its database, which is much faster than its API. The first call runs `empty` and copies the
+ * tables. Later calls restore those copies. ID sequences are not reset.
  *
  * @param database connection string of a superuser
  */

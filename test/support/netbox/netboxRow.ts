@@ -1,6 +1,6 @@
 export type Row = Record<string, unknown>;
 
-/** A refusal in the form of an answer. */
+/** An error response of the NetBox stand-in. */
 export class Refusal extends Error {
   readonly status: number;
   readonly body: unknown;
@@ -12,7 +12,7 @@ export class Refusal extends Error {
   }
 }
 
-/** What rules may look at. */
+/** The read-only view of the tables that validation rules use. */
 export interface TableView {
   readonly release: string;
   /** NetBox's setting `ENFORCE_GLOBAL_UNIQUE`. */

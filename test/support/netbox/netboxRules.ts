@@ -1,13 +1,16 @@
 import { Refusal, type Row, type TableView } from './netboxRow.ts';
 
-/** Rules between objects that NetBox was seen to hold, in its words. `null` when a row keeps them. */
+/**
+ * Validates a row against the cross-object constraints that were observed in a real NetBox. Returns the field errors,
+ * or `null` if the row is valid.
+ */
 export function checkRules(path: string, row: Row, before: Row | null, tables: TableView): Row | null {
   const others = tables.all(path).filter((other) => other.id !== row.id);
   const isTwice = (...fields: string[]): boolean =>
     others.some((other) => fields.every((field) => same(other[field], row[field])));
   switch (path) {
     case '/virtualization/clusters/':
-      // Not looked at before it is saved: the database refuses it.
+      // NetBox does not validate this before saving, so the database rejects it.
       if (row.scope_id !== null && isTwice('name', 'scope_id'))
         throw new Refusal(500, {
           error: 'duplicate key value violates unique constraint "virtualization_cluster_unique__site_name"',
@@ -108,7 +111,10 @@ function machineRules(row: Row, tables: TableView): Row | null {
     : null;
 }
 
-/** The address of an interface inside a guest is on the card which that stands for, else on any of the machine. */
+/**
+ * A guest interface's address must be assigned to the linked VM interface or, if there is none, to any interface of the
+ * VM.
+ */
 function linkRules(link: Row, tables: TableView): Row | null {
   const inside = tables.get('/plugins/proxbox/guest-vm-interfaces/', link.guest_interface);
   const address = tables.get('/ipam/ip-addresses/', link.ip_address);

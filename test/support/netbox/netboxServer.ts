@@ -17,7 +17,9 @@ import { findPostgres } from '../../../scripts/lib/postgres.mjs';
 import { type OwnedProcess, startOwned, waitUntil } from '../../../scripts/lib/processes.ts';
 import { startPostgres } from '../postgresServer.ts';
 
-/** The database of an empty NetBox. It is kept, because the migrations take at least ten minutes. */
+/** Starts a real NetBox with its own PostgreSQL and Redis for tests. */
+
+/** A dump of an empty NetBox database. It is cached, because the migrations take at least ten minutes. */
 const ownDump = path.join(netboxDir, 'tables.dump');
 /** The same dump in a folder next to the project. */
 const sharedDump = path.join(

@@ -11,14 +11,16 @@ import {
 import { Refusal, type Row } from './netboxRow.ts';
 import { NetBoxTables } from './netboxTables.ts';
 
+/** A fake NetBox server for tests. */
+
 export interface StandInOptions {
-  /** Release whose forms of answers are played. */
+  /** The NetBox release whose response formats are emulated. */
   readonly release?: '4.5' | '4.6' | '4.7';
   /** Whether the plugin netbox-proxbox is installed. */
   readonly hasPlugin?: boolean;
   /** Whether netbox-branching is installed. All branches share one set of objects here. */
   readonly hasBranches?: boolean;
-  /** False plays a proxy that leaves out the header `API-Version`. */
+  /** If `false`, emulates a proxy that strips the `API-Version` header. */
   readonly namesRelease?: boolean;
   readonly token?: string;
 }
@@ -28,13 +30,13 @@ export interface LoggedRequest {
   readonly path: string;
   readonly query: string;
   readonly body: unknown;
-  /** Schema of the branch that it is for. */
+  /** The schema ID of the branch that the request targets. */
   readonly branch: string | null;
   /** The same object for requests that came over one connection. */
   readonly connection: object;
 }
 
-/** What a test answers in NetBox's place; `null` lets the request through. */
+/** Returns a response to send instead of NetBox's, or `null` to let the request through. */
 export type Interference = (
   request: LoggedRequest,
 ) => { readonly status: number; readonly body: string; readonly headers?: Record<string, string> } | null;
@@ -44,14 +46,14 @@ export interface NetBoxStandIn {
   readonly token: string;
   readonly tables: NetBoxTables;
   readonly requests: LoggedRequest[];
-  /** Asked before every request. */
+  /** Called before every request is handled. */
   interfere: Interference;
   stop(): Promise<void>;
 }
 
 /**
- * As much of NetBox's REST API as an update uses, strict where NetBox is: whole lists or none, required fields, lengths,
- * choices, relations and the rules between objects. Filters that it does not know are ignored, as NetBox does.
+ * Starts a server with the part of NetBox's REST API that a sync uses. Like NetBox, it applies bulk writes atomically,
+ * validates required fields, lengths, choices, relations and cross-object constraints, and ignores unknown filters.
  */
 export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<NetBoxStandIn> {
   const release = options.release ?? '4.7';
@@ -119,7 +121,7 @@ function asSent({ status, body }: Answer, headers: Record<string, string>) {
   return { status, body: body === null ? '' : JSON.stringify(body), headers };
 }
 
-/** The stand-in's answer to an authorized request. */
+/** Returns the response to an authorized request. */
 export function answerTo(
   request: LoggedRequest,
   query: URLSearchParams,
@@ -142,7 +144,7 @@ export function answerTo(
     (request.path.includes('machine-types') && release === '4.5') ||
     (request.path.startsWith(pluginPath) && !hasPlugin);
   if (fields === undefined || isMissing) return { status: 404, body: null };
-  // Of what is written NetBox takes only the fields that the answer is to have.
+  // If the request has a `fields` parameter, NetBox ignores all other fields in the body.
   const isNamed = (name: string): boolean => query.get('fields')?.split(',').includes(name) ?? true;
   const written = (): Row[] =>
     (request.body as Row[]).map((row) =>
@@ -211,7 +213,7 @@ function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Rec
   };
 }
 
-/** Whether a row passes a filter; one that is not known lets every row pass. */
+/** Whether a row matches a filter. An unknown filter matches every row. */
 function passes(
   row: Row,
   name: string,

@@ -4,7 +4,7 @@ import { checkRules } from './netboxRules.ts';
 
 type FieldErrors = Record<string, unknown>;
 
-/** NetBox's names of types of objects, by route. */
+/** NetBox's object type names, by API path. */
 const objectTypes: Readonly<Record<string, string>> = {
   '/virtualization/clusters/': 'virtualization.cluster',
   '/virtualization/virtual-machines/': 'virtualization.virtualmachine',
@@ -15,17 +15,17 @@ const objectTypes: Readonly<Record<string, string>> = {
   '/ipam/ip-addresses/': 'ipam.ipaddress',
 };
 
-/** The objects of a NetBox, as they are written: relations and tags as numbers. */
+/** The in-memory database of the NetBox stand-in. Relations and tags are stored as IDs. */
 export class NetBoxTables implements TableView {
   readonly release: string;
-  /** By route, then by number. */
+  /** The rows by API path and ID. */
   readonly rows = new Map<string, Map<number, Row>>();
   /** Branches of netbox-branching. */
   readonly branches: Row[] = [];
   /** Background jobs, as NetBox lists them. */
   readonly jobs: Row[] = [];
   enforcesGlobalUnique = true;
-  /** Plays the constraint of a permission: lists contain only the rows that pass. */
+  /** Emulates a permission constraint: lists contain only the rows for which this returns `true`. */
   isVisible: (path: string, row: Row) => boolean = () => true;
   #lastId = 0;
 
@@ -42,12 +42,12 @@ export class NetBoxTables implements TableView {
     return this.rows.get(path)?.get(Number(id));
   }
 
-  /** Puts an object there as people would, and returns its number. */
+  /** Creates an object as a user would, and returns its ID. */
   put(path: string, fields: Row): number {
     return Number((this.create(path, [fields])[0] as Row).id);
   }
 
-  /** As a list answers them. */
+  /** Returns the visible rows in the format of a list response. */
   list(path: string): Row[] {
     return this.all(path)
       .filter((row) => this.isVisible(path, row))
@@ -85,7 +85,7 @@ export class NetBoxTables implements TableView {
       const changed = bodies.flatMap((body) => {
         const known = this.get(path, body.id);
         if (known === undefined) {
-          // Before 4.7 it is skipped without a word.
+          // Before 4.7, NetBox silently skips an unknown ID.
           if (this.release === '4.7') refused.push({ id: body.id, errors: { id: ['Object not found.'] } });
           return [];
         }
@@ -124,7 +124,7 @@ export class NetBoxTables implements TableView {
     }
   }
 
-  /** With what belongs to it; what only names it forgets it. */
+  /** Deletes an object and its dependents, and clears optional references to it. */
   #removeOne(path: string, id: number): void {
     this.rows.get(path)?.delete(id);
     const type = objectTypes[path];
@@ -144,7 +144,7 @@ export class NetBoxTables implements TableView {
       }
   }
 
-  /** A list is one transaction. */
+  /** Rolls the table back if the change throws, because a bulk write is one transaction. */
   #atOnce<T>(path: string, change: () => T): T {
     const table = this.rows.get(path) as Map<number, Row>;
     const before = new Map(table);
@@ -156,7 +156,7 @@ export class NetBoxTables implements TableView {
     }
   }
 
-  /** Takes what a body holds into a row, and the row into its table when it is in order. */
+  /** Applies a request body to a row, and stores the row if it is valid. */
   #write(path: string, row: Row, body: Row, isNew: boolean): FieldErrors {
     const errors: FieldErrors = {};
     const fields = netboxFields[path] ?? {};
@@ -332,7 +332,7 @@ export class NetBoxTables implements TableView {
   }
 }
 
-/** Without space around it, and a time in NetBox's own zone. */
+/** Trims a text and converts a UTC timestamp to NetBox's time zone, as NetBox does. */
 function asKept(text: string): string {
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(text)) return text.trim();
   return `${new Date(Date.parse(text) + 3_600_000).toISOString().slice(0, 19)}+01:00`;

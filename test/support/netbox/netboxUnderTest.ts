@@ -5,7 +5,7 @@ import { resetNetBox } from './netboxReset.ts';
 import type { Row } from './netboxRow.ts';
 import { type NetBoxStandIn, type StandInOptions, startNetBoxStandIn } from './netboxStandIn.ts';
 
-/** A NetBox that tests write to as people would: the stand-in, or a real one that holds nothing of worth. */
+/** A NetBox that tests can edit as a user would: the stand-in, or a disposable real instance. */
 export interface NetBoxUnderTest {
   readonly url: string;
   readonly token: string;
@@ -13,14 +13,14 @@ export interface NetBoxUnderTest {
   readonly standIn: NetBoxStandIn | null;
   /** Replaces the HTTP client. */
   readonly openClient?: (config: ResolvedNetBox) => NetBoxClient;
-  /** Makes an object; returns its number. */
+  /** Creates an object and returns its ID. */
   put(path: string, fields: Row): Promise<number>;
   change(path: string, id: number, fields: Row): Promise<void>;
   remove(path: string, id: number): Promise<void>;
   all(path: string): Promise<Row[]>;
-  /** Object of that name; fails when there is none, or more than one. */
+  /** Returns the object with this name. Fails unless there is exactly one. */
   named(path: string, name: string): Promise<Row>;
-  /** Removes every object of the kinds that are kept. */
+  /** Deletes all objects of the types that the tests use. */
   empty(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -28,11 +28,11 @@ export interface NetBoxUnderTest {
 interface RealAddress {
   readonly url: string;
   readonly token: string;
-  /** Connection string of its database, where tests may use that. */
+  /** The connection string of its database, if tests may access it directly. */
   readonly database?: string | undefined;
 }
 
-/** Address and token of a real NetBox, which tests empty: `PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"`. Its database may follow. */
+/** Returns the real NetBox from `PROXBOX_TEST_NETBOX="URL TOKEN [DATABASE]"`, or `null`. Tests delete its data. */
 export function realNetBox(): RealAddress | null {
   const [url, token, database] = (process.env.PROXBOX_TEST_NETBOX ?? '').split(/\s+/);
   return url && token ? { url, token, database } : null;
@@ -52,7 +52,7 @@ export function useRealNetBox(address: RealAddress): NetBoxUnderTest {
 
 type Place = readonly [name: string, start: () => Promise<NetBoxUnderTest>];
 
-/** Where behaviour is tried: on stand-ins for each release, and on the real one where there is one. */
+/** Returns the targets to test against: a stand-in for each release, and the real NetBox if one is configured. */
 export function places(): Place[] {
   return [
     ['a stand-in for NetBox 4.7', () => startStandIn()],
@@ -62,12 +62,15 @@ export function places(): Place[] {
   ];
 }
 
-/** The same with the plugin netbox-proxbox, which the real one must have. */
+/** Returns the targets that have the netbox-proxbox plugin. The real NetBox must have it installed. */
 export function placesWithPlugin(): Place[] {
   return [['a stand-in for NetBox 4.7', () => startStandIn({ hasPlugin: true })], ...realPlace()];
 }
 
-/** Defines a suite for the stand-in of the newest release, and for the real NetBox where there is one. Each test gets an empty one. */
+/**
+ * Defines a suite for the stand-in of the newest release, and for the real NetBox if one is configured. Each test
+ * starts with an empty NetBox.
+ */
 export function describeOnNetBox(
   title: string,
   define: (use: () => NetBoxUnderTest, isReal: boolean) => void,
@@ -105,7 +108,7 @@ function accessTo({ url, token }: { readonly url: string; readonly token: string
   return { url, token, ...accessThrough(call) };
 }
 
-/** What tests do in NetBox, through a function that sends one request. */
+/** Builds the test helpers on top of a function that sends one request. */
 export function accessThrough(call: (method: string, path: string, body?: unknown) => Promise<unknown>) {
   const all = async (path: string): Promise<Row[]> =>
     ((await call('GET', `${path}?limit=1000&ordering=id`)) as { results: Row[] }).results;

@@ -6,9 +6,11 @@ import { fleetOf, macOf, type UpdateOptions, update } from './netboxFleet.ts';
 import type { Row } from './netboxRow.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
+/** A randomized test of the NetBox sync against a model of Proxmox. */
+
 /** A guest in the model of Proxmox. */
 interface Guest {
-  /** Never reused; the UUID and MAC addresses follow from it. */
+  /** Never reused. The UUID and the MAC addresses are derived from it. */
   readonly serial: number;
   readonly kind: 'qemu' | 'lxc';
   cluster: string;
@@ -18,11 +20,11 @@ interface Guest {
   notes: string | null;
   tags: string[];
   diskGib: number[];
-  /** Addresses of each interface; `null` while the agent is silent. */
+  /** The addresses of each interface, or `null` while the guest agent is not responding. */
   nics: (string[] | null)[];
   /** ID of its VM in NetBox, once there is one. */
   vm: number | null;
-  /** True while its VM is only a manual entry, which nothing but its name and cluster identifies. */
+  /** Whether its VM was created manually and can be identified only by its name and cluster. */
   awaitsAdoption: boolean;
 }
 
@@ -32,7 +34,7 @@ interface Entry {
   readonly id: number;
   readonly field: string;
   readonly value: unknown;
-  /** VM that NetBox deletes it with; `null` for what must outlive every VM. */
+  /** The VM whose deletion also deletes this value, or `null` if the value must outlive every VM. */
   readonly vm: number | null;
 }
 
@@ -44,7 +46,7 @@ const vmids = [100, 101, 102, 103];
  * lost, that every guest has kept one VM of its own, and that a second run writes nothing.
  */
 export class RandomHistory {
-  /** What happened, for the message of a failure. */
+  /** The steps so far, for failure messages. */
   readonly log: string[] = [];
   readonly counts = { syncs: 0, manualValues: 0, possibleMatches: 0, deletions: 0 };
   readonly #netbox: NetBoxUnderTest;
@@ -58,7 +60,7 @@ export class RandomHistory {
   constructor(netbox: NetBoxUnderTest, random: () => number) {
     this.#netbox = netbox;
     this.#random = random;
-    // With its overwrite flag on, a field is handed over, so users edit such fields only when the flags are off.
+    // The sync owns a field whose overwrite flag is on, so users edit such fields only when the flags are off.
     this.#options =
       random() < 0.5
         ? {}

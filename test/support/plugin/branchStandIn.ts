@@ -13,8 +13,8 @@ const objectTypes: Readonly<Record<string, string>> = {
 };
 
 /**
- * One branch of netbox-branching on the NetBox stand-in, with the plugin's apply job and VM intents, in the forms that a real NetBox
- * returns. Edits go straight into the stand-in's tables, and a deleted VM stays there until the merge.
+ * Emulates one netbox-branching branch on the NetBox stand-in, with the plugin's apply job and VM intents, in the
+ * formats of a real NetBox. Edits go straight into the stand-in's tables, and a deleted VM stays there until the merge.
  */
 export class BranchStandIn {
   readonly id = 7;
@@ -23,7 +23,7 @@ export class BranchStandIn {
   readonly applyJobs: Row[] = [];
   readonly intents: Row[] = [];
   readonly approvalRequests: Row[] = [];
-  /** Routes that answer 403; `'/'` stands for all. */
+  /** The paths that return 403. `'/'` matches all paths. */
   readonly forbidden = new Set<string>();
   readonly #standIn: NetBoxStandIn;
   #status = 'ready';

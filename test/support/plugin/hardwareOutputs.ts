@@ -1,4 +1,7 @@
-/** What the discovery commands print on a node with two physical interfaces, of which the second is a bond member without a link. */
+/**
+ * Returns the output of the discovery commands on a node with two physical interfaces. The second is a bond member
+ * without a link.
+ */
 export function hardwareOutputs(first: string, second: string, serial = '7XK4Q93'): Record<string, string> {
   const link = (index: number, name: string, rest: string): string =>
     `${index}: ${name}: <BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq state UP mode DEFAULT group default qlen 1000\\    ${rest}\n`;

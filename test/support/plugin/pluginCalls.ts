@@ -1,10 +1,13 @@
 /*
- * What NetBox's plugin sends, in the forms that it was recorded with, and how it reads what comes back: strictly, and with
- * no other word than "inconsistent" for whatever does not fit.
+ * Emulates the NetBox plugin as a client. Requests use recorded formats, and responses are validated as strictly as the
+ * plugin validates them.
  */
 import assert from 'node:assert/strict';
 
-/** A Proxmox endpoint as it is sent when its row in NetBox is saved, and with every card, badge and job after that. */
+/**
+ * Returns the Proxmox endpoint that the plugin sends when its row is saved in NetBox, and again for every status card,
+ * badge and job.
+ */
 export function pushedEndpoint(netboxId: number, url: string, token: string) {
   const { hostname, port } = new URL(url);
   const [, user = '', name = '', secret = ''] = /^(.+)!(.+)=(.+)$/.exec(token) ?? [];
@@ -34,7 +37,7 @@ export function pushedEndpoint(netboxId: number, url: string, token: string) {
   };
 }
 
-/** NetBox's own row as it is sent. */
+/** Returns the NetBox endpoint that the plugin sends. */
 export function pushedNetBox(url: string, token: string) {
   const { hostname, port } = new URL(url);
   const [, key = null, secret = token] = /^(nbt_[^.]+)\.(.+)$/.exec(token) ?? [];
@@ -50,7 +53,7 @@ export function pushedNetBox(url: string, token: string) {
   };
 }
 
-/** What every stage is asked with beside the endpoint; the flags are as NetBox has them from the start. */
+/** The query parameters of every stage other than the endpoint. The flags have the plugin's default values. */
 const stageQuery = {
   fetch_max_concurrency: '8',
   use_guest_agent_interface_name: 'true',
@@ -64,12 +67,12 @@ const stageQuery = {
   sync_mode_sdn: 'disabled',
 };
 
-/** How a stage ended for the plugin. */
+/** The result of a stage as the plugin interprets it. */
 export interface StageEnd {
   readonly status: number;
   readonly ok: boolean;
   readonly message: string;
-  /** What is sure to stand in the job's log: it takes the events `error`, and others only when they come slowly. */
+  /** The messages of `error` events. The job always logs these, but logs other events only if they arrive slowly. */
   readonly warnings: readonly string[];
 }
 
@@ -78,7 +81,7 @@ export interface PluginReply {
   readonly body: unknown;
 }
 
-/** An aggregator as the plugin sees it. */
+/** A client that calls an aggregator as the plugin does. */
 export class PluginCalls {
   readonly #url: string;
   key: string;
@@ -112,8 +115,8 @@ export class PluginCalls {
   }
 
   /**
-   * Runs a stage as a job does: events are an `event:` and one `data:` line, whatever else stands between them is lost, and the last
-   * `complete` alone decides.
+   * Runs a stage as a plugin job does. Only frames with an `event:` line and one `data:` line are parsed, and the last
+   * `complete` event determines the result.
    */
   async stage(path: string, query: Readonly<Record<string, string>> = {}): Promise<StageEnd> {
     const response = await this.openStage(path, query);

@@ -15,7 +15,7 @@ import path from 'node:path';
 import { freePort, startOwned, waitUntil } from '../../../scripts/lib/processes.ts';
 import { findSshd } from '../../../scripts/lib/sshd.mjs';
 
-/** OpenSSH's server on loopback, with one user whose commands a script answers. */
+/** An OpenSSH server on loopback with one user. A script returns predefined output for each command. */
 export interface SshServer {
   readonly port: number;
   readonly username: string;
@@ -25,7 +25,7 @@ export interface SshServer {
   readonly fingerprints: { readonly ed25519: string; readonly ecdsa: string; readonly unrelated: string };
   /** Sets what each command prints. Every other command fails. */
   answer(outputs: Readonly<Record<string, string>>): void;
-  /** Returns the commands that were run since the last {@link answer}. */
+  /** Returns the commands that were run since the outputs were last set. */
   commands(): string[];
   stop(): Promise<void>;
 }

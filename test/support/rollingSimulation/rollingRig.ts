@@ -25,6 +25,8 @@ import { KillSwitch } from '../../unit/aggregator/changes/killableProcess.ts';
 import { MemoryJournal, MemoryStore } from '../../unit/aggregator/changes/memoryStore.ts';
 import { WatchedCluster, type WatchedClusterOptions } from '../alarmSimulation/watchedCluster.ts';
 
+/** A test rig that runs rolling updates on a simulated cluster. */
+
 export interface RigOptions
   extends Pick<WatchedClusterOptions, 'seed' | 'release' | 'addressing' | 'permissions'> {
   /** The nodes are named `n1`, `n2` and so on. Default: 3. */

@@ -14,7 +14,7 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** Judges the writes of a rolling update by the simulator's true state. It shares no logic with the gates. */
+/** Checks the writes of a rolling update against the simulator's actual state. It shares no logic with the gates. */
 export class SafetyMonitor {
   /** Whether a fault has cut the power of a node, which moves and stops guests outside the run. */
   hasCrashedNode = false;

@@ -4,6 +4,8 @@ import { createFleetConnection } from '../../../src/client/fleetConnection.ts';
 import type { HttpClient } from '../../../src/client/httpClient.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 
+/** A fake proxbox-api server with sample responses, for client tests. */
+
 export const quorumRow = {
   cluster_name: 'lab',
   id: 'quorum',

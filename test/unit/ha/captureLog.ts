@@ -1,5 +1,7 @@
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 
+/** Converts recorded logs of the HA daemons to scenario events and commands. */
+
 /** The fields of a recorded frame that the replay needs. */
 export interface Frame {
   readonly log?: readonly string[];

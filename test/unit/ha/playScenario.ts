@@ -2,6 +2,8 @@ import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
 
+/** Helpers that run HA scenarios in tests. */
+
 /** Returns the hardware of `count` nodes, named from node1, all powered off. */
 export function hardwareOf(count: number, metrics: Readonly<Record<string, unknown>> = {}): object {
   const names = Array.from({ length: count }, (_, index) => `node${index + 1}`);

@@ -3,6 +3,8 @@ import type { HaRule } from '../../../src/contract/model/placement.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildLocalResources, buildNode, buildResource } from '../../support/fleetBuilders.ts';
 
+/** Builders for the cluster snapshots that HA tests use. */
+
 export const gib = 1024 ** 3;
 
 /** Builds an empty rule. */

@@ -23,6 +23,8 @@ import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyItem } from './applyItem.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
 
+/** Validates apply requests against their plan, and starts their runs. */
+
 export interface ApplyServiceOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;

@@ -139,7 +139,7 @@ export function approvalFingerprint(snapshot: GuestSnapshot): string {
   return JSON.stringify([...significantProperties(snapshot)].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Returns one row per key that differs between two recorded states. */
+/** Returns one entry per key that differs between two recorded states. */
 export function snapshotChanges(
   requested: GuestSnapshot,
   current: GuestSnapshot,

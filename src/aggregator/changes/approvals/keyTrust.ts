@@ -26,8 +26,8 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
 }
 
 /**
- * Returns why a key cannot file or approve a request under strict approvals, or `null` if it can. An administrator who creates
- * or rotates a key through the API sees its secret, and could be both the requester and the approver.
+ * Returns why a key cannot create or approve a request under strict approvals, or `null` if it can. An
+ * administrator who creates or rotates a key through the API sees its secret, and could be both requester and approver.
  */
 export function sharedKeyRejection(actor: IntentActor, settings: IntentSettings): ChangeRejectedError | null {
   if (settings.hasStrictApprovals !== true) return null;

@@ -49,7 +49,7 @@ export interface RequestTaskOptions {
  */
 const nodeTimeoutMs = 15 * 60_000;
 
-/** Runs the Proxmox task of one approved request, keeps the request's lease meanwhile, and stores the result. */
+/** Runs the Proxmox task of one approved request, renews the request's lease, and stores the result. */
 export class RequestTask {
   readonly #options: RequestTaskOptions;
   readonly #cluster: IntentCluster;

@@ -19,7 +19,7 @@ export function preservePendingTag(live: string, desired: string): string {
   return (parseTags(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
 }
 
-/** Replaces `add_tags` and `remove_tags` with the resulting list. Tags are matched without case, as Proxmox does by default. */
+/** Replaces `add_tags` and `remove_tags` with the resulting list. Matching ignores case, like Proxmox by default. */
 export function resolveTagEdits(diff: ParsedDiff, live: string): ParsedDiff {
   const { add_tags: added = [], remove_tags: removed = [], ...payload } = diff.payload;
   if (added.length + removed.length === 0 || payload.tags !== undefined) return { ...diff, payload };

@@ -6,7 +6,7 @@ import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
 import type { Progress, SentOperation } from './operation.ts';
 
-/** Follows HA while it carries out an operation. */
+/** Tracks HA's progress on an operation. */
 
 const transitionalStates: ReadonlySet<string | null> = new Set([
   'request_start',

@@ -77,7 +77,7 @@ export async function assessMigration(
 /**
  * Runs the placement check for a target, and adds the reported blockers that it did not find itself.
  *
- * @param changes overrides for the query, such as the resources that earlier steps of a plan have reserved.
+ * @param overrides query fields to replace, such as the resources that earlier steps of a plan have reserved.
  */
 export function findingsOf(
   { query, reportedFindings }: MigrationTarget,

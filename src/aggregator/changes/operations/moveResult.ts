@@ -30,7 +30,7 @@ export async function findMoveFailure(
 ): Promise<OperationFailure | null> {
   const { node, vmid } = guest;
   if (haState === null || node === null) return null;
-  // After a failed start, HA moves the guest on to another node.
+  // After a failed start, HA tries another node.
   const failedStart =
     node === target || isHaInTransition(haState)
       ? null

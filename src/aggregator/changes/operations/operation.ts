@@ -100,7 +100,7 @@ export interface Operation<Target extends Subject, Options> {
   isOverruled?(subject: Target, api: ClusterApi): Promise<boolean>;
   /** Whether the intended state is stable yet. `first` is the subject as it was when that state was first seen. */
   isSettled?(subject: Target, first: Target, options: Options): boolean;
-  /** Why the intended state will not be reached any more; `null` while it may be. */
+  /** Returns why the intended state can no longer be reached, or `null` if it still can. */
   findFailure?(
     subject: Target,
     options: Options,

@@ -5,6 +5,8 @@ import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
 
+/** Lists the storages that a user can choose as the target of an operation. */
+
 const noStorageMessages = {
   backup: guestStepMessages.noBackupStorage,
   images: guestStepMessages.noVmDiskStorage,

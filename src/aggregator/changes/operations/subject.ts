@@ -2,7 +2,7 @@ import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 
-/** The interfaces for the guest, node or HA object that an operation acts on (its subject). */
+/** Types for the subject of an operation: the guest, node or HA object that it acts on. */
 
 /** The guest, node or HA object that an operation acts on, with its current state. */
 export interface Subject {

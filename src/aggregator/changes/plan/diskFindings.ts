@@ -9,6 +9,8 @@ import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { fileFindings, type StorageBudget } from './storageFindings.ts';
 
+/** Plan checks for new disks. */
+
 export interface DiskContext {
   readonly probe: ClusterProbe;
   readonly facts: ClusterFacts;

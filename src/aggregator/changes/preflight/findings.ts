@@ -17,7 +17,7 @@ export function warning(code: string, message: string, field: string | null = nu
   return { code, verdict: 'warning', message, field };
 }
 
-/** Returns a finding that the plan page shows and that leaves the change permitted. */
+/** Returns an informational finding, which neither blocks the change nor counts as a warning. */
 export function note(code: string, message: string, field: string | null = null): PlanFinding {
   return { code, verdict: 'permitted', message, field };
 }

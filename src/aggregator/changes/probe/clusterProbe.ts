@@ -33,7 +33,7 @@ export interface GuestConfig {
   readonly digest: string | null;
 }
 
-/** A file of a storage, such as an ISO image. */
+/** A file on a storage, such as an ISO image. */
 export interface StorageFile {
   readonly volid: string;
   readonly sizeBytes: number | null;
@@ -164,7 +164,7 @@ export class ClusterProbe {
     return parsePermissions(await this.#memoize('rights', () => this.#getOptional('/access/permissions')));
   }
 
-  /** Returns the major version of Proxmox VE on the answering node; `null` when it cannot be read. */
+  /** Returns the major version of Proxmox VE on the node that responds; `null` when it cannot be read. */
   async majorVersion(): Promise<number | null> {
     const response = await this.#memoize('version', () => this.#getOptional('/version'));
     const major = Number.parseInt(versionResponse.safeParse(response).data?.version ?? '', 10);

@@ -3,6 +3,8 @@ import { type PveSnapshot, parseSnapshots } from '../../../pve/guestSnapshots.ts
 import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
+/** Reads a guest's Proxmox snapshots. */
+
 interface GuestLocation {
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';

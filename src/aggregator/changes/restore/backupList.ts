@@ -25,7 +25,7 @@ export function parseBackupName(volume: string): { kind: 'qemu' | 'lxc'; vmid: n
   return { kind: type === 'qemu' || type === 'vm' ? 'qemu' : 'lxc', vmid: Number(vmid) };
 }
 
-/** Returns the rows of a storage on the online nodes that can use it. */
+/** Returns a storage's entries for the online nodes on which it is available. */
 export function usableLocations({ nodes, storages }: ClusterFacts, name: string): StorageFacts[] {
   const online = new Set(nodes.flatMap((node) => (node.online === true ? [node.name] : [])));
   return storages.filter(({ storage, node, available }) => storage === name && available && online.has(node));

@@ -111,7 +111,7 @@ async function suggestVmid(
   return probe.nextVmid(vmidsWithBackups);
 }
 
-/** Prefers the storages that the backup names if the disks fit there, and otherwise the one with the most free space. */
+/** Prefers the backup's original storages if the disks fit there, and otherwise the one with the most free space. */
 function suggestStorage(
   backup: InspectedBackup,
   facts: ClusterFacts,

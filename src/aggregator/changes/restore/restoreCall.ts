@@ -10,7 +10,7 @@ import type { InspectedBackup } from './inspectBackup.ts';
 export interface RestoreTarget {
   readonly vmid: number;
   readonly node: string;
-  /** Storage for all disks; `null` for the storages that the backup names. */
+  /** Storage for all disks; `null` for the backup's original storages. */
   readonly storage: string | null;
 }
 

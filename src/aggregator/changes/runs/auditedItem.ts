@@ -30,7 +30,7 @@ export interface ItemAuditFields {
 /** Receives the UPID as soon as Proxmox returns it, and the progress afterward. */
 export type OnTask = (upid: string, progress: number | null) => Promise<void>;
 
-/** Returns an item as finished, with secrets removed from its message. */
+/** Returns a copy of the item with its final status and a redacted message. */
 export function finishItem(
   item: RunItemRecord,
   clock: Clock,

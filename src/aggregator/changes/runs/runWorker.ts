@@ -26,7 +26,10 @@ export interface RunControl {
   readonly assertOwnership: () => Promise<void>;
 }
 
-/** Executes one item and returns it finished. Rejects only with `RunOwnershipLostError`, `RunInterruptedError` or an internal error. */
+/**
+ * Executes one item and returns the finished item. Rejects only with `RunOwnershipLostError`, `RunInterruptedError` or
+ * an internal error.
+ */
 export type ItemExecutor = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
 
 /** How the items of one run are executed. */
@@ -52,7 +55,7 @@ export interface RunWorkerOptions {
   readonly onDidChangeRun: (uuid: string) => void;
 }
 
-/** How often a paused or waiting run checks whether it may continue, milliseconds. */
+/** How often a paused or waiting run checks whether it may continue. */
 const recheckMs = 1_000;
 
 /** Executes the items of one run that this process owns, and ends the run. */
@@ -89,7 +92,10 @@ export class RunWorker {
     };
   }
 
-  /** Resolves when the run has ended. Rejects with `RunOwnershipLostError` and `RunInterruptedError`, but only once no item is in progress here. */
+  /**
+   * Resolves when the run has ended. May reject with `RunOwnershipLostError` or `RunInterruptedError`, but only after
+   * the items in progress have stopped.
+   */
   async run(): Promise<void> {
     const lease = keepLeaseAlive(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {

@@ -30,7 +30,8 @@ export async function identifyCloneTask(
   for (const upid of upids)
     if ((await readLogLines(api, upid, maxLogLines)).some((line) => vmidPattern.test(line)))
       matchingTasks.push(upid);
-  // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
+  // Some storages do not log volume names. The VMID was free before the call, so if it is now being cloned and there
+  // is only one candidate task, that task is ours.
   const matches =
     matchingTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target))
       ? upids

@@ -8,7 +8,7 @@ import type { TaskQuery } from './listTasks.ts';
 
 /** The state of a call after it was sent. */
 export type Dispatch =
-  /** `upid` is `null` for a call that starts no task. `isAdopted`: the task was looked up, not named in the reply. */
+  /** `upid` is `null` for a call that starts no task. `isAdopted`: the task was found by a search. */
   | { readonly state: 'accepted'; readonly upid: string | null; readonly isAdopted: boolean }
   /** `isUnconfirmed`: the node's task list could not confirm that no task was started. */
   | { readonly state: 'refused'; readonly failure: HttpFailure; readonly isUnconfirmed?: boolean }
@@ -70,7 +70,7 @@ export interface TaskContext {
   readonly isCancelled?: () => Promise<boolean>;
   /** Records the call right before it is sent. Rejecting prevents the call. */
   readonly onSending?: (sent: SentCall) => Promise<void>;
-  /** Records the task as soon as it is known, and its progress afterwards. */
+  /** Records the task as soon as it is known, and its progress afterward. */
   readonly onTask: (upid: string, progress: number | null) => Promise<void>;
   /** Called before each wait, for example to renew a lease. */
   readonly onPoll?: () => Promise<void>;

@@ -5,6 +5,8 @@ import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
 import { describeProbeError, type EndpointProbe, probeEndpoint } from './probeEndpoint.ts';
 
+/** Checks a cluster's endpoints and privileges, for the `check` command. */
+
 type Verdict = Omit<CheckResult, 'subject'>;
 
 /**

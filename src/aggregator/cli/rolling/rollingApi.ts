@@ -20,7 +20,7 @@ interface CallOptions {
 }
 
 /**
- * Calls a route of rolling updates. Rejects with `ServerUnreachableError` if the aggregator is down or overloaded, and
+ * Calls a rolling update route. Rejects with `ServerUnreachableError` if the aggregator is down or overloaded, and
  * with another `CommandError` if it rejects the request.
  */
 export type RollingApi = <Reply extends z.ZodType>(

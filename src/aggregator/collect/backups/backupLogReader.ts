@@ -33,7 +33,7 @@ export class BackupLogReader {
     this.#clock = clock;
   }
 
-  /** Whether a log has failed so recently that it may be requested again soon. */
+  /** Whether a log request failed recently, so that a retry may be pending. */
   get isRetrying(): boolean {
     return this.#clock.monotonicMs() - this.#lastFailureMs < 2 * Math.max(...retryDelaysMs);
   }

@@ -16,7 +16,7 @@ import {
 
 /** Evaluates the state of one backup job for each of its guests. */
 
-/** What is known about the backup tasks of one node. */
+/** How current the backup task history of one node is. */
 export interface NodeTaskState {
   /** The time on the node's clock up to which its tasks are known. `null` if they have never been read. */
   readonly knownUntilMs: number | null;

@@ -138,7 +138,7 @@ function storageInError(status: string): string | null {
 }
 
 /**
- * Returns when the run after `lastMs` is due, and from when it counts as missed. After a manual run between two
+ * Returns when the run after `lastMs` is due, and when it counts as missed. After a manual run between two
  * scheduled ones, a full interval must pass before a run counts as missed. Returns `null` if the schedule never
  * triggers again.
  */

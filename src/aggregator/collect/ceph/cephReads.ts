@@ -132,7 +132,7 @@ export class CephReads {
   #recordFailure(name: CephPart, failure: CephFailure): void {
     const { kind } = failure;
     const hasValue = this.values[name] !== undefined;
-    // One lost connection says nothing about Ceph: the node may just have failed.
+    // Tolerate one lost connection, which may be a node failure rather than a Ceph failure.
     const isFailureTolerated = kind === 'connection' && hasValue && !this.#interrupted.has(name);
     this.#interrupted.add(name);
     if (!isFailureTolerated) this.failures[name] = failure;

@@ -10,7 +10,7 @@ import type { ApplyJob } from './branchChanges.ts';
 export interface PlannedDeletion {
   /** Name of the VM, under which the plugin's apply job lists its result. */
   readonly name: string;
-  /** Files the approval request. */
+  /** Creates the approval request. */
   readonly createRequest: (job: ApplyJob) => Promise<void>;
 }
 
@@ -42,7 +42,7 @@ const failedDeletionSchema = z.object({
 });
 
 /**
- * Files the approval requests for VMs that a merged branch deleted. netbox-proxbox 0.0.29 cannot do this itself: it
+ * Creates approval requests for VMs that a merged branch deleted. netbox-proxbox 0.0.29 cannot do this itself: it
  * looks for the VMID in a field that NetBox does not have, and fails without calling its backend. So after a plan with
  * deletions, this waits for the branch's apply job and takes over the deletions that failed in exactly that way.
  */

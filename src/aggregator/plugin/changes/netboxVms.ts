@@ -98,7 +98,7 @@ const deletionRequestSchema = z.object({
   metadata_snapshot: z.object({ custom_field_data: z.unknown() }).nullable().catch(null),
 });
 
-/** Reads the copy of a VM in a NetBox deletion request: the request with this ID, or else the guest's newest one. */
+/** Reads the VM data saved in a NetBox deletion request. A `null` ID selects the guest's newest request. */
 export async function readDeletedVm(
   client: NetBoxClient,
   { vmid, node }: { readonly vmid: number; readonly node: string },

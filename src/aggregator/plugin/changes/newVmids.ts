@@ -15,8 +15,8 @@ import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netbo
 const maxCandidates = 1_000;
 
 /**
- * Returns the lowest VMID that is free in Proxmox and adds it to `reserved`. A VMID that NetBox still records for a destroyed guest
- * is skipped, so that the old record is not linked to the new guest.
+ * Returns the lowest VMID that is free in Proxmox and adds it to `reserved`. A VMID that NetBox still records for a
+ * destroyed guest is skipped, so that the old record is not linked to the new guest.
  *
  * @param reserved VMIDs that other changes are about to use
  * @throws ChangeRejectedError, or the failure of a request
@@ -48,7 +48,7 @@ export interface CreatedGuest {
 
 const nodeSchema = z.object({ id: z.number(), name: z.string(), endpoint: relationId });
 
-/** Writes the VM's sync state, by which the sync, later branches and the plugin's buttons find the new guest. */
+/** Writes the VM's sync state, which the sync, later branches and the plugin's buttons use to find the new guest. */
 export async function linkCreatedGuest(
   { client, links }: { readonly client: NetBoxClient; readonly links: ClusterLinks },
   cluster: string,

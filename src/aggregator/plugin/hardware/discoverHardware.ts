@@ -23,8 +23,8 @@ const nodeTimeoutMs = 60_000;
 const maxConcurrentNodes = 4;
 
 /**
- * Reads the hardware of an endpoint's nodes over SSH and writes it to NetBox. Only nodes that have an SSH credential in the plugin
- * are contacted. Every failure becomes a warning and affects only its node.
+ * Reads the hardware of an endpoint's nodes over SSH and writes it to NetBox. Only nodes that have an SSH credential
+ * in the plugin are contacted. Every failure becomes a warning and affects only its node.
  */
 export async function discoverHardware(options: DiscoveryOptions): Promise<StageResult> {
   const result = {

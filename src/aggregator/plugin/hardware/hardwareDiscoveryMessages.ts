@@ -1,6 +1,6 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** Warnings of hardware discovery. Those in lower case are the reason in `failed` or `sshFailed`. */
+/** Hardware discovery warnings. Lowercase messages fill the `{reason}` placeholder of `failed` or `sshFailed`. */
 export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
   skipped: 'Hardware discovery skipped {nodes}. Each node needs a device and an SSH credential in NetBox.',
   failed: 'Hardware discovery failed on {node}: {reason}.',

@@ -85,7 +85,7 @@ export interface NodeRecord {
   })[];
 }
 
-/** Reads the nodes of a Proxmox endpoint that have a device and an SSH credential, and names the others. */
+/** Reads the nodes of a Proxmox endpoint that have a device and an SSH credential, and lists the skipped ones. */
 export async function readNodeRecords(
   client: NetBoxClient,
   endpointId: number,

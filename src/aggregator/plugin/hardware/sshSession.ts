@@ -37,7 +37,7 @@ export class SshError extends Error {
 const connectTimeoutMs = 10_000;
 const maxOutputBytes = 1024 * 1024;
 
-/** A server has one host key per family and presents only the negotiated one, so each family is tried for the pinned key. */
+/** A server presents only the host key of the negotiated algorithm, so each family is tried to find the pinned key. */
 const hostKeyFamilies: readonly ServerHostKeyAlgorithm[][] = [
   ['ssh-ed25519'],
   ['ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521'],

@@ -21,8 +21,8 @@ export interface StageFleetOptions {
 const listTimeoutMs = 60_000;
 
 /**
- * Returns access to these clusters only. One whose guest list times out is skipped. If none is left, reading fails
- * with {@link ClusterUnavailableError}.
+ * Returns access to these clusters only. A cluster whose guest list times out is skipped. If all are skipped, reading
+ * fails with {@link ClusterUnavailableError}.
  */
 export function createStageFleet(keys: readonly string[], options: StageFleetOptions): SyncFleetAccess {
   const { collector, readers, clock, onProgress } = options;

@@ -22,9 +22,8 @@ export interface JobScope {
 
 export interface StageRequest {
   /**
-   * The job's scope, if the caller knows it. With `null`, each stage writes only its own objects.
-   * If omitted, the scope is looked up in
-   * NetBox.
+   * The job's scope, if the caller knows it. With `null`, each stage writes only its own objects. If omitted, the scope
+   * is looked up in NetBox.
    */
   readonly scope?: JobScope | null;
   readonly stage: StageName;

@@ -255,7 +255,7 @@ export class StageRunner implements Disposable {
       : { ...result, failed: [...result.failed, missingReason(requiredKey, plan)] };
   }
 
-  /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
+  /** Runs hardware discovery if the plugin's settings enable it. The nodes' interfaces must be written first. */
   async #discoverHardware(
     { client, state, request }: StageContext,
     signal: AbortSignal,

@@ -6,7 +6,7 @@ import { withDependencies } from '../../../netbox/selection.ts';
 
 /**
  * A plan that is written in parts. Each part uses the IDs that earlier parts created. A field that refers to an
- * object in a later part is written with that part, as a VM's primary address is with its addresses.
+ * object in a later part is deferred until that part. For example, a VM's primary IP is set with its IP addresses.
  */
 export class StagedPlan {
   readonly #plan: NetBoxPlan;

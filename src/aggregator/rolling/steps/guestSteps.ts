@@ -13,7 +13,7 @@ import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
 
 /** The steps that move, stop and bring back the guests of a node. They use each guest's current location. */
 
-/** Checks the gates, and drops the previewed guests that are no longer running on the node. */
+/** Checks the preconditions, and drops the previewed guests that are no longer running on the node. */
 export const check: Step = async (context) => {
   const waitReason = await outageWaitReason(await readGateInput(context));
   if (waitReason !== null) return waitReason;

@@ -28,7 +28,7 @@ export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void
   yield Buffer.from('\n\n');
 }
 
-/** The number of records per `part` event, about 100 kB, so that neither side blocks on one. */
+/** The number of records per `part` event, about 100 kB, so that neither server nor client blocks for long. */
 const recordsPerPart = 200;
 
 /** The record lists in the order in which they are sent. The cluster record comes last. */

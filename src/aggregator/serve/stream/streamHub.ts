@@ -36,7 +36,7 @@ export const defaultStreamLimits: StreamLimits = {
 /** How long clients share one serialized snapshot. It is short because the snapshot includes the server time. */
 const snapshotCacheMs = 200;
 
-/** How long deltas are kept for a client that may resume after the last stream has closed. Serializing them is expensive. */
+/** How long deltas are still buffered after the last stream closes. It is limited because serializing is expensive. */
 const resumeWindowMs = 60_000;
 
 export interface StreamHubOptions {

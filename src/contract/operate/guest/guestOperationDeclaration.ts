@@ -53,7 +53,7 @@ export interface GuestOperationDeclaration<
   readonly progressTitle: string;
   readonly icon: string;
   readonly command: `proxbox.guest.${string}`;
-  /** Position in a guest's context menu or in one of its submenus; `null` for an operation that is offered only in a specific context. */
+  /** Position in a guest's context menu or one of its submenus. `null` if the operation is not in the menu. */
   readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
 
   readonly options: Declarations;

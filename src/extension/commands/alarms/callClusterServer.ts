@@ -39,7 +39,7 @@ export function toServerTime({ model }: Services, connectionId: string, localMs:
 }
 
 /**
- * Converts a note to the fields of a request. Empty fields are omitted, because older servers reject them.
+ * Converts a duration and a comment to request fields. Empty fields are omitted, because older servers reject them.
  *
  * @param startMs when the duration starts, on the local clock.
  */

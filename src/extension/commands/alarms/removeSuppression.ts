@@ -32,7 +32,7 @@ export async function manageSuppressions(services: Services, argument: unknown):
 }
 
 /**
- * Removes the mark of a node or a storage as intentionally off.
+ * Removes the "intentionally off" mark from a node or a storage.
  *
  * @param argument its row. Without one, the user selects the mark.
  */

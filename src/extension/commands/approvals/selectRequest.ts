@@ -112,7 +112,7 @@ export async function chooseRequestAddress(
   return (await showQuickPick(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
 }
 
-/** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
+/** Pages pass a request reference, view menus pass a row, and notifications pass a row ID. */
 function addressOf(argument: unknown): RequestAddress | null {
   const parsedAddress = addressSchema.safeParse(argument);
   if (parsedAddress.success) return parsedAddress.data;

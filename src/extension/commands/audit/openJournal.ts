@@ -4,7 +4,9 @@ import { journalUri } from '../../changes/journalDocument.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickServer } from '../pickServer.ts';
 
-/** Opens the latest entries of a server's audit journal as a read-only document, and reloads it if it is already open. */
+/**
+ * Opens the latest entries of a server's audit journal as a read-only document, and reloads it if it is already open.
+ */
 export async function openJournal(changes: ChangesFeature): Promise<void> {
   const server = await pickServer(await changes.load(), editorCommandMessages.selectJournalToOpen());
   if (server === undefined) return;

@@ -111,7 +111,9 @@ async function promptToTrust(
   return isTrusted ? withPins(setting, rejected) : null;
 }
 
-/** Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts. */
+/**
+ * Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts.
+ */
 async function promptToTrustAuthority(
   setting: ProxmoxSetting,
   { certificate }: RejectedCertificate,

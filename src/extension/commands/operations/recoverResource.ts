@@ -37,7 +37,7 @@ interface ResourceInError {
 const maxConcurrentRequests = 4;
 
 /**
- * Clears HA's error state. Shows what failed and the task's log, then disables each resource, waits, and starts it again.
+ * Clears the HA error state. Shows the failed task and its log, then disables each resource and starts it again.
  *
  * @param guestIds guests of one cluster. Those that are not in the error state are skipped.
  */

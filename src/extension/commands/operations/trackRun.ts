@@ -28,7 +28,7 @@ export interface RunRequest {
   /** The rest of the progress title, such as "VM 105 (db-01)". */
   readonly targetLabel: string;
   readonly isCancellable: boolean;
-  /** The `node` of the drain plan that the steps come from. */
+  /** The node that is being drained, if the steps come from a drain plan. */
   readonly drainNode?: string | null;
   /** Reports the result in a custom way. Resolves to `false` to show the default notification instead. */
   readonly report?: (run: IntentRun, summary: string) => Promise<boolean>;

@@ -8,7 +8,7 @@ import { sectionOfRule } from './configSections.ts';
 export interface MoveEffects {
   /** Resources on the target that must be kept apart from the moved one. They make the manager drop the request. */
   readonly blocking: readonly string[];
-  /** Resources that move along. */
+  /** Resources that are migrated together with the moved one. */
   readonly dependent: readonly string[];
 }
 

@@ -7,6 +7,8 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
+/** A fixture for tests of approval requests. */
+
 /** UPID of the task that destroys guest 105. */
 export const destroyUpid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
 export const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;

@@ -5,6 +5,8 @@ import type { Clock } from '../../../../src/base/clock.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../../src/pve/pveClient.ts';
 
+/** A fake Proxmox cluster for tests of the services that change guests. */
+
 /** One write that the fake cluster received. */
 export interface RecordedWrite {
   readonly method: string;

@@ -6,7 +6,7 @@ import { type FakeLayout, responsesOf } from '../../../support/fakeCeph.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, rowsOf } from '../collect/harness.ts';
 
-/** Turns a short description of a cluster into Proxmox responses, and asks for predictions and drain plans on them. */
+/** Builds Proxmox responses from a short cluster description, and computes snapshots and drain plans from them. */
 
 const gib = 2 ** 30;
 

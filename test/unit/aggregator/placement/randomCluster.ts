@@ -7,7 +7,7 @@ import {
   sidOf,
 } from './describedCluster.ts';
 
-/** Generates clusters, and judges them from the generated facts alone. */
+/** Generates random clusters, and derives the expected placement results from the generated data alone. */
 
 /** A guest together with the facts that its configuration was generated from. */
 export interface RandomGuest extends GuestDescription {

@@ -21,6 +21,8 @@ import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe
 import type { RawRow } from '../../../../src/pve/values.ts';
 import { toPartResult } from '../../../support/readings.ts';
 
+/** A fake fleet collector and cluster reader for tests of the HTTP routes. */
+
 export function fleetError(message: string, change: Partial<FleetError> = {}): FleetError {
   return {
     code: 'timeout',

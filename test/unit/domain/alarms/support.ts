@@ -10,6 +10,8 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { onlyConnection, openModel } from '../../ui/support.ts';
 
+/** A sample cluster and a fixture for alarm tests. */
+
 /** Three nodes with a database, a license server and two web servers under HA, and one build machine without HA. */
 export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };
 const nodeByVmid = { 101: 'pve1', 102: 'pve3', 103: 'pve3', 104: 'pve2', 105: 'pve3' };

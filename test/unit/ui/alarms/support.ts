@@ -5,6 +5,8 @@ import type { ContentBlock, PageController, PageServices } from '../../../../src
 import { lineText, pageText } from '../../../../src/ui/pages/pageText.ts';
 import type { ModelFixture } from '../support.ts';
 
+/** Helpers for tests of pages that consist of lists. */
+
 function flatten(blocks: readonly (Block | ContentBlock)[]): (Block | ContentBlock)[] {
   return blocks.flatMap((block) => (block.kind === 'section' ? flatten(block.blocks) : block));
 }

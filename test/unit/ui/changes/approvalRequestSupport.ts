@@ -5,6 +5,8 @@ import {
 import { type Me, meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 
+/** Builders for the approval requests that UI tests use. */
+
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 
 const allowedActions = { allowed: true, code: null, message: null };

@@ -13,6 +13,8 @@ import {
   FakeConnection,
 } from '../../../support/fleetBuilders.ts';
 
+/** A sample intent document, builders and a fake server for tests of plans and runs. */
+
 export const documentText = `version: 1
 cluster: prod
 guests:

@@ -1,6 +1,8 @@
 import type { NetBoxChange, NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 
+/** Builders for the NetBox reports and states that UI tests use. */
+
 /** Builds a change to the memory of VM 105. */
 export function changeOf(overrides: Partial<NetBoxChange> = {}): NetBoxChange {
   return {

@@ -1,10 +1,10 @@
 import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 
-/** Compares a guest's settings with those that a snapshot or backup will bring back. */
+/** Compares a guest's settings with those in a snapshot or backup. */
 
 /**
- * Configuration keys that a rollback or restore does not bring back, or that are internal to Proxmox. In a snapshot's
+ * Configuration keys that a rollback or restore does not apply, or that are internal to Proxmox. In a snapshot's
  * configuration, `description` describes the snapshot.
  */
 const ignoredKeys: ReadonlySet<string> = new Set([

@@ -6,6 +6,8 @@ import { parsePermissions } from '../../../../../src/pve/permissions.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBuilders.ts';
 
+/** A fixture for tests of the backup tracker. */
+
 export const hourMs = 3_600_000;
 
 export const saved = (vmid: number): string => `INFO: Finished Backup of VM ${vmid} (00:00:01)`;
