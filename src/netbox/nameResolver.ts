@@ -51,7 +51,7 @@ export class NameResolver {
       const limit = maxLength[desired.kind];
       const plainName = withSuffix(desired.label, 1, limit);
       const isNumbered = currentName.toLowerCase() !== plainName.toLowerCase();
-      const isFree = isNumbered && !this.#namesInScope(desired, actual).has(plainName.toLowerCase());
+      const isFree = isNumbered && !this.#namesInScope(desired).has(plainName.toLowerCase());
       const isCaseChanged = currentName !== previousName && isSameName(currentName, previousName);
       if (isCaseChanged || !isDerivedFrom(currentName, previousName, limit) || (isNameUnchanged && !isFree))
         return { name: currentName, reason: null };
@@ -64,11 +64,12 @@ export class NameResolver {
     requestedName: string,
     actual: ActualObject | null,
   ): ResolvedName {
-    const taken = this.#namesInScope(desired, actual);
+    const taken = this.#namesInScope(desired);
+    const ownName = actual === null ? null : textOf(actual, 'name').toLowerCase();
     const limit = maxLength[desired.kind];
     for (let number = 1; ; number += 1) {
       const name = withSuffix(requestedName, number, limit);
-      if (taken.has(name.toLowerCase())) continue;
+      if (name.toLowerCase() !== ownName && taken.has(name.toLowerCase())) continue;
       taken.add(name.toLowerCase());
       const reason =
         number > 1
@@ -81,7 +82,7 @@ export class NameResolver {
   }
 
   /** Returns the names in use: VM names within the cluster, device names within the site, or all cluster names. */
-  #namesInScope(desired: DesiredObject, actual: ActualObject | null): Set<string> {
+  #namesInScope(desired: DesiredObject): Set<string> {
     const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[desired.kind];
     const scope = field === undefined ? undefined : desired.fields[field]?.value;
     const id = isRef(scope) ? this.#matching.idOf(scope.ref) : (scope ?? null);
@@ -91,7 +92,7 @@ export class NameResolver {
     const names = new Set(
       this.#actual
         .all(desired.kind)
-        .filter((object) => object !== actual && (field === undefined || fieldOf(object, field) === id))
+        .filter((object) => field === undefined || fieldOf(object, field) === id)
         .map((object) => textOf(object, 'name').toLowerCase()),
     );
     this.#usedNames.set(`${desired.kind} ${key}`, names);

@@ -59,7 +59,7 @@ export class TimelineFeed {
   readonly #sinceMs: () => number;
   readonly #events = new Map<string, FeedEvent>();
   readonly #recordedFromMs = new Map<string, number>();
-  readonly #errors = new Map<string, FleetError>();
+  readonly #errors = new Map<Cursor, FleetError>();
   readonly #notices = new Map<string, string>();
   #running: Promise<void> | null = null;
 
@@ -97,7 +97,7 @@ export class TimelineFeed {
         .sort((a, b) => a.event.atMs - b.event.atMs),
       completeFromMs: complete,
       recordedFromMs: this.#recordedFromMs,
-      errors: this.#errors,
+      errors: new Map([...this.#errors].map(([{ source }, error]) => [source.connectionId, error])),
       notices: this.#notices,
       hasMore: this.#events.size < maxEvents && this.#cursors.some(({ next }) => next !== null),
       isLoading: this.#running !== null,
@@ -117,12 +117,11 @@ export class TimelineFeed {
   }
 
   async #readSafely(cursor: Cursor, read: (cursor: Cursor) => Promise<void>): Promise<void> {
-    const { connectionId } = cursor.source;
     try {
       await read(cursor);
-      this.#errors.delete(connectionId);
+      this.#errors.delete(cursor);
     } catch (error) {
-      this.#errors.set(connectionId, toFleetError(error));
+      this.#errors.set(cursor, toFleetError(error));
     }
   }
 
