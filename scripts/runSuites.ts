@@ -57,13 +57,13 @@ async function finishSetUp(): Promise<boolean> {
   return (await setUp.exited) === 0;
 }
 
-const netBoxTablesDeadlineMs = 75 * 60_000;
+const netBoxTablesTimeoutMs = 75 * 60_000;
 
 /** NetBox's migrations take up to half an hour, so they run in the background. Its suite repeats them after a failure. */
 async function createNetBoxTables(): Promise<void> {
   if (interruption.signal.aborted) return;
   const program = startOwned(process.execPath, [path.join(rootDir, 'test', 'netbox', 'createTables.ts')]);
-  const deadline = AbortSignal.any([interruption.signal, AbortSignal.timeout(netBoxTablesDeadlineMs)]);
+  const deadline = AbortSignal.any([interruption.signal, AbortSignal.timeout(netBoxTablesTimeoutMs)]);
   deadline.addEventListener('abort', () => void program.stop());
   await program.exited;
 }
@@ -76,14 +76,14 @@ function shorten(report: string): string {
 }
 
 /** Some oversubscription keeps the cores busy while tests wait. Much more would slow them enough to cause timeouts. */
-const overbookingFactor = 1.5;
-const budget = new CpuBudget(availableParallelism() * overbookingFactor);
+const oversubscriptionFactor = 1.5;
+const budget = new CpuBudget(availableParallelism() * oversubscriptionFactor);
 
 /** Runs a suite as soon as its components and enough cores are available. */
 async function runWhenReady(name: string): Promise<void> {
   const print = (text: string): void => {
-    const isNamed = names.length === 1 || text.startsWith(name);
-    process.stdout.write(`${isNamed ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
+    const hasPrefix = names.length === 1 || text.startsWith(name);
+    process.stdout.write(`${hasPrefix ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
   };
   // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
   const isSetUp = suitesDuringSetUp.includes(name) || (await finishedSetUp);
@@ -99,7 +99,7 @@ async function runWhenReady(name: string): Promise<void> {
       budget,
       isQuick,
       mochaArgs,
-      listsTests: names.length === 1,
+      isVerbose: names.length === 1,
       print,
       onFailure: (report) => failures.push(`${name}:${shorten(report)}`),
       signal: interruption.signal,

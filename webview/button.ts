@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { ActionButton } from '../src/contract/panels.ts';
+import type { ActionButton } from '../src/contract/pageElements.ts';
 import { sendAction } from './host.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
@@ -18,11 +18,11 @@ export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[
 
 /** Renders a button, followed by the reason if it is disabled. */
 function renderButton(
-  { label, disabledReason = null, isPrimary, isDestructive: isDanger, isExpanded, action }: ActionButton,
+  { label, disabledReason = null, isPrimary, isDestructive, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
-  const isHighlighted = (isPrimary === true || isDanger === true) && disabledReason === null;
-  return html`<span class="action" title=${disabledReason ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isHighlighted ? 'primary' : 'secondary'} ?disabled=${disabledReason !== null}
+  const isHighlighted = (isPrimary === true || isDestructive === true) && disabledReason === null;
+  return html`<span class="action" title=${disabledReason ?? nothing}><vscode-button class=${isDestructive === true ? 'danger' : nothing} appearance=${isHighlighted ? 'primary' : 'secondary'} ?disabled=${disabledReason !== null}
     aria-expanded=${isExpanded ?? nothing} aria-label=${disabledReason === null ? label : webviewMessages.disabledButton({ label, reason: disabledReason })} @click=${({
       detail: clicks,
     }: MouseEvent) => {

@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { CardsBlock, LineFact } from '../src/contract/page.ts';
-import type { Card, Fact } from '../src/contract/panels.ts';
+import type { Card, Fact } from '../src/contract/pageElements.ts';
 import { renderButtons } from './button.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';

@@ -1,5 +1,5 @@
 import type { HostToPageMessage, PageToHostMessage } from '../src/contract/page.ts';
-import type { PageAction } from '../src/contract/panels.ts';
+import type { PageAction } from '../src/contract/pageElements.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Messaging between a page and the extension host, and the page's persisted state. */

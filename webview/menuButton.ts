@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { ActionButton, ActionMenu } from '../src/contract/panels.ts';
+import type { ActionButton, ActionMenu } from '../src/contract/pageElements.ts';
 import { sendAction } from './host.ts';
 import { moveFocus } from './moveFocus.ts';
 import { webviewMessages } from './webviewMessages.ts';
@@ -19,7 +19,7 @@ export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateRe
 function renderEntry({
   label,
   disabledReason = null,
-  isDestructive: isDanger,
+  isDestructive,
   isChecked,
   action,
 }: ActionButton): TemplateResult {
@@ -29,7 +29,7 @@ function renderEntry({
     sendAction(action);
   };
   return html`<button type="button" role=${isChecked === undefined ? 'menuitem' : 'menuitemcheckbox'} aria-checked=${isChecked ?? nothing}
-    tabindex="-1" class=${isDanger === true ? 'danger' : ''}
+    tabindex="-1" class=${isDestructive === true ? 'danger' : ''}
     aria-disabled=${disabledReason !== null} title=${disabledReason ?? nothing}
     aria-label=${disabledReason === null ? nothing : webviewMessages.disabledButton({ label, reason: disabledReason })} @click=${run}>${
       isChecked === undefined ? nothing : html`<span class="codicon codicon-check" aria-hidden="true"></span>`

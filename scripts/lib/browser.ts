@@ -21,6 +21,7 @@ export async function launchBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       '--disable-dev-shm-usage',
+      ...(process.env.XARGS?.split(' ') ?? []),
     ],
   });
 }

@@ -38,13 +38,13 @@ const checks = {
 /** Returns the packages whose installation was interrupted. */
 function halfInstalled(names) {
   const { stdout } = spawnSync('dpkg-query', ['-s', ...names], { encoding: 'utf8' });
-  const halfway = /^Package: (.+)\nStatus: .+ (?:half-installed|unpacked|half-configured)$/gm;
-  return [...(stdout ?? '').matchAll(halfway)].map((match) => match[1]);
+  const halfInstalledPattern = /^Package: (.+)\nStatus: .+ (?:half-installed|unpacked|half-configured)$/gm;
+  return [...(stdout ?? '').matchAll(halfInstalledPattern)].map((match) => match[1]);
 }
 
 function missingPackages(required) {
-  const half = halfInstalled(required);
-  return required.filter((name) => half.includes(name) || !checks[name]());
+  const interrupted = halfInstalled(required);
+  return required.filter((name) => interrupted.includes(name) || !checks[name]());
 }
 
 /** Returns the command prefix for running as root, or undefined if root access is not available. */

@@ -48,21 +48,23 @@ function findPython() {
     root && existsSync(versions) ? readdirSync(versions).map((name) => path.join(versions, name)) : [];
   return [
     ...['python3', 'python3.14', 'python3.13', 'python3.12'],
-    ...[...managed, path.join(pythonDir, 'conda')].map((home) => path.join(home, 'bin', 'python')),
+    ...managed.map((home) => path.join(home, 'bin', 'python')),
   ].find(
     (command) =>
       spawnSync(command, ['-c', 'import ensurepip, sys; sys.exit(sys.version_info < (3, 12))']).status === 0,
   );
 }
 
+/** Prefers conda-forge's Python. It is an optimized build, unlike pyenv's, and NetBox's tests are bound by its speed. */
 async function setUpPython() {
-  if (findPython() === undefined && findMicromamba()) {
+  const condaPython = path.join(pythonDir, 'conda', 'bin', 'python');
+  if (!existsSync(condaPython) && findMicromamba()) {
     const stagingDir = createStagingDir(pythonDir);
     const prefix = { dir: path.join(stagingDir, 'conda'), finalDir: path.join(pythonDir, 'conda') };
-    await installFromCondaForge('Python from conda-forge', prefix, ['python=3.12']);
+    await installFromCondaForge('Python from conda-forge', prefix, ['python=3.13']);
     commitStagingDir(stagingDir, pythonDir);
   }
-  const python = findPython();
+  const python = existsSync(condaPython) ? condaPython : findPython();
   if (python === undefined) {
     throw new SetupError(
       'Python 3.12 or later with venv was not found. Install it, or specify a NetBox whose data the tests may delete: PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"',
@@ -90,6 +92,9 @@ export async function setUpNetBox() {
   }
   if (findNetBox() !== undefined) return;
   await runStep('Python environment', await setUpPython(), ['-m', 'venv', '--clear', venvDir]);
-  await runStep(`NetBox ${netboxVersion}`, path.join(venvDir, 'bin', 'pip'), ['install', '-q', ...packages]);
+  // Most of the installed code is never imported, and optimizing the PostgreSQL driver takes longer than it saves.
+  await runStep(`NetBox ${netboxVersion}`, path.join(venvDir, 'bin', 'pip'), ['install', '-q', '--no-compile', ...packages], {
+    env: { ...process.env, CFLAGS: `${process.env.CFLAGS ?? ''} -O0` },
+  });
   writeFileSync(stampFile, packages.join(' '));
 }

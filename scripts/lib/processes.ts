@@ -125,9 +125,9 @@ export async function freePort(preferred = 0): Promise<number> {
 
 /** Waits until `condition` returns a truthy value. On timeout, the error includes the last exception that it threw. */
 export async function waitUntil<T>(
-  what: string,
+  description: string,
   condition: () => Promise<T> | T,
-  deadlineMs: number,
+  timeoutMs: number,
   intervalMs = 100,
 ): Promise<NonNullable<T>> {
   const startedAt = performance.now();
@@ -141,8 +141,10 @@ export async function waitUntil<T>(
     } catch (error) {
       reason = ` ${error instanceof Error ? error.message : String(error)}`;
     }
-    if (performance.now() - startedAt > deadlineMs) {
-      throw new Error(`Timed out after ${Math.round(deadlineMs / 1000)}s waiting for ${what}.${reason}`);
+    if (performance.now() - startedAt > timeoutMs) {
+      throw new Error(
+        `Timed out after ${Math.round(timeoutMs / 1000)}s waiting for ${description}.${reason}`,
+      );
     }
     await delay(intervalMs);
   }

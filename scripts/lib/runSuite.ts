@@ -4,8 +4,8 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cacheDir, rootDir, secondsSince } from './base.mjs';
 import type { CpuBudget } from './cpuBudget.ts';
-import { saveDurations, splitByDuration } from './fileDurations.ts';
 import { startOwned } from './processes.ts';
+import { saveDurations, splitByDuration } from './testDurations.ts';
 
 /** Defines the test suites, runs one of them, and collects its results. */
 
@@ -33,7 +33,7 @@ interface Suite {
   readonly cores: number;
   readonly deadlineMs: number;
   /** Prints each test as it passes. Used for long suites. */
-  readonly listsTests?: boolean;
+  readonly isVerbose?: boolean;
   /** Time to clean up after an interruption, before the suite is killed. */
   readonly stopGraceMs?: number;
 }
@@ -46,28 +46,28 @@ const suites: Readonly<Record<string, Suite>> = {
     run: { program: 'test/pve/run.ts', args: ['cluster'] },
     cores: 0.5,
     deadlineMs: 90 * minuteMs,
-    listsTests: true,
+    isVerbose: true,
     stopGraceMs: 10 * minuteMs,
   },
-  netbox: { run: { program: 'test/netbox/run.ts' }, cores: 1, deadlineMs: 45 * minuteMs, listsTests: true },
+  netbox: { run: { program: 'test/netbox/run.ts' }, cores: 1, deadlineMs: 45 * minuteMs, isVerbose: true },
   e2e: {
     run: { files: 'test/e2e', processes: 2, timeoutMs: 300_000 },
     cores: 1,
     deadlineMs: 45 * minuteMs,
-    listsTests: true,
+    isVerbose: true,
   },
-  host: { run: { program: 'test/host/run.ts' }, cores: 0.75, deadlineMs: 20 * minuteMs, listsTests: true },
+  host: { run: { program: 'test/host/run.ts' }, cores: 0.75, deadlineMs: 20 * minuteMs, isVerbose: true },
   oldest: {
     run: { program: 'test/host/run.ts', args: ['--oldest'] },
     cores: 0.75,
     deadlineMs: 20 * minuteMs,
-    listsTests: true,
+    isVerbose: true,
   },
   service: {
     run: { files: 'test/service', processes: 4 },
     cores: 0.5,
     deadlineMs: 20 * minuteMs,
-    listsTests: true,
+    isVerbose: true,
   },
   released: { run: { files: 'test/released', timeoutMs: 240_000 }, cores: 1, deadlineMs: 15 * minuteMs },
   unit: { run: { files: 'test/unit', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
@@ -77,7 +77,7 @@ const suites: Readonly<Record<string, Suite>> = {
     cores: 1,
     deadlineMs: 15 * minuteMs,
   },
-  smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 1, deadlineMs: 10 * minuteMs, listsTests: true },
+  smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 1, deadlineMs: 10 * minuteMs, isVerbose: true },
   store: { run: { files: 'test/store', processes: 2 }, cores: 0.75, deadlineMs: 15 * minuteMs },
   simulator: { run: { files: 'test/simulator' }, cores: 1, deadlineMs: 15 * minuteMs },
   contract: { run: { files: 'test/contract' }, cores: 1, deadlineMs: 15 * minuteMs },
@@ -91,7 +91,7 @@ export interface SuiteOptions {
   /** Options for mocha and names of test files. */
   readonly mochaArgs: readonly string[];
   /** Prints each test, even in suites that normally print only failures. */
-  readonly listsTests: boolean;
+  readonly isVerbose: boolean;
   /** Prints one or more complete lines. */
   readonly print: (text: string) => void;
   /** Receives the report of each failed test. */
@@ -254,7 +254,7 @@ async function runCommand(
       switch (event.kind) {
         case 'pass':
           counts.passed++;
-          if (suite.listsTests || options.listsTests) {
+          if (suite.isVerbose || options.isVerbose) {
             print(`  ✔ ${event.title} (${Math.round(event.durationMs)} ms)`);
           }
           break;

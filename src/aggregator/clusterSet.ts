@@ -15,17 +15,18 @@ export class ClusterSet {
   readonly intentClusters: IntentCluster[];
   /** The clusters of the configuration file, each with the settings that it was opened with. */
   readonly #configured = new Map<string, string>();
-  readonly #callDeadlineMs: number;
+  readonly #requestTimeoutMs: number;
   readonly #clock: Clock;
   #nextEndpointId: number;
   #collector: MutableFleetCollector | null = null;
 
   constructor(config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>, clock: Clock) {
-    this.#callDeadlineMs = config.callDeadlineMs;
+    this.#requestTimeoutMs = config.callDeadlineMs;
     this.#clock = clock;
     this.readers = createReaders(config, readFileSync, clock);
     this.intentClusters = this.readers.map(toIntentCluster);
-    for (const cluster of config.clusters) this.#configured.set(cluster.name, settingsOf(cluster));
+    for (const cluster of config.clusters)
+      this.#configured.set(cluster.name, serializeConnectionSettings(cluster));
     this.#nextEndpointId = 1 + config.clusters.reduce((count, { endpoints }) => count + endpoints.length, 0);
   }
 
@@ -80,12 +81,14 @@ export class ClusterSet {
       this.#configured.delete(key);
       retire(key);
     }
-    const changed = clusters.filter((cluster) => this.#configured.get(cluster.name) !== settingsOf(cluster));
+    const changed = clusters.filter(
+      (cluster) => this.#configured.get(cluster.name) !== serializeConnectionSettings(cluster),
+    );
     for (const cluster of changed) {
       const index = this.readers.findIndex(({ key }) => key === cluster.name);
       const endpointIds = this.intentClusters[index]?.endpointIds ?? [];
       retire(cluster.name);
-      this.#configured.set(cluster.name, settingsOf(cluster));
+      this.#configured.set(cluster.name, serializeConnectionSettings(cluster));
       this.#open(cluster, index < 0 ? this.readers.length : index, endpointIds);
     }
     return removed.length + changed.length > 0;
@@ -93,7 +96,7 @@ export class ClusterSet {
 
   /** Opens a cluster. An endpoint ID is never reused for another cluster, because clients select clusters by it. */
   #open(cluster: ResolvedCluster, position: number, endpointIds: readonly number[]): void {
-    const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
+    const config = { clusters: [cluster], callDeadlineMs: this.#requestTimeoutMs };
     const endpointIdAt = (index: number): number => endpointIds[index] ?? this.#nextEndpointId++;
     for (const reader of createReaders(config, readFileSync, this.#clock, endpointIdAt)) {
       this.readers.splice(position, 0, reader);
@@ -112,7 +115,7 @@ export class ClusterSet {
 }
 
 /** Serializes everything that a cluster's connections depend on, including the contents of its CA files. */
-function settingsOf({ endpoints }: ResolvedCluster): string {
+function serializeConnectionSettings({ endpoints }: ResolvedCluster): string {
   const contentsOf = (file: string): string | null => {
     try {
       return readFileSync(file, 'base64');

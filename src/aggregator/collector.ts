@@ -106,7 +106,7 @@ export interface FleetCollector extends Disposable {
     clusterKey: string,
     vmids: Iterable<number>,
     waitMs: number,
-    lostNodes?: readonly string[],
+    failedNodes?: readonly string[],
   ): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   recordTasks(clusterKey: string, result: ListResult): void;

@@ -328,14 +328,14 @@ export function secretsOf(config: ResolvedConfig): string[] {
     ...notificationSecrets(config.notifications),
     ...(config.netbox === null ? [] : [config.netbox.token]),
     ...(config.pluginEncryptionKey === null ? [] : [config.pluginEncryptionKey]),
-    ...(config.store?.kind === 'postgres' ? secretsOfUrl(config.store.url) : []),
+    ...(config.store?.kind === 'postgres' ? urlSecrets(config.store.url) : []),
     ...config.clusters.flatMap((cluster) =>
-      cluster.endpoints.flatMap(({ credential }) => secretsOfCredential(credential)),
+      cluster.endpoints.flatMap(({ credential }) => credentialSecrets(credential)),
     ),
   ];
 }
 
-function secretsOfCredential(credential: EndpointCredential): string[] {
+function credentialSecrets(credential: EndpointCredential): string[] {
   switch (credential.kind) {
     case 'password':
       return [credential.password];
@@ -346,7 +346,7 @@ function secretsOfCredential(credential: EndpointCredential): string[] {
   }
 }
 
-function secretsOfUrl(url: string): string[] {
+function urlSecrets(url: string): string[] {
   try {
     const { password } = new URL(url);
     return password === '' ? [url] : [...new Set([url, password, decodeURIComponent(password)])];

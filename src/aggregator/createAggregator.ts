@@ -177,7 +177,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const revocations = keys.onDidRevoke((keyId) => {
     views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
-    writeServices?.consoles.endConsolesOfKey(keyId);
+    writeServices?.consoles.closeConsolesForKey(keyId);
     // Abort responses last, so that the streams above can close gracefully.
     responses.abortResponsesOfKey(keyId);
   });
@@ -400,9 +400,9 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
 
 /** Returns the HTTP methods that the route table supports for a URL. */
 function allowedMethods(url: string, routes: readonly AnyRoute[]): string[] {
-  const segments = segmentsOf(url.split('?', 1)[0] ?? '');
+  const segments = pathSegments(url.split('?', 1)[0] ?? '');
   const isMatch = (route: AnyRoute): boolean => {
-    const expected = segmentsOf(route.path);
+    const expected = pathSegments(route.path);
     return (
       expected.length === segments.length &&
       expected.every((part, index) => part.startsWith('{') || part === segments[index])
@@ -413,6 +413,6 @@ function allowedMethods(url: string, routes: readonly AnyRoute[]): string[] {
     .flatMap(({ method, isPublic }) => (method === 'GET' && isPublic ? [method, 'HEAD'] : [method]));
 }
 
-function segmentsOf(path: string): string[] {
+function pathSegments(path: string): string[] {
   return path.replace(/\/$/, '').split('/');
 }

@@ -44,7 +44,7 @@ export function createReaders(
         canLockAccount: endpoint.credential.kind === 'password',
         reader: new LazyEndpoint(`${url.hostname}:${port}`, () => {
           const { credential } = endpoint;
-          const { callDeadlineMs: deadlineMs } = config;
+          const { callDeadlineMs: timeoutMs } = config;
           if (credential.kind === 'missing')
             throw new HttpFailure('secretUnavailable', `${url.hostname}:${port}`, collectMessages.noToken());
           return new PveClient({
@@ -52,7 +52,7 @@ export function createReaders(
             trust: trust(readCaFile),
             credential,
             clock,
-            timeoutMs: deadlineMs,
+            timeoutMs,
           });
         }),
       };
@@ -60,7 +60,7 @@ export function createReaders(
     return new PveClusterReader({
       key: cluster.name,
       addresses: addressConfigs.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
-      users: cluster.endpoints.flatMap(userOf),
+      users: cluster.endpoints.flatMap(credentialUserIds),
       endpoints: new EndpointSet(addressConfigs, clock),
       clock,
       requestTimeoutMs: config.callDeadlineMs,
@@ -68,7 +68,7 @@ export function createReaders(
   });
 }
 
-function userOf({ credential }: ResolvedEndpoint): string[] {
+function credentialUserIds({ credential }: ResolvedEndpoint): string[] {
   if (credential.kind === 'password') return [credential.username];
   const token = credential.kind === 'token' ? parsePveToken(credential.token) : null;
   return token === null ? [] : [token.id];
@@ -89,8 +89,8 @@ class LazyEndpoint implements PveEndpoint {
     this.#open = open;
   }
 
-  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    return this.#use((client) => client.get(path, deadlineMs, scan));
+  get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
+    return this.#use((client) => client.get(path, timeoutMs, scan));
   }
 
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {

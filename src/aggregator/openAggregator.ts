@@ -166,9 +166,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         : config.history,
   });
   const alarms = alarmService.engine;
-  alarms.setOwnAcknowledgements(suppressions.forCluster(null).acknowledgements);
+  alarms.setServerAcknowledgements(suppressions.forCluster(null).acknowledgements);
   suppressions.onDidPublishServerAcknowledgements((acknowledgements) =>
-    alarms.setOwnAcknowledgements(acknowledgements),
+    alarms.setServerAcknowledgements(acknowledgements),
   );
   const cleaner =
     store === null
@@ -394,7 +394,7 @@ async function openWriteServices(
   });
   const consoles = new ConsoleService({
     intent,
-    consolesOf: (key) => clusters.readers.find((reader) => reader.key === key)?.endpoints,
+    getConsoleApi: (key) => clusters.readers.find((reader) => reader.key === key)?.endpoints,
     journal: store.audit,
     clock,
     logger,

@@ -48,18 +48,18 @@ const valueAfterColonPattern = new RegExp(
 const randomTokenPattern = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
 /** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
-const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
-const optionValue = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
+const optionPattern = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
+const optionValuePattern = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
 
 function redactOptionValues(text: string): string {
   let result = '';
   let copiedUpTo = 0;
-  for (const { 0: head, 1: name = '', index } of text.matchAll(option)) {
+  for (const { 0: head, 1: name = '', index } of text.matchAll(optionPattern)) {
     if (index < copiedUpTo || classifySecretSuffix(name) === null) continue;
-    optionValue.lastIndex = index + head.length;
-    if (!optionValue.test(text)) continue;
+    optionValuePattern.lastIndex = index + head.length;
+    if (!optionValuePattern.test(text)) continue;
     result += `${text.slice(copiedUpTo, index)}${head}[redacted]`;
-    copiedUpTo = optionValue.lastIndex;
+    copiedUpTo = optionValuePattern.lastIndex;
   }
   return result + text.slice(copiedUpTo);
 }

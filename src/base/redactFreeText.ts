@@ -10,16 +10,16 @@ const placeholder = '[redacted]';
 const secretHintPattern = /[=:|$_-]|bearer|basic/i;
 
 /** The value after `password=` and similar names, as in QEMU `args`. Boolean values such as `on` are not secrets. */
-const settingValue = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
+const settingValuePattern = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
 
 /** The content of a QEMU secret object. */
-const secretObject = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
+const secretObjectPattern = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
 
 /** The rest of a password that contains a separator, unless another setting starts there. */
-const restOfValue = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\S*/g;
+const restOfValuePattern = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\S*/g;
 
 /** A row of a Markdown table with two cells. */
-const tableRow = /^(\|[ *]*(?:[\w.-]+ )*([\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
+const tableRowPattern = /^(\|[ *]*(?:[\w.-]+ )*([\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
 
 /** Password hashes and the aggregator's own API keys. */
 const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
@@ -30,8 +30,8 @@ const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[
  */
 export function redactSettings(value: string): string {
   return replaceValues(
-    redactText(value).replace(secretObject, `$1${placeholder}`),
-    ({ name }) => (isSecretSetting(name) ? settingValue : null),
+    redactText(value).replace(secretObjectPattern, `$1${placeholder}`),
+    ({ name }) => (isSecretSetting(name) ? settingValuePattern : null),
     placeholder,
   );
 }
@@ -41,8 +41,8 @@ export function redactFreeText(text: string): string {
   if (!secretHintPattern.test(text)) return text;
   return redactSettings(text)
     .replace(secretPatterns, placeholder)
-    .replace(restOfValue, placeholder)
-    .replace(tableRow, (row, head: string, name: string) =>
+    .replace(restOfValuePattern, placeholder)
+    .replace(tableRowPattern, (row, head: string, name: string) =>
       classifySecretSuffix(name) === null ? row : `${head} ${placeholder} |`,
     );
 }

@@ -6,9 +6,9 @@ import {
   type OpenedConsole,
 } from '../contract/consoles.ts';
 import { routePath } from '../contract/routes.ts';
+import { createApiCaller, longTimeoutMs, ServerRejectionError } from './apiCaller.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import { contractCalls, longTimeoutMs, ServerRejectionError } from './contractCalls.ts';
 import type { HttpClient, SocketCloseEvent } from './httpClient.ts';
 
 /** Opens guest and node consoles through the aggregator. */
@@ -38,7 +38,7 @@ export interface ConsoleClient {
  * change or a restart.
  */
 export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleClient {
-  const { call } = contractCalls(client);
+  const { call } = createApiCaller(client);
   return {
     async open(request) {
       const {

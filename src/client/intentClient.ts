@@ -63,7 +63,7 @@ import type {
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
 import { routePath } from '../contract/routes.ts';
-import { contractCalls, longTimeoutMs, parse, ServerRejectionError } from './contractCalls.ts';
+import { createApiCaller, longTimeoutMs, parse, ServerRejectionError } from './apiCaller.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 import { createRollingClient, type RollingClient } from './rollingClient.ts';
@@ -181,7 +181,7 @@ export interface IntentClient {
  * a restart.
  */
 export function createIntentClient(client: () => Promise<HttpClient>): IntentClient {
-  const { call, callText } = contractCalls(client);
+  const { call, callText } = createApiCaller(client);
   return {
     rolling: createRollingClient(client),
     me: () => call(identityRoutes.me),
@@ -211,13 +211,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
         timeoutMs: longTimeoutMs,
       }),
-    operate: (cluster, { runUuid, steps, concurrency: maxConcurrent, drainNode }) =>
+    operate: (cluster, { runUuid, steps, concurrency, drainNode }) =>
       call(operateRoutes.operate, {
         body: {
           cluster,
           run_uuid: runUuid,
           steps: steps.map(toWireStep),
-          ...(maxConcurrent === undefined ? {} : { at_once: maxConcurrent }),
+          ...(concurrency === undefined ? {} : { at_once: concurrency }),
           ...(drainNode === undefined ? {} : { drain_node: drainNode }),
         },
       }),

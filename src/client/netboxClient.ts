@@ -2,7 +2,7 @@ import { limitedKeyReason } from '../contract/clusterLimit.ts';
 import type { NetBoxObject } from '../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../contract/netboxReport.ts';
 import { type NetBoxState, type NetBoxUpdate, netboxRoutes } from '../contract/netboxRoutes.ts';
-import { contractCalls, isUnsupportedRoute, ServerRejectionError } from './contractCalls.ts';
+import { createApiCaller, isUnsupportedRoute, ServerRejectionError } from './apiCaller.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /**
@@ -29,7 +29,7 @@ const readTimeoutMs = 120_000;
  * a restart.
  */
 export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxClient {
-  const { call } = contractCalls(client);
+  const { call } = createApiCaller(client);
   return {
     async state() {
       try {

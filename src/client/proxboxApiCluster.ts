@@ -22,20 +22,20 @@ import { type ProxboxApiSections, rowsOrEmpty, toSection } from './proxboxApiSec
  */
 export function toCluster(
   name: string,
-  parts: ProxboxApiSections,
+  apiSections: ProxboxApiSections,
   previous: Cluster | undefined,
   nowMs: number,
 ): Cluster {
-  const { status, haStatus } = parts;
+  const { status, haStatus } = apiSections;
   const sectionOf = (section: SectionName): Section => {
     if (section === 'configNodes' || section === 'qdevice' || section === 'managerStatus')
       return { state: 'unsupported', readAtMs: nowMs, error: null, droppedRows: 0 };
-    return toSection(parts[section], previous?.sections[section], nowMs);
+    return toSection(apiSections[section], previous?.sections[section], nowMs);
   };
   const sections = Object.fromEntries(
     sectionNames.map((section) => [section, sectionOf(section)]),
   ) as Cluster['sections'];
-  const mode = inferClusterMode(parts, previous);
+  const mode = inferClusterMode(apiSections, previous);
   const ha = rowsOrEmpty(haStatus);
   const isHaComplete = haStatus.state === 'read' && haStatus.dropped === 0;
   const isHaFailed = haStatus.state === 'failed';
@@ -58,7 +58,7 @@ export function toCluster(
       nowMs,
     ),
     sections,
-    quorum: parts.isAmbiguous
+    quorum: apiSections.isAmbiguous
       ? unreportedQuorum
       : isHaFailed
         ? (previous?.quorum ?? unreportedQuorum)

@@ -12,14 +12,14 @@ import { type ProxboxApiSections, rowsOrEmpty } from './proxboxApiSections.ts';
  */
 export function toResources(
   cluster: string,
-  parts: ProxboxApiSections,
+  sections: ProxboxApiSections,
   store: FleetStore,
   nowMs: number,
 ): HaResource[] {
-  const ha = rowsOrEmpty(parts.haStatus);
-  const config = rowsOrEmpty(parts.haResources);
-  const rows = rowsOrEmpty(parts.resources);
-  const isConfigReported = parts.haResources.state === 'read';
+  const ha = rowsOrEmpty(sections.haStatus);
+  const config = rowsOrEmpty(sections.haResources);
+  const rows = rowsOrEmpty(sections.resources);
+  const isConfigReported = sections.haResources.state === 'read';
   const previousSids = isConfigReported
     ? []
     : [...store.idsOf(cluster, 'resources')].flatMap((id) => store.list('resources').get(id)?.sid ?? []);
@@ -46,7 +46,7 @@ export function toResources(
       name:
         vmid === null
           ? null
-          : (names.get(vmid) ?? (parts.resources.state === 'failed' ? previous?.name : null) ?? null),
+          : (names.get(vmid) ?? (sections.resources.state === 'failed' ? previous?.name : null) ?? null),
       requestState: row?.request_state ?? entry?.request_state ?? entry?.state ?? null,
       crmState: row?.crm_state ?? entry?.crm_state ?? null,
       state,

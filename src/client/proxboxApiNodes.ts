@@ -47,11 +47,11 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
  */
 export function toNodes(
   cluster: string,
-  parts: ProxboxApiSections,
+  sections: ProxboxApiSections,
   store: FleetStore,
   nowMs: number,
 ): ClusterNode[] {
-  const { status, haStatus, resources } = parts;
+  const { status, haStatus, resources } = sections;
   if (status.state !== 'read') return [];
   const rows = rowsOrEmpty(resources);
   const ha = rowsOrEmpty(haStatus);

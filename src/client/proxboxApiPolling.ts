@@ -14,10 +14,10 @@ import type { HttpClient } from './httpClient.ts';
 import { type FailingEndpoint, type ProxboxApiEndpoints, rejectionCodes } from './proxboxApiEndpoints.ts';
 import {
   type ProxboxApiResponses,
+  parseClusterResources,
+  parseClusterStatus,
+  parseHaSummary,
   type RouteResult,
-  readResources,
-  readStatus,
-  readSummary,
 } from './proxboxApiResponses.ts';
 import { proxboxApiToFleet } from './proxboxApiToFleet.ts';
 
@@ -91,16 +91,16 @@ async function readOnce(client: HttpClient, endpoints: ProxboxApiEndpoints): Pro
   const { query, failing } = endpoints;
   if (!endpoints.hasWorkingEndpoint) {
     const none = { state: 'read', value: [], dropped: 0 } as const;
-    return { responses: { summary: readSummary({ status: [] }), status: none, resources: none }, failing };
+    return { responses: { summary: parseHaSummary({ status: [] }), status: none, resources: none }, failing };
   }
-  const readStatusAndRecordClusters = (body: unknown): ReturnType<typeof readStatus> => {
+  const parseStatusAndRecordClusters = (body: unknown): ReturnType<typeof parseClusterStatus> => {
     endpoints.recordClusters(body);
-    return readStatus(body);
+    return parseClusterStatus(body);
   };
   const [summary, status, resources] = await Promise.all([
-    fetchRoute(client, { path: routes.haSummary.path, query }, readSummary),
-    fetchRoute(client, { path: routes.clusterStatus.path, query }, readStatusAndRecordClusters),
-    fetchRoute(client, { path: routes.clusterResources.path, query }, readResources),
+    fetchRoute(client, { path: routes.haSummary.path, query }, parseHaSummary),
+    fetchRoute(client, { path: routes.clusterStatus.path, query }, parseStatusAndRecordClusters),
+    fetchRoute(client, { path: routes.clusterResources.path, query }, parseClusterResources),
   ]);
   return { responses: { summary, status, resources }, failing };
 }

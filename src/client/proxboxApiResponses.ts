@@ -46,8 +46,9 @@ const summaryRowSchemas = {
 } as const;
 
 /** Parses the body of the HA summary. */
-export function readSummary(body: unknown): RouteResult<SummaryLists> {
-  if (!isMap(body) || !Array.isArray(body.status)) return invalidResponse(clientMessages.invalidHaSummary());
+export function parseHaSummary(body: unknown): RouteResult<SummaryLists> {
+  if (!isRecord(body) || !Array.isArray(body.status))
+    return invalidResponse(clientMessages.invalidHaSummary());
   const lists = Object.fromEntries(
     Object.entries(summaryRowSchemas).map(([list, schema]) => [
       list,
@@ -60,16 +61,16 @@ export function readSummary(body: unknown): RouteResult<SummaryLists> {
 }
 
 /** Parses the body of the cluster status. */
-export function readStatus(body: unknown): RouteResult<readonly ClusterStatus[]> {
+export function parseClusterStatus(body: unknown): RouteResult<readonly ClusterStatus[]> {
   if (!Array.isArray(body)) return invalidResponse(clientMessages.invalidClusterStatus());
   const { rows, dropped } = parseRows(clusterStatusSchema, body);
   return { state: 'read', value: rows, dropped };
 }
 
 /** Parses the body of the cluster resources, which has one map per cluster. */
-export function readResources(body: unknown): RouteResult<readonly ResourceEntry[]> {
+export function parseClusterResources(body: unknown): RouteResult<readonly ResourceEntry[]> {
   if (!Array.isArray(body)) return invalidResponse(clientMessages.invalidClusterResources());
-  const entries = body.filter(isMap);
+  const entries = body.filter(isRecord);
   return {
     state: 'read',
     value: entries.map((entry) =>
@@ -88,6 +89,6 @@ function invalidResponse(message: string): RouteResult<never> {
   };
 }
 
-function isMap(value: unknown): value is Record<string, unknown> {
+function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -58,14 +58,14 @@ export function extractClusterSections(name: string, responses: ProxboxApiRespon
 
 /** Returns sections that have all failed with the same error. */
 export function failedSections(error: FleetError): ProxboxApiSections {
-  const part = { state: 'failed', error } as const;
+  const result = { state: 'failed', error } as const;
   return {
-    status: part,
-    resources: part,
-    haStatus: part,
-    haResources: part,
-    haGroups: part,
-    haRules: part,
+    status: result,
+    resources: result,
+    haStatus: result,
+    haResources: result,
+    haGroups: result,
+    haRules: result,
     isAmbiguous: false,
   };
 }
@@ -185,22 +185,26 @@ function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: str
  * Converts a result to a cluster section. A failing section keeps its last read time and the time when it started
  * failing.
  */
-export function toSection(part: RouteResult<unknown>, previous: Section | undefined, nowMs: number): Section {
-  if (part.state === 'read')
-    return { state: 'read', readAtMs: nowMs, error: null, droppedRows: part.dropped };
-  if (part.state === 'unsupported')
+export function toSection(
+  result: RouteResult<unknown>,
+  previous: Section | undefined,
+  nowMs: number,
+): Section {
+  if (result.state === 'read')
+    return { state: 'read', readAtMs: nowMs, error: null, droppedRows: result.dropped };
+  if (result.state === 'unsupported')
     return { state: 'unsupported', readAtMs: nowMs, error: null, droppedRows: 0 };
   const previousError = previous?.state === 'failed' ? previous.error : null;
-  const sinceMs = previousError?.code === part.error.code ? (previousError.sinceMs ?? nowMs) : nowMs;
+  const sinceMs = previousError?.code === result.error.code ? (previousError.sinceMs ?? nowMs) : nowMs;
   return {
     state: 'failed',
     readAtMs: previous?.readAtMs ?? null,
-    error: { ...part.error, sinceMs },
+    error: { ...result.error, sinceMs },
     droppedRows: previous?.droppedRows ?? 0,
   };
 }
 
 /** Returns a section's rows, or none if it was not loaded. */
-export function rowsOrEmpty<T>(part: RouteResult<readonly T[]>): readonly T[] {
-  return part.state === 'read' ? part.value : [];
+export function rowsOrEmpty<T>(result: RouteResult<readonly T[]>): readonly T[] {
+  return result.state === 'read' ? result.value : [];
 }

@@ -35,39 +35,39 @@ export function proxboxApiToFleet(
   const failing = failingClusters(failingEndpoints, names, store);
   for (const name of new Set([...names, ...failing.keys()])) {
     const error = failing.get(name);
-    const parts = error === undefined ? extractClusterSections(name, responses) : failedSections(error);
+    const sections = error === undefined ? extractClusterSections(name, responses) : failedSections(error);
     const previous = store.list('clusters').get(`cluster:${name}`);
     const resources =
-      parts.haStatus.state === 'failed'
+      sections.haStatus.state === 'failed'
         ? storedRecords(store, name, 'resources')
-        : toResources(name, parts, store, nowMs);
+        : toResources(name, sections, store, nowMs);
     records.resources.push(...resources);
     records.nodes.push(
-      ...(parts.status.state === 'read'
-        ? toNodes(name, parts, store, nowMs)
-        : lastKnownNodes(storedRecords(store, name, 'nodes'), parts, nowMs)),
+      ...(sections.status.state === 'read'
+        ? toNodes(name, sections, store, nowMs)
+        : lastKnownNodes(storedRecords(store, name, 'nodes'), sections, nowMs)),
     );
     const guests =
-      parts.resources.state === 'read'
-        ? toGuests(name, rowsOrEmpty(parts.resources), resources, isHaComplete(parts))
+      sections.resources.state === 'read'
+        ? toGuests(name, rowsOrEmpty(sections.resources), resources, isHaComplete(sections))
         : storedRecords(store, name, 'guests');
     records.guests.push(...guests);
-    const isListComplete = parts.resources.state === 'read' && parts.resources.dropped === 0;
+    const isListComplete = sections.resources.state === 'read' && sections.resources.dropped === 0;
     records.clusters.push({
-      ...toCluster(name, parts, previous, nowMs),
+      ...toCluster(name, sections, previous, nowMs),
       missingReadPrivileges: isListComplete
         ? privilegesFromHiddenGuests(resources, guests)
         : (previous?.missingReadPrivileges ?? null),
     });
     records.groups.push(
-      ...(parts.haGroups.state === 'failed'
+      ...(sections.haGroups.state === 'failed'
         ? storedRecords(store, name, 'groups')
-        : toGroups(name, rowsOrEmpty(parts.haGroups))),
+        : toGroups(name, rowsOrEmpty(sections.haGroups))),
     );
     records.rules.push(
-      ...(parts.haRules.state === 'failed'
+      ...(sections.haRules.state === 'failed'
         ? storedRecords(store, name, 'rules')
-        : toRules(name, rowsOrEmpty(parts.haRules))),
+        : toRules(name, rowsOrEmpty(sections.haRules))),
     );
   }
   const position = store.position;
@@ -115,7 +115,7 @@ function failingClusters(
 
 /** Returns whether the HA lists are complete, so that a guest missing from them is certainly unmanaged. */
 function isHaComplete({ haStatus, haResources }: ReturnType<typeof extractClusterSections>): boolean {
-  return [haStatus, haResources].every((part) => part.state === 'read' && part.dropped === 0);
+  return [haStatus, haResources].every((section) => section.state === 'read' && section.dropped === 0);
 }
 
 /** Returns a cluster's stored records from one list. */

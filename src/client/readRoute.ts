@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { type Route, routePath } from '../contract/routes.ts';
+import { parse } from './apiCaller.ts';
 import { ClientError, errorFromResponse } from './clientError.ts';
-import { parse } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /** Calls the aggregator's GET routes and parses their responses. */

@@ -173,7 +173,7 @@ export const approvalsConfigSchema = z.strictObject({
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
 /** The host names under which the aggregator is reached. */
-const siteConfig = {
+const hostConfigFields = {
   /** The URL of a TLS reverse proxy in front of the aggregator, such as `https://aggregator.example.net`. */
   publicUrl: z.url({ protocol: /^https?$/, error: configSchemaMessages.invalidPublicUrl() }).optional(),
   /** Additional host names to accept, without a scheme or port. */
@@ -183,7 +183,7 @@ const siteConfig = {
     )
     .default([]),
 };
-export const siteConfigSchema = z.object(siteConfig);
+export const hostConfigSchema = z.object(hostConfigFields);
 
 /** The aggregator's configuration file (YAML or JSON). Unknown keys are rejected with their path. */
 export const aggregatorConfigSchema = z
@@ -196,7 +196,7 @@ export const aggregatorConfigSchema = z
      * over the environment, and is read again on reload.
      */
     secretsFile: z.string().min(1).optional(),
-    ...siteConfig,
+    ...hostConfigFields,
     history: historyConfigSchema.prefault({}),
     approvals: approvalsConfigSchema.prefault({}),
     /** The alarm thresholds of all clusters. */

@@ -58,7 +58,7 @@ export const consoleCloseCodes = {
   /** The key was revoked. */
   keyRevoked: 4001,
   /** Write access to the cluster was disabled. */
-  writesOff: 4002,
+  writesDisabled: 4002,
 } as const;
 
 /** Routes of consoles. */

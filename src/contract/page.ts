@@ -11,7 +11,7 @@ import {
   pageActionSchema,
   type TableModel,
   type TablePatch,
-} from './panels.ts';
+} from './pageElements.ts';
 import type { StateView, Tone } from './stateView.ts';
 
 /*

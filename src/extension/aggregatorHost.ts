@@ -27,7 +27,7 @@ export interface EmbeddedAggregator {
   /** Demo only: the simulator's admin endpoint. */
   readonly simulatorAdmin: { readonly url: string; readonly token: string } | null;
   /** Resolves when the process exits, for any reason. */
-  readonly ended: Promise<void>;
+  readonly exited: Promise<void>;
   dispose(): void;
 }
 
@@ -90,7 +90,7 @@ export async function startEmbeddedAggregator(
     url: ready.data.url,
     identities: [primary, ...rest],
     simulatorAdmin: null,
-    ended: child.exited,
+    exited: child.exited,
     dispose: () => child.dispose(),
   };
 }

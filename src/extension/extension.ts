@@ -23,7 +23,7 @@ import { PageManager } from './webviews/pageManager.ts';
 /** Entry point of the VS Code extension. */
 
 /** Internals for the host test suite. They are exposed only when VS Code runs the extension in test mode. */
-export interface TestAccess {
+export interface TestApi {
   readonly services: Services;
   readonly treeView: FleetTreeView;
   readonly quorumItem: QuorumStatusBarItem;
@@ -38,7 +38,7 @@ export interface TestAccess {
 }
 
 /** Creates the services, views and commands and connects them. */
-export function activate(context: vscode.ExtensionContext): TestAccess | undefined {
+export function activate(context: vscode.ExtensionContext): TestApi | undefined {
   const disposables = new DisposableStore();
   context.subscriptions.push(disposables);
   const services = disposables.add(createServices(context));

@@ -54,7 +54,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     storeFolder: vscode.Uri.joinPath(context.globalStorageUri, 'stores').fsPath,
     userFolder: context.globalStorageUri.fsPath,
     pollIntervalMs,
-    timelineDays,
+    timelineRetentionDays,
     thresholds: () => thresholdSettings(getUserSetting),
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
     netboxConfigFor: (setting) => buildNetBoxConfig(setting, registry.settings, { secrets, logger }),
@@ -106,7 +106,7 @@ function pollIntervalMs(): number {
 }
 
 /** Returns how many days built-in aggregators retain the timeline. An invalid setting falls back to the default. */
-function timelineDays(): number {
+function timelineRetentionDays(): number {
   const days = getUserSetting('timeline.retentionDays');
   return typeof days === 'number' && Number.isInteger(days) && days >= 1 && days <= 3650 ? days : 30;
 }

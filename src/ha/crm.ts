@@ -94,7 +94,7 @@ export class Crm {
       manager.round();
     } catch (error) {
       if (!(error instanceof StoreError || error instanceof RoundError)) throw error;
-      this.#env.err();
+      this.#env.logError();
       return;
     }
     if (manager.isFullyDisarmed && !this.#isDisarmed) {
@@ -123,7 +123,7 @@ export class Crm {
       record = this.#env.readManager();
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#env.err();
+      this.#env.logError();
       return null;
     }
     if (!this.#env.isQuorate() || !isUpdated) return null;
@@ -139,7 +139,7 @@ export class Crm {
       return Object.keys(this.#env.readServices()).length;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#env.err();
+      this.#env.logError();
       return null;
     }
   }

@@ -43,8 +43,8 @@ export interface LoadMetrics {
   dynamicStatsOf(sid: string): ServiceLoad | undefined;
   isRunning(sid: string, node: string): boolean;
   /** Logs an error or a warning that has no event of its own. */
-  err(): void;
-  warn(): void;
+  logError(): void;
+  logWarning(): void;
 }
 
 /**

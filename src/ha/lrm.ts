@@ -67,7 +67,7 @@ export class Lrm {
       else if (policy === 'freeze' || (policy === 'conditional' && kind === 'reboot')) this.#mode = 'restart';
       else this.#mode = 'shutdown';
     }
-    if (!this.#write()) this.#env.err();
+    if (!this.#write()) this.#env.logError();
   }
 
   /** Runs one iteration. Returns true when the daemon exits. */
@@ -82,7 +82,7 @@ export class Lrm {
   #shutdownPolicy(): string {
     const policy = this.#env.datacenter().shutdownPolicy ?? 'conditional';
     if (['conditional', 'freeze', 'failover', 'migrate'].includes(policy)) return policy;
-    this.#env.err();
+    this.#env.logError();
     return 'conditional';
   }
 
@@ -93,7 +93,7 @@ export class Lrm {
       record = this.#env.readManager();
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#env.err();
+      this.#env.logError();
       return false;
     }
     const { node } = this.#env;
@@ -129,7 +129,7 @@ export class Lrm {
 
   #transitionActive(): void {
     if (this.#isFenceRequested()) {
-      this.#env.err();
+      this.#env.logError();
       this.#setState('lost_agent_lock');
       return;
     }
@@ -163,7 +163,7 @@ export class Lrm {
 
   #transitionMaintenance(): void {
     if (this.#isFenceRequested()) {
-      this.#env.err();
+      this.#env.logError();
       this.#setState('lost_agent_lock');
       return;
     }
@@ -209,7 +209,7 @@ export class Lrm {
       }
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#env.err();
+      this.#env.logError();
     }
     this.#write();
     return shouldExit;
@@ -231,10 +231,10 @@ export class Lrm {
   #runLostLockRound(): boolean {
     if (!this.#isExitRequested) return false;
     if (this.#isBusy()) {
-      this.#env.err();
+      this.#env.logError();
       if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceSeconds <= restartTimeoutSeconds)
         return false;
-      this.#env.err();
+      this.#env.logError();
       return true;
     }
     this.#closeWatchdog();
@@ -275,7 +275,7 @@ export class Lrm {
       return true;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      this.#env.err();
+      this.#env.logError();
       return false;
     }
   }

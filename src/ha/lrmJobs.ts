@@ -117,12 +117,12 @@ export class JobQueue {
     if (code !== 1) return code;
     const count = this.#retries.get(sid) ?? 0;
     if (count >= (config?.maxRestart ?? 0)) {
-      this.#env.err();
+      this.#env.logError();
       this.#retries.delete(sid);
       return code;
     }
     this.#retries.set(sid, count + 1);
-    this.#env.warn();
+    this.#env.logWarning();
     return 2;
   }
 
@@ -150,7 +150,7 @@ export class JobQueue {
   }
 
   #fail(code: ExitCode): ExitCode {
-    this.#env.err();
+    this.#env.logError();
     return code;
   }
 
@@ -178,7 +178,7 @@ export class JobQueue {
   #startOutcome(sid: string): ExitCode {
     const env = this.#env;
     if (!env.isRunning(sid, env.node)) {
-      env.warn();
+      env.logWarning();
       return 1;
     }
     env.emit('service-status', { sid, status: 'started' });
@@ -203,8 +203,8 @@ export class JobQueue {
   #move({ sid, state, target }: Job, config: ServiceConfig): ExitCode | null {
     const env = this.#env;
     if (target === null || target === '') {
-      env.err();
-      env.err();
+      env.logError();
+      env.logError();
       return -1;
     }
     if (config.node === target) return 0;

@@ -3,10 +3,10 @@ import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress, configuredVrf } from './addressObjects.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredField,
   type DesiredObjects,
-  ifEmpty,
-  onCreate,
+  fillIfEmptyField,
   overwritableField,
   type Ref,
 } from './desired.ts';
@@ -37,7 +37,8 @@ export function addCluster(
   const { overwrite } = settings;
   const endpoint = settings.endpoints?.get(cluster.key);
   const tenant = settings.tenants?.get(cluster.key) ?? endpoint?.tenantId;
-  const tenantField: DesiredCluster['tenantField'] = tenant == null ? {} : { tenant: onCreate(tenant) };
+  const tenantField: DesiredCluster['tenantField'] =
+    tenant == null ? {} : { tenant: createOnlyField(tenant) };
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.existingSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
@@ -59,10 +60,10 @@ export function addCluster(
     },
     fields: {
       name: authoritativeField(cluster.name),
-      type: onCreate(shared.clusterType(isStandalone)),
-      status: onCreate('active'),
-      scope_type: onCreate('dcim.site'),
-      scope_id: onCreate(site),
+      type: createOnlyField(shared.clusterType(isStandalone)),
+      status: createOnlyField('active'),
+      scope_type: createOnlyField('dcim.site'),
+      scope_id: createOnlyField(site),
       ...tenantField,
       description: overwritableField(
         overwrite.cluster_description,
@@ -100,7 +101,7 @@ function deviceName(
     endpoint: endpoint?.name ?? '',
   };
   return (
-    endpoint?.deviceName?.replace(
+    endpoint?.deviceNameTemplate?.replace(
       /\{(node|cluster|cluster_slug|endpoint)\}/g,
       (_all, name: keyof typeof parts) => parts[name],
     ) ?? null
@@ -148,17 +149,17 @@ function addNode(
       ...scope.tenantField,
       device_type: overwritableField(overwrite.device_type, shared.deviceType()),
       role: overwritableField(overwrite.device_role, shared.nodeRole()),
-      site: onCreate(scope.site),
+      site: createOnlyField(scope.site),
       cluster: authoritativeField(scope.ref),
       // An unknown node state leaves the status in NetBox unchanged.
       status:
         node.online === null
-          ? onCreate('offline')
+          ? createOnlyField('offline')
           : overwritableField(overwrite.device_status, node.online ? 'active' : 'offline'),
       description: overwritableField(overwrite.device_description, `Proxmox node ${node.name}`),
       ...(primaryAddress === undefined
         ? {}
-        : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(primaryAddress.ref) }),
+        : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: fillIfEmptyField(primaryAddress.ref) }),
     },
   });
 }
@@ -194,7 +195,7 @@ function addInterface(
     fields: {
       device: authoritativeField({ ref: device }),
       name: authoritativeField(nic.name),
-      type: onCreate(interfaceTypes[nic.type] ?? 'other'),
+      type: createOnlyField(interfaceTypes[nic.type] ?? 'other'),
       enabled: authoritativeField(nic.active),
       ...vlan,
     },

@@ -1,11 +1,11 @@
 import { type ActualObject, fieldOf } from './actual.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredField,
   type DesiredObject,
   type DesiredObjects,
   isRef,
-  onCreate,
   type Ref,
 } from './desired.ts';
 import { deferred, type Match } from './match.ts';
@@ -55,17 +55,20 @@ export function withPlacement(
   if (object.kind === 'cluster') {
     const { scope_type: _type, scope_id: _id, ...fields } = object.fields;
     const site = clusterSite(object.key, desired, matching);
-    return { ...object, fields: site === null ? fields : { ...object.fields, scope_id: onCreate(site) } };
+    return {
+      ...object,
+      fields: site === null ? fields : { ...object.fields, scope_id: createOnlyField(site) },
+    };
   }
   const cluster = matching.objectOf(object.parent);
   const tenant = cluster === null ? null : fieldOf(cluster, 'tenant');
   return {
     ...object,
     fields: {
-      ...(typeof tenant === 'number' ? { tenant: onCreate(tenant) } : {}),
+      ...(typeof tenant === 'number' ? { tenant: createOnlyField(tenant) } : {}),
       ...object.fields,
       ...(object.kind === 'device'
-        ? { site: onCreate(deviceSite(object, desired, matching)) }
+        ? { site: createOnlyField(deviceSite(object, desired, matching)) }
         : fieldsForMovedVm(object, actualObject, desired, matching)),
     },
   };

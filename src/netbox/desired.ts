@@ -179,7 +179,7 @@ export class DesiredObjects {
     return null;
   }
 
-  addFinding(cluster: string | null, label: string, message: Message): void {
+  addNote(cluster: string | null, label: string, message: Message): void {
     this.notes.push({ cluster, label, ...message });
   }
 
@@ -194,7 +194,7 @@ export function authoritativeField(value: FieldValue): DesiredField {
 }
 
 /** Returns a field that is set only when the object is created. */
-export function onCreate(value: FieldValue): DesiredField {
+export function createOnlyField(value: FieldValue): DesiredField {
   return { value, updatePolicy: 'once', isAuthoritative: false };
 }
 
@@ -209,7 +209,7 @@ export function ownedUntilEditedField(value: FieldValue): DesiredField {
 }
 
 /** Returns a field that is set only while it is empty. */
-export function ifEmpty(value: FieldValue): DesiredField {
+export function fillIfEmptyField(value: FieldValue): DesiredField {
   return { value, updatePolicy: 'ifEmpty', isAuthoritative: true };
 }
 

@@ -38,9 +38,9 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
         ? null
         : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.syncsPluginRecords && settings.endpoints !== null)
-      objects.addFinding(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
+      objects.addNote(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
     if (endpoint?.settingsError != null)
-      objects.addFinding(
+      objects.addNote(
         cluster.key,
         cluster.name,
         netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.settingsError }),

@@ -4,11 +4,11 @@ import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.t
 import type { DesiredCluster } from './clusterObjects.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredField,
   type DesiredObjects,
+  fillIfEmptyField,
   type Identity,
-  ifEmpty,
-  onCreate,
   overwritableField,
   ownedUntilEditedField,
   type Ref,
@@ -36,7 +36,7 @@ export function addGuest(
   const configuredName = loadedParts?.name ?? guest.name;
   const name = configuredName ?? defaultGuestName(guest.vmid);
   if (kind === 'unknown') {
-    objects.addFinding(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
+    objects.addNote(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
     return null;
   }
   const { overwrite } = settings;
@@ -111,14 +111,16 @@ function typeAndRole(
   if (!hasVmTypes) return { role: overwritableField(overwrite.vm_role, role ?? shared.guestRole(kind)) };
   return {
     virtual_machine_type: overwritableField(overwrite.vm_type, shared.vmType(kind)),
-    ...(role === null ? {} : { role: overwrite.vm_role ? ownedUntilEditedField(role) : onCreate(role) }),
+    ...(role === null
+      ? {}
+      : { role: overwrite.vm_role ? ownedUntilEditedField(role) : createOnlyField(role) }),
   };
 }
 
 /** Maps a guest's status to `active` or `offline`. An unknown status leaves the value in NetBox unchanged. */
 function statusOf({ status }: Guest): DesiredField {
   if (status === 'running') return authoritativeField('active');
-  return status === null || status === 'unknown' ? onCreate('offline') : authoritativeField('offline');
+  return status === null || status === 'unknown' ? createOnlyField('offline') : authoritativeField('offline');
 }
 
 function positiveField(name: string, value: number | null): Record<string, DesiredField> {
@@ -142,7 +144,9 @@ function configFields(
       title === '' ? placeholderDescription(guest.node) : title,
     ),
     comments:
-      shouldOverwrite || fullText === null ? ownedUntilEditedField(fullText ?? '') : onCreate(fullText),
+      shouldOverwrite || fullText === null
+        ? ownedUntilEditedField(fullText ?? '')
+        : createOnlyField(fullText),
   };
 }
 
@@ -173,14 +177,14 @@ function addParts(
       label: `${name} ${disk.key}`,
       fields: {
         virtual_machine: authoritativeField({ ref: key }),
-        name: onCreate(disk.key),
+        name: createOnlyField(disk.key),
         size: authoritativeField(megabytes(disk.sizeBytes)),
         description: ownedUntilEditedField(descriptionOf(disk)),
       },
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
   if (parts.hostName !== null && hostName === null)
-    objects.addFinding(
+    objects.addNote(
       guest.cluster,
       name,
       netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),
@@ -204,7 +208,7 @@ function addParts(
   });
   const primary = (field: string, isV6: boolean): Record<string, DesiredField> => {
     const [first, ...fallbacks] = addresses.filter((address) => address.isV6 === isV6).map(({ ref }) => ref);
-    return first === undefined ? {} : { [field]: { ...ifEmpty(first), fallbacks } };
+    return first === undefined ? {} : { [field]: { ...fillIfEmptyField(first), fallbacks } };
   };
   return { ...primary('primary_ip4', false), ...primary('primary_ip6', true) };
 }
@@ -253,7 +257,7 @@ function addNic(
     tagUpdatePolicy: overwritesTags ? 'always' : 'once',
     fields: {
       virtual_machine: authoritativeField({ ref: key }),
-      name: onCreate(nic.name.slice(0, 64)),
+      name: createOnlyField(nic.name.slice(0, 64)),
       enabled: authoritativeField(nic.enabled),
       ...addVlan(nic.vlan, desiredCluster, objects),
       ...(mac === null ? {} : { primary_mac_address: authoritativeField(mac) }),

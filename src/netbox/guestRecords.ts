@@ -3,9 +3,9 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredObject,
   type DesiredObjects,
-  onCreate,
   overwritableField,
   type Ref,
 } from './desired.ts';
@@ -111,7 +111,7 @@ export class GuestRecords {
         isCreatedOnDemand: nicRef === null && addresses.length === 0,
         fields: {
           virtual_machine: authoritativeField(this.#vm),
-          name: onCreate(name.slice(0, 128).trim()),
+          name: createOnlyField(name.slice(0, 128).trim()),
           vm_interface: authoritativeField(linkedNic),
           ...(nicRef === null && addresses.length === 0
             ? {}

@@ -3,7 +3,7 @@ import {
   authoritativeField,
   type DesiredObject,
   type DesiredObjects,
-  ifEmpty,
+  fillIfEmptyField,
   isRef,
   ownedUntilEditedField,
   type Ref,
@@ -67,7 +67,7 @@ export function vidsToQuery(
 export function withVlan(nic: DesiredObject, vlan: Ref): DesiredObject {
   return {
     ...nic,
-    fields: { ...nic.fields, mode: ifEmpty('access'), untagged_vlan: authoritativeField(vlan) },
+    fields: { ...nic.fields, mode: fillIfEmptyField('access'), untagged_vlan: authoritativeField(vlan) },
   };
 }
 

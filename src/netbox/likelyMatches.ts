@@ -8,7 +8,7 @@ import {
 } from './actual.ts';
 import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { isSameName } from './hostNames.ts';
-import type { Identities } from './identities.ts';
+import type { IdentityIndex } from './identityIndex.ts';
 import type { MatchIndex } from './matchIndex.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
@@ -26,7 +26,7 @@ interface MatchSources {
   readonly desired: DesiredObjects;
   readonly actual: ActualObjects;
   readonly matchIndex: MatchIndex;
-  readonly identities: Identities;
+  readonly identities: IdentityIndex;
 }
 
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */

@@ -2,7 +2,7 @@ import { type ActualObjects, assigneeOf, fieldOf, sourceInfoOf, textOf } from '.
 import { hostOf } from './addressObjects.ts';
 import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { isSameName } from './hostNames.ts';
-import { linkedId, type TrackedKind } from './identities.ts';
+import { linkedId, type TrackedKind } from './identityIndex.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
 import type { SubjectMatching } from './subjectMatching.ts';

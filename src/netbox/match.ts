@@ -53,20 +53,20 @@ export function willBeCreated(match: Match): boolean {
 export type AdoptionPredicate = (key: string, isSuggested: boolean) => boolean;
 
 /** The `mappings` value that means: ignore suggested matches and create a new object. */
-export const createNewMapping = 'new';
+export const newObjectKeyword = 'new';
 
 /** The user's decisions, and the scope of the run. */
 export interface MatchOptions {
   readonly shouldAdopt: AdoptionPredicate;
-  /** ID or name of the NetBox object, or {@link createNewMapping}, by the name of a cluster, node or guest (`prod/pve1`). */
+  /** ID or name of the NetBox object, or {@link newObjectKeyword}, by the name of a cluster, node or guest (`prod/pve1`). */
   readonly mappings: ReadonlyMap<string, number | string>;
   /** Keys of the clusters whose guests and nodes are all known. */
   readonly loadedClusters: ReadonlySet<string>;
 }
 
 /** Converts a plan key to the name that users type: `prod/105`, `prod/105/scsi0` or `prod/105/net0/10.0.0.5`. */
-export function nameOfKey(key: string): string {
+export function keyToName(key: string): string {
   const name = key.slice(key.indexOf(':') + 1);
   const at = key.startsWith('ipAddress:') ? name.indexOf('@') : -1;
-  return at < 0 ? name : `${nameOfKey(name.slice(at + 1))}/${name.slice(0, at)}`;
+  return at < 0 ? name : `${keyToName(name.slice(at + 1))}/${name.slice(0, at)}`;
 }

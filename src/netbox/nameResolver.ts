@@ -110,7 +110,7 @@ function withSuffix(name: string, suffixNumber: number, limit: number): string {
 }
 
 /** Whether a NetBox VM name corresponds to a guest's name, as `web (2)` does to `web`. */
-export function isNameOfGuest(currentName: string, proxmoxName: string): boolean {
+export function matchesGuestName(currentName: string, proxmoxName: string): boolean {
   return isDerivedFrom(currentName, proxmoxName, maxLength.vm);
 }
 

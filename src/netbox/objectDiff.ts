@@ -17,7 +17,7 @@ import {
   type SyncFinding,
 } from './desired.ts';
 import { hasOwnershipRecord, objectTypes, writeOrderOf } from './kinds.ts';
-import { isWritable, nameOfKey, willBeCreated } from './match.ts';
+import { isWritable, keyToName, willBeCreated } from './match.ts';
 import type { Matching } from './matching.ts';
 import { isReassigned } from './movedAddresses.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -190,7 +190,7 @@ export class ObjectDiff {
         label,
         ...netboxFindingMessages.manualValuesPreserved.message({
           differences: differences.join('; '),
-          name: nameOfKey(key),
+          name: keyToName(key),
         }),
       });
   }
@@ -215,7 +215,7 @@ export class ObjectDiff {
     }
     const slugs = tags
       .filter((key) => key !== syncTag)
-      .map(nameOfKey)
+      .map(keyToName)
       .sort();
     const uuid = object.identity === null ? before.uuid : object.identity.uuid;
     const isManualPart = before.origin !== 'created' && object.sourceInfo === null;

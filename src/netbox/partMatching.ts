@@ -1,7 +1,7 @@
 import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, macsOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
 import type { DesiredObject, DesiredObjects } from './desired.ts';
-import { type Match, missing, nameOfKey } from './match.ts';
+import { keyToName, type Match, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -96,7 +96,7 @@ export class PartMatching {
       reason: netboxFindingMessages.diskMayExist.message({
         disks: unmatched.map((disk) => textOf(disk, 'name')).join(', '),
         disk: nameOf(desired),
-        name: nameOfKey(desired.key),
+        name: keyToName(desired.key),
       }),
     };
   }

@@ -4,10 +4,10 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { DesiredCluster } from './clusterObjects.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredField,
   type DesiredObjects,
   type FieldValue,
-  onCreate,
   type Ref,
 } from './desired.ts';
 import { GuestRecords } from './guestRecords.ts';
@@ -297,8 +297,8 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
 
 function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
   // The link is set only once, because two aggregators may reach the same cluster at different addresses.
-  if (name === 'proxmox_link') return onCreate(value);
-  if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return onCreate(value);
+  if (name === 'proxmox_link') return createOnlyField(value);
+  if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return createOnlyField(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.
   return authoritativeField(typeof value === 'string' ? value.trim() : value);
 }

@@ -1,8 +1,8 @@
 import { type ActualObjects, customValuesOf, fieldOf, isRecord, textOf } from './actual.ts';
 import type { SyncFinding } from './desired.ts';
-import { replacedSuffix } from './identities.ts';
+import { replacedSuffix } from './identityIndex.ts';
 import { kindDefinitions } from './kinds.ts';
-import { isWritable, nameOfKey } from './match.ts';
+import { isWritable, keyToName } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -24,7 +24,7 @@ export function detachReplacedObjects(actual: ActualObjects, matching: Matching)
       cluster: desired.cluster,
       subject: desired.key,
       label,
-      reason: netboxChangeMessages.replaced({ name: nameOfKey(desired.key) }),
+      reason: netboxChangeMessages.replaced({ name: keyToName(desired.key) }),
     } as const;
     const stored = customValuesOf(object);
     const sourceValue = {
@@ -68,12 +68,12 @@ export function reportDuplicates(matching: Matching): SyncFinding[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
     const synced = matching.objectOf(desired.key);
     if (isReplaced || synced === null) return [];
-    const { displayName: noun } = kindDefinitions[object.kind];
+    const { displayName } = kindDefinitions[object.kind];
     return {
       cluster: desired.cluster,
       label: desired.label,
       ...netboxFindingMessages.duplicateObject.message({
-        kind: noun,
+        kind: displayName,
         syncedId: synced.id,
         syncedName: textOf(synced, 'name'),
         otherId: object.id,

@@ -20,7 +20,7 @@ export interface PluginEndpoint {
   readonly siteSlug: string | null;
   readonly tenantId: number | null;
   /** The device name template, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}`. `null` if it is unknown. */
-  readonly deviceName: string | null;
+  readonly deviceNameTemplate: string | null;
   readonly roles: DefaultRoles;
   /** Default roles by node name. They take precedence over the endpoint's. */
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;

@@ -1,4 +1,4 @@
-import { type DesiredObjects, onCreate, type Ref } from './desired.ts';
+import { createOnlyField, type DesiredObjects, type Ref } from './desired.ts';
 import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
 
@@ -67,7 +67,7 @@ export class SharedObjects {
     // These precede the sync tag because dependencies must come first.
     for (const key of discoveryTags) {
       const slug = key.slice('tag:'.length);
-      const fields = { name: onCreate(slug), slug: onCreate(slug) };
+      const fields = { name: createOnlyField(slug), slug: createOnlyField(slug) };
       objects.add({ kind: 'tag', key, label: slug, isCreatedOnDemand: true, fields });
     }
     objects.add({
@@ -76,10 +76,10 @@ export class SharedObjects {
       label: 'Proxbox',
       isCreatedOnDemand: true,
       fields: {
-        name: onCreate('Proxbox'),
-        slug: onCreate(syncTagSlug),
-        color: onCreate('ff5722'),
-        description: onCreate('Kept up to date from Proxmox by Proxbox'),
+        name: createOnlyField('Proxbox'),
+        slug: createOnlyField(syncTagSlug),
+        color: createOnlyField('ff5722'),
+        description: createOnlyField('Kept up to date from Proxmox by Proxbox'),
       },
     });
     objects.add({
@@ -88,35 +88,43 @@ export class SharedObjects {
       label: orphanTagFields.name,
       isCreatedOnDemand: true,
       fields: Object.fromEntries(
-        Object.entries(orphanTagFields).map(([field, value]) => [field, onCreate(value)]),
+        Object.entries(orphanTagFields).map(([field, value]) => [field, createOnlyField(value)]),
       ),
     });
     this.#addCustomField(sourceInfoField, {
-      label: onCreate('Proxbox'),
-      type: onCreate('json'),
-      object_types: onCreate(['virtualization.cluster', 'dcim.device', 'virtualization.virtualmachine']),
-      description: onCreate('Which Proxmox object this is, and what was last written. Kept by Proxbox.'),
-      ui_visible: onCreate('hidden'),
-      ui_editable: onCreate('hidden'),
-      filter_logic: onCreate('disabled'),
+      label: createOnlyField('Proxbox'),
+      type: createOnlyField('json'),
+      object_types: createOnlyField([
+        'virtualization.cluster',
+        'dcim.device',
+        'virtualization.virtualmachine',
+      ]),
+      description: createOnlyField(
+        'Which Proxmox object this is, and what was last written. Kept by Proxbox.',
+      ),
+      ui_visible: createOnlyField('hidden'),
+      ui_editable: createOnlyField('hidden'),
+      filter_logic: createOnlyField('disabled'),
     });
     this.#addCustomField(vmidField, {
-      label: onCreate('VMID'),
-      type: onCreate('integer'),
-      object_types: onCreate(['virtualization.virtualmachine']),
-      description: onCreate('Number of the guest in its Proxmox cluster'),
-      ui_visible: onCreate('if-set'),
-      ui_editable: onCreate('no'),
-      filter_logic: onCreate('exact'),
+      label: createOnlyField('VMID'),
+      type: createOnlyField('integer'),
+      object_types: createOnlyField(['virtualization.virtualmachine']),
+      description: createOnlyField('Number of the guest in its Proxmox cluster'),
+      ui_visible: createOnlyField('if-set'),
+      ui_editable: createOnlyField('no'),
+      filter_logic: createOnlyField('exact'),
     });
     this.#addCustomField(ownershipField, {
-      label: onCreate('Proxbox ownership'),
-      type: onCreate('json'),
-      object_types: onCreate(Object.values(objectTypes)),
-      description: onCreate('The values that Proxbox wrote and may change again. Maintained by Proxbox.'),
-      ui_visible: onCreate('hidden'),
-      ui_editable: onCreate('hidden'),
-      filter_logic: onCreate('disabled'),
+      label: createOnlyField('Proxbox ownership'),
+      type: createOnlyField('json'),
+      object_types: createOnlyField(Object.values(objectTypes)),
+      description: createOnlyField(
+        'The values that Proxbox wrote and may change again. Maintained by Proxbox.',
+      ),
+      ui_visible: createOnlyField('hidden'),
+      ui_editable: createOnlyField('hidden'),
+      filter_logic: createOnlyField('disabled'),
     });
   }
 
@@ -129,10 +137,10 @@ export class SharedObjects {
       label: name,
       isCreatedOnDemand: true,
       fields: {
-        name: onCreate(name.slice(0, 100)),
-        slug: onCreate(slugOf(name)),
-        description: onCreate(tagDescription),
-        ...(color === undefined ? {} : { color: onCreate(color) }),
+        name: createOnlyField(name.slice(0, 100)),
+        slug: createOnlyField(slugOf(name)),
+        description: createOnlyField(tagDescription),
+        ...(color === undefined ? {} : { color: createOnlyField(color) }),
       },
     });
   }
@@ -151,9 +159,9 @@ export class SharedObjects {
       tags: [syncTag],
       tagUpdatePolicy: 'once',
       fields: {
-        manufacturer: onCreate(manufacturer),
-        model: onCreate('Proxmox Generic Device'),
-        slug: onCreate('proxmox-generic-device'),
+        manufacturer: createOnlyField(manufacturer),
+        model: createOnlyField('Proxmox Generic Device'),
+        slug: createOnlyField('proxmox-generic-device'),
       },
     });
   }
@@ -206,7 +214,7 @@ export class SharedObjects {
       label: slug,
       isCreatedOnDemand: true,
       mustExist: true,
-      fields: { slug: onCreate(slug) },
+      fields: { slug: createOnlyField(slug) },
     });
   }
 
@@ -224,9 +232,11 @@ export class SharedObjects {
       tags: [syncTag],
       tagUpdatePolicy: 'once',
       fields: {
-        name: onCreate(name),
-        slug: onCreate(slug),
-        ...Object.fromEntries(Object.entries(extraFields).map(([field, value]) => [field, onCreate(value)])),
+        name: createOnlyField(name),
+        slug: createOnlyField(slug),
+        ...Object.fromEntries(
+          Object.entries(extraFields).map(([field, value]) => [field, createOnlyField(value)]),
+        ),
       },
     });
   }
@@ -237,7 +247,7 @@ export class SharedObjects {
       key: `customField:${name}`,
       label: name,
       isCreatedOnDemand: true,
-      fields: { name: onCreate(name), ...fields },
+      fields: { name: createOnlyField(name), ...fields },
     });
   }
 }

@@ -15,17 +15,17 @@ import {
   verdictForUnavailableCluster,
 } from './guestIdentity.ts';
 import { isSameName } from './hostNames.ts';
-import { Identities, isReplaced, localName, type TrackedKind, trackedKinds } from './identities.ts';
+import { IdentityIndex, isReplaced, localName, type TrackedKind, trackedKinds } from './identityIndex.ts';
 import { kindDefinitions } from './kinds.ts';
 import { type MatchRule, matchRulesFor } from './likelyMatches.ts';
 import {
-  createNewMapping,
   deferred,
   isWritable,
+  keyToName,
   type Match,
   type MatchOptions,
   missing,
-  nameOfKey,
+  newObjectKeyword,
   toMatch,
 } from './match.ts';
 import { MatchIndex } from './matchIndex.ts';
@@ -50,7 +50,7 @@ export interface DisplacedObject {
  * claims an object that has a stronger one.
  */
 export class SubjectMatching {
-  readonly identities: Identities;
+  readonly identities: IdentityIndex;
   readonly matchIndex: MatchIndex;
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
@@ -64,7 +64,7 @@ export class SubjectMatching {
     this.#desired = desired;
     this.#actual = actual;
     this.#options = options;
-    this.identities = new Identities(desired, actual);
+    this.identities = new IdentityIndex(desired, actual);
     this.matchIndex = new MatchIndex(actual);
     for (const kind of trackedKinds) {
       const step = (search: (object: DesiredObject) => Match | null): void => {
@@ -76,7 +76,7 @@ export class SubjectMatching {
       );
       step((object) => this.#matchByMapping(kind, object));
       step((object) => this.#matchByIdentity(kind, object));
-      step((object) => (this.#mappingOf(object) === createNewMapping ? missing : null));
+      step((object) => (this.#mappingOf(object) === newObjectKeyword ? missing : null));
       if (kind === 'vm') this.#matchMoved(step);
       step((object) => this.#blockIfHidden(object));
       for (const rule of matchRulesFor(kind, {
@@ -143,7 +143,7 @@ export class SubjectMatching {
   }
 
   #mappingOf({ key }: DesiredObject): number | string | undefined {
-    return this.#options.mappings.get(nameOfKey(key));
+    return this.#options.mappings.get(keyToName(key));
   }
 
   /** Whether an object is not known to belong to another desired object. */
@@ -159,7 +159,7 @@ export class SubjectMatching {
 
   #matchByMapping(kind: TrackedKind, desired: DesiredObject): Match | null {
     const target = this.#mappingOf(desired);
-    if (target === undefined || target === createNewMapping) return null;
+    if (target === undefined || target === newObjectKeyword) return null;
     const tracked = this.identities.tracked(desired.key);
     const candidates = this.#actual
       .all(kind)
@@ -207,7 +207,7 @@ export class SubjectMatching {
     ].filter((object) => !this.#claimed.has(object));
     const verdicts = candidates.map((object): Verdict => {
       const verdict = kind === 'vm' ? verdictForSameVmid(this.#compare(desired, object)) : 'same';
-      return verdict === 'likely' && this.#mappingOf(desired) === createNewMapping ? 'different' : verdict;
+      return verdict === 'likely' && this.#mappingOf(desired) === newObjectKeyword ? 'different' : verdict;
     });
     const index = verdicts.includes('same') ? verdicts.indexOf('same') : verdicts.indexOf('likely');
     for (const [position, object] of candidates.entries())

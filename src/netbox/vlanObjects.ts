@@ -1,4 +1,10 @@
-import { authoritativeField, type DesiredField, type DesiredObjects, onCreate, type Ref } from './desired.ts';
+import {
+  authoritativeField,
+  createOnlyField,
+  type DesiredField,
+  type DesiredObjects,
+  type Ref,
+} from './desired.ts';
 import { syncTag } from './sharedObjects.ts';
 
 /** Builds the desired NetBox VLANs of interfaces. */
@@ -29,10 +35,10 @@ export function addVlan(
     tags: [syncTag],
     tagUpdatePolicy: 'once',
     fields: {
-      vid: onCreate(vid),
-      name: onCreate(`VLAN ${vid}`),
-      status: onCreate('active'),
-      site: onCreate(scope.site),
+      vid: createOnlyField(vid),
+      name: createOnlyField(`VLAN ${vid}`),
+      status: createOnlyField('active'),
+      site: createOnlyField(scope.site),
       ...scope.tenantField,
     },
   });

@@ -10,7 +10,7 @@ export interface BackupLog {
   /** `null` if the job ended before it started any backup. */
   readonly command: BackupCommand | null;
   /** The VMIDs that were backed up. */
-  readonly saved: readonly number[];
+  readonly succeeded: readonly number[];
   /** The errors by VMID. */
   readonly failed: ReadonlyMap<number, string>;
   /** The first few distinct warnings. */
@@ -33,7 +33,7 @@ export async function readBackupLog(
   { node, upid }: { readonly node: string; readonly upid: string },
 ): Promise<BackupLog | null> {
   const path = `/nodes/${encodeURIComponent(node)}/tasks/${encodeURIComponent(upid)}/log`;
-  const saved: number[] = [];
+  const succeeded: number[] = [];
   const failed = new Map<number, string>();
   const warnings = new Set<string>();
   let command: BackupCommand | null = null;
@@ -44,14 +44,14 @@ export async function readBackupLog(
       // Rows are not validated with a schema, because a log has thousands of progress lines.
       const line: string = isJsonObject(row) && typeof row.t === 'string' ? row.t : '';
       if (line.startsWith(jobStartPrefix)) command ??= parseVzdumpCommand(line.slice(jobStartPrefix.length));
-      const [, savedVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
-      if (savedVmid !== undefined) saved.push(Number(savedVmid));
+      const [, succeededVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
+      if (succeededVmid !== undefined) succeeded.push(Number(succeededVmid));
       const [, failedVmid, error = ''] = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(line) ?? [];
       if (failedVmid !== undefined) failed.set(Number(failedVmid), toDisplayText(error));
       const [, warning] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
       if (warning !== undefined && warnings.size < maxWarnings) warnings.add(toDisplayText(warning));
     }
-    if (rows.length < linesPerCall) return { command, saved, failed, warnings: [...warnings] };
+    if (rows.length < linesPerCall) return { command, succeeded, failed, warnings: [...warnings] };
   }
   return null;
 }

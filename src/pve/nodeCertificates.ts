@@ -19,7 +19,7 @@ const pveCertificateFile = z.object({
 /** The certificates of a node's API. A field is `null` if it was not reported. */
 export interface NodeCertificates {
   /** The cluster CA, which signs the nodes' certificates. */
-  readonly authority: z.infer<typeof pveCertificateFile> | null;
+  readonly ca: z.infer<typeof pveCertificateFile> | null;
   /** The certificate that the API presents. */
   readonly presented: z.infer<typeof pveCertificateFile> | null;
   /** Whether a custom certificate replaces the one issued by the cluster CA. */
@@ -35,7 +35,7 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
   const fileOf = (name: string) => rows.find(({ filename }) => filename === name) ?? null;
   const customCertificate = fileOf('pveproxy-ssl.pem');
   return {
-    authority: fileOf('pve-root-ca.pem'),
+    ca: fileOf('pve-root-ca.pem'),
     presented: customCertificate ?? fileOf('pve-ssl.pem'),
     isCustom: customCertificate !== null,
   };

@@ -210,7 +210,7 @@ export class NodeApi {
     if (pveError.body === 'text') return { ...response, body: pveError.message, contentType: '' };
     const body: Record<string, unknown> = { data: null };
     if (pveError.errors !== null) body.errors = pveError.errors;
-    if (this.#services.cluster.world.release.messageInBody) body.message = pveError.message;
+    if (this.#services.cluster.world.release.hasMessageInErrorBody) body.message = pveError.message;
     return { ...response, body: JSON.stringify(body) };
   }
 }

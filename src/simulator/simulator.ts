@@ -11,7 +11,7 @@ import type { ScenarioId } from './scenario/scenario.ts';
 import { ScenarioRunner } from './scenario/scenarioRunner.ts';
 import { type ClusterServices, NodeListener } from './server.ts';
 import type { ClusterSpec } from './world/clusterSpec.ts';
-import { withoutFaults } from './world/defaultWorld/healthy.ts';
+import { withoutFaults } from './world/defaultWorld/withoutFaults.ts';
 import { defaultClusterSpecs } from './world/defaultWorld.ts';
 import { generateClusterSpecs } from './world/generatedClusters.ts';
 import type { SimCluster, SimNode } from './world/model.ts';

@@ -30,7 +30,7 @@ async function reportedActivationMs(workbench: Workbench, extension: RegExp): Pr
  * Instruments the installed extension to measure the time from loading its code until `activate` returns. The
  * editor's own figure starts earlier and includes the loading of other extensions that start at the same time.
  */
-function timeEntry(dataDir: string, times: string): void {
+function instrumentEntryPoint(dataDir: string, timingsFile: string): void {
   const extensions = path.join(dataDir, 'extensions');
   const name = readdirSync(extensions).find((folder) => folder.startsWith('proxbox.'));
   if (name === undefined) throw new Error(`No extension is installed in ${extensions}.`);
@@ -45,7 +45,7 @@ exports.activate = (context) => {
   const calledAt = performance.now();
   const result = extension.activate(context);
   const activateMs = performance.now() - calledAt;
-  require('node:fs').appendFileSync(${JSON.stringify(times)}, loadedMs + activateMs + '\\n');
+  require('node:fs').appendFileSync(${JSON.stringify(timingsFile)}, loadedMs + activateMs + '\\n');
   return result;
 };
 `,
@@ -60,34 +60,34 @@ function median(values: readonly number[]): number {
 export async function measureActivation(): Promise<Figure[]> {
   const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-activation-'));
   const dataDir = path.join(workDir, 'data');
-  const times = path.join(workDir, 'times');
+  const timingsFile = path.join(workDir, 'times');
   await installVsix(dataDir, await ensureVsix());
-  timeEntry(dataDir, times);
+  instrumentEntryPoint(dataDir, timingsFile);
   const workbench = await launchWorkbench({ dataDir, settings: { 'proxbox.connections': connections } });
   // The list is sorted by activation time and renders only the visible rows.
   await workbench.page.setViewportSize({ width: 1280, height: 2400 });
   try {
-    const listed: number[] = [];
+    const reportedTimes: number[] = [];
     const builtIn: number[] = [];
     for (let round = 0; round < rounds; round += 1) {
       if (round > 0) await workbench.page.reload();
       await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').waitFor({ timeout: 45_000 });
       await workbench.runCommand('Developer: Show Running Extensions');
-      listed.push(await reportedActivationMs(workbench, /^Proxbox Operator Console$/));
+      reportedTimes.push(await reportedActivationMs(workbench, /^Proxbox Operator Console$/));
       builtIn.push(await reportedActivationMs(workbench, /^Git$/));
     }
-    const own = readFileSync(times, 'utf8').trim().split('\n').map(Number);
+    const activationTimes = readFileSync(timingsFile, 'utf8').trim().split('\n').map(Number);
     return [
       {
-        name: `loading and activating in the editor, median of ${own.length} windows`,
-        value: median(own),
+        name: `loading and activating in the editor, median of ${activationTimes.length} windows`,
+        value: median(activationTimes),
         unit: 'ms',
         goal: 50,
       },
-      { name: '  slowest', value: Math.max(...own), unit: 'ms' },
+      { name: '  slowest', value: Math.max(...activationTimes), unit: 'ms' },
       {
         name: 'as the editor lists it, with the extensions that load before it',
-        value: median(listed),
+        value: median(reportedTimes),
         unit: 'ms',
       },
       {

@@ -82,7 +82,7 @@ export async function measureAggregator(): Promise<Figure[]> {
       clusters: Record<string, { sinceReset: number }>;
     };
     const calls = Math.max(...Object.values(requests.clusters).map(({ sinceReset }) => sinceReset));
-    const good = await median(summary);
+    const healthyMs = await median(summary);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
     const afterPause = await timeRequest();
     await simulator.admin(`/clusters/${simulator.clusters[0]?.name}/fault`, { kind: 'hang' });
@@ -92,7 +92,7 @@ export async function measureAggregator(): Promise<Figure[]> {
     const hanging = await median(summary);
     // A failure is cached for 15s before the cluster is retried.
     await new Promise((resolve) => setTimeout(resolve, 16_000));
-    const triedAgain = await summary();
+    const retryMs = await summary();
     return [
       {
         name: 'summary, 10 clusters × 50 HA resources: Proxmox calls per cluster',
@@ -102,7 +102,7 @@ export async function measureAggregator(): Promise<Figure[]> {
       },
       {
         name: `summary, ${latencyMs} ms per Proxmox call: time`,
-        value: good,
+        value: healthyMs,
         unit: 'ms',
         goal: 3 * latencyMs,
       },
@@ -132,7 +132,7 @@ export async function measureAggregator(): Promise<Figure[]> {
       },
       {
         name: '  while the hanging cluster is retried',
-        value: triedAgain,
+        value: retryMs,
         unit: 'ms',
         goal: 3 * latencyMs,
       },

@@ -32,7 +32,7 @@ export async function measureAlarms(): Promise<Figure[]> {
     allowedHosts: loopbackHosts,
   });
   const model = inProcessModel(aggregator.collector);
-  const known = (): string => summarizeQuorum(model, Date.now()).text.replace(/^\$\(\S+\) /, '');
+  const expectedStatusText = (): string => summarizeQuorum(model, Date.now()).text.replace(/^\$\(\S+\) /, '');
   const workbench = await launchWorkbench({ viewport: { width: 1024, height: 768 } });
   try {
     await connect(workbench, await aggregator.app.listen({ host: '127.0.0.1', port: 0 }));
@@ -40,8 +40,8 @@ export async function measureAlarms(): Promise<Figure[]> {
     for (const { title, begin, headline, end } of incidents) {
       const isShown = async (): Promise<boolean> => headline.test(await visibleStatusText(workbench));
       const [knownMs, shownMs] = await Promise.all([
-        timeWhen(title, () => headline.test(known())),
-        timeWhen(title, isShown),
+        waitAndGetTime(title, () => headline.test(expectedStatusText())),
+        waitAndGetTime(title, isShown),
         begin(simulator, workbench),
       ]);
       figures.push({
@@ -51,7 +51,7 @@ export async function measureAlarms(): Promise<Figure[]> {
         goal: 1_000,
       });
       await end(simulator, workbench);
-      await timeWhen(`the end of "${title}"`, async () => !(await isShown()));
+      await waitAndGetTime(`the end of "${title}"`, async () => !(await isShown()));
     }
     return figures;
   } finally {
@@ -83,10 +83,10 @@ async function connect(workbench: Workbench, url: string): Promise<void> {
   await workbench.tree('Clusters').waitForRow('prod');
 }
 
-async function timeWhen(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
-  const untilMs = performance.now() + 120_000;
+async function waitAndGetTime(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
+  const deadlineMs = performance.now() + 120_000;
   while (!(await condition())) {
-    if (performance.now() > untilMs) throw new Error(`Not seen within two minutes: ${what}`);
+    if (performance.now() > deadlineMs) throw new Error(`Not seen within two minutes: ${what}`);
     await pause(20);
   }
   return performance.now();

@@ -12,7 +12,7 @@ import { waitForFreshData } from './waitForFreshData.ts';
 const watchedSeconds = Number(process.env.BENCH_WATCH_S ?? 30);
 
 /** Starts an aggregator with default settings that polls continuously. */
-async function read(simulator: Simulator) {
+async function startPollingAggregator(simulator: Simulator) {
   const config = {
     clusters: simulator.clusters.map(({ name, token, endpoints }) => ({
       name,
@@ -26,11 +26,11 @@ async function read(simulator: Simulator) {
     random: Math.random,
     allowedHosts: loopbackHosts,
   });
-  const watching = aggregator.collector.watch();
+  const subscription = aggregator.collector.watch();
   return {
     collector: aggregator.collector,
     async stop() {
-      watching.dispose();
+      subscription.dispose();
       await aggregator.dispose();
       await simulator.close();
     },
@@ -44,19 +44,19 @@ const start = (options: SimulatorOptions): Promise<Simulator> => startSimulator(
  * clusters.
  */
 export async function measureConnections(): Promise<Figure[]> {
-  return [await measureLostAddress(), await measureHealthy()];
+  return [await measureEndpointFailover(), await measureHealthy()];
 }
 
-async function measureLostAddress(): Promise<Figure> {
+async function measureEndpointFailover(): Promise<Figure> {
   const simulator = await start({ clusters: ['lab'], listenersPerCluster: 3, ownAddresses: true });
-  const { collector, stop } = await read(simulator);
+  const { collector, stop } = await startPollingAggregator(simulator);
   await waitForFreshData(collector, 0, 0, null);
   // A poll publishes its sections as they arrive, so the first poll is complete only when the next one starts.
   await pause(2_000);
-  const answering = await waitForFreshData(collector, 0, systemClock.now(), null);
+  const respondingNode = await waitForFreshData(collector, 0, systemClock.now(), null);
   simulator.faults.get('lab')?.set({ kind: 'hang', endpoint: 0 });
   const lostMs = systemClock.now();
-  await waitForFreshData(collector, 0, lostMs, answering);
+  await waitForFreshData(collector, 0, lostMs, respondingNode);
   const value = (systemClock.now() - lostMs) / 1000;
   await stop();
   return {
@@ -69,9 +69,9 @@ async function measureLostAddress(): Promise<Figure> {
 
 async function measureHealthy(): Promise<Figure> {
   const simulator = await start({ clusters: 10, nodes: 3, guests: 100, ha: 50 });
-  const { collector, stop } = await read(simulator);
+  const { collector, stop } = await startPollingAggregator(simulator);
   const failures = new Set<string>();
-  const watching = collector.onDidChange(({ upserted }) => {
+  const subscription = collector.onDidChange(({ upserted }) => {
     for (const { key, freshness, sections, endpoints } of upserted.clusters ?? [])
       for (const error of [
         freshness.error,
@@ -81,7 +81,7 @@ async function measureHealthy(): Promise<Figure> {
         if (error !== null) failures.add(`${key} ${error.code} ${error.sinceMs}`);
   });
   await pause(watchedSeconds * 1000);
-  watching.dispose();
+  subscription.dispose();
   await stop();
   return {
     name: `failures reported of 10 healthy clusters × 100 guests in ${watchedSeconds} s`,

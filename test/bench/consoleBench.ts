@@ -45,7 +45,7 @@ function bigFleet(): FleetRecords {
 }
 
 /** Changes the state of 1% of the resources and guests, differently in every round. */
-function onePercent(round: number): Partial<FleetRecords> {
+function onePercentDelta(round: number): Partial<FleetRecords> {
   const vmids = Array.from({ length: size / 100 }, (_, index) => 100 + ((index * 97 + round * 31) % size));
   const [state, status] = round % 2 === 0 ? ['migrate', 'paused'] : ['error', 'stopped'];
   return {
@@ -76,11 +76,11 @@ export async function measureConsole(): Promise<BenchResult[]> {
   const clock = new FakeClock(builtAtMs);
   const connection = new FakeConnection(bigFleet());
   const model = new FleetModel(clock);
-  const opening = timed(() => {
+  const openMs = timed(() => {
     model.setConnections([{ id: 'demo', name: 'demo', kind: 'aggregator', tls: null, connection }]);
   });
   const tree = createFleetTree(model, clock);
-  const expanding = timed(() => expand(tree));
+  const expandMs = timed(() => expand(tree));
   await clock.advance(300);
 
   // The fake clock delivers batches; only the work inside is measured.
@@ -88,21 +88,21 @@ export async function measureConsole(): Promise<BenchResult[]> {
   const treeMs: number[] = [];
   const pageMs: number[] = [];
   const view = new HaStatusHarness(model, model.clusters()[0]?.id ?? '');
-  const building = timed(() => view.send(clock.now()));
-  let longestPart = 0;
+  const buildMs = timed(() => view.send(clock.now()));
+  let slowestChunkMs = 0;
   for (let more = true; more; )
-    longestPart = Math.max(
-      longestPart,
+    slowestChunkMs = Math.max(
+      slowestChunkMs,
       timed(() => {
         more = view.send(clock.now())?.hasMore === true;
       }),
     );
-  let announced = 0;
+  let changedRowCount = 0;
   tree.onDidChange(({ rows }) => {
-    announced += rows.length;
+    changedRowCount += rows.length;
   });
   for (let round = 0; round < rounds; round += 1) {
-    const delta = onePercent(round);
+    const delta = onePercentDelta(round);
     modelMs.push(timed(() => connection.change(delta)));
     const start = performance.now();
     await clock.advance(250);
@@ -115,17 +115,17 @@ export async function measureConsole(): Promise<BenchResult[]> {
   const start = performance.now();
   await clock.advance(250);
   const quorumLostTree = performance.now() - start;
-  const filtering = timed(() => {
+  const filterMs = timed(() => {
     tree.filter = { ...emptyFilter, text: 'guest-99' };
   });
-  const searching = timed(() => searchFleet(model, 'guest-99', clock.now()));
+  const searchMs = timed(() => searchFleet(model, 'guest-99', clock.now()));
   const summary = timed(() => summarizeQuorum(model, clock.now()));
   tree.dispose();
   model.dispose();
-  if (announced === 0) throw new Error('the tree announced nothing, so nothing was measured');
+  if (changedRowCount === 0) throw new Error('the tree announced nothing, so nothing was measured');
   return [
-    { name: 'extension: model opened, 20,000 objects', value: opening, unit: 'ms' },
-    { name: 'extension: tree expanded, branches limited to 1,000', value: expanding, unit: 'ms' },
+    { name: 'extension: model opened, 20,000 objects', value: openMs, unit: 'ms' },
+    { name: 'extension: tree expanded, branches limited to 1,000', value: expandMs, unit: 'ms' },
     { name: 'extension: 1 % delta applied by store and model, median', value: median(modelMs), unit: 'ms' },
     { name: 'extension: 1 % delta shown by the tree, median', value: median(treeMs), unit: 'ms', goal: 50 },
     {
@@ -133,16 +133,16 @@ export async function measureConsole(): Promise<BenchResult[]> {
       value: Math.max(...modelMs.map((ms, index) => ms + (treeMs[index] ?? 0))),
       unit: 'ms',
     },
-    { name: 'extension: HA page with its first rows built, 10,000 resources', value: building, unit: 'ms' },
-    { name: 'extension: next thousand rows of the HA page built, worst', value: longestPart, unit: 'ms' },
+    { name: 'extension: HA page with its first rows built, 10,000 resources', value: buildMs, unit: 'ms' },
+    { name: 'extension: next thousand rows of the HA page built, worst', value: slowestChunkMs, unit: 'ms' },
     { name: 'extension: HA page patch of a 1 % delta, median', value: median(pageMs), unit: 'ms', goal: 50 },
     {
       name: 'extension: quorum lost, model and every expanded row',
       value: quorumLost + quorumLostTree,
       unit: 'ms',
     },
-    { name: 'extension: filter set on 20,000 objects', value: filtering, unit: 'ms' },
-    { name: 'extension: search over 20,000 objects', value: searching, unit: 'ms' },
+    { name: 'extension: filter set on 20,000 objects', value: filterMs, unit: 'ms' },
+    { name: 'extension: search over 20,000 objects', value: searchMs, unit: 'ms' },
     { name: 'extension: status bar summary', value: summary, unit: 'ms' },
   ];
 }

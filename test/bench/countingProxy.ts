@@ -10,16 +10,16 @@ export async function startCountingProxy(target: string): Promise<{
   let requests = 0;
   let writes = 0;
   const { hostname, port } = new URL(target);
-  const server = createServer((incoming, answer) => {
+  const server = createServer((incoming, response) => {
     requests += 1;
     if (!['GET', 'HEAD', 'OPTIONS'].includes(incoming.method ?? '')) writes += 1;
     const { method, url: path, headers } = incoming;
-    const passed = request({ hostname, port, method, path, headers }, (reply) => {
-      answer.writeHead(reply.statusCode ?? 502, reply.headers);
-      reply.pipe(answer);
+    const upstreamRequest = request({ hostname, port, method, path, headers }, (reply) => {
+      response.writeHead(reply.statusCode ?? 502, reply.headers);
+      reply.pipe(response);
     });
-    passed.once('error', () => answer.destroy());
-    incoming.pipe(passed);
+    upstreamRequest.once('error', () => response.destroy());
+    incoming.pipe(upstreamRequest);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
@@ -27,10 +27,10 @@ export async function startCountingProxy(target: string): Promise<{
   return {
     port: address.port,
     take() {
-      const taken = { requests, writes };
+      const counts = { requests, writes };
       requests = 0;
       writes = 0;
-      return taken;
+      return counts;
     },
     stop() {
       server.close();

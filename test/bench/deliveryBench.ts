@@ -27,7 +27,7 @@ interface Inbox {
   /** The first copy of each message by its id. */
   readonly messages: Map<string, WebhookBody>;
   /** The messages that were sent again after their confirmation, or with other content. */
-  readonly unjustifiedRepeats: string[];
+  readonly unexpectedDuplicates: string[];
   /** Allows a duplicate of the latest message, because a killed process may not have stored its confirmation. */
   recordKill(): void;
 }
@@ -89,12 +89,12 @@ export async function measureDelivery(): Promise<Figure[]> {
       aggregators[position] = await startKillable(folder);
     }
   };
-  const killing = killAggregators();
+  const killLoop = killAggregators();
   try {
     await Promise.all(simulator.clusters.map(failNodes));
   } finally {
     isRunning = false;
-    await killing;
+    await killLoop;
     for (const { child } of aggregators) child.kill('SIGKILL');
     await Promise.all([simulator.close(), receiver.close()]);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
@@ -115,30 +115,30 @@ export async function measureDelivery(): Promise<Figure[]> {
   return [
     figure('lost', counts.filter((count) => count === 0).length),
     figure('repeated with another id', counts.filter((count) => count > 1).length),
-    figure('repeated after a confirmation', inbox.unjustifiedRepeats.length),
+    figure('repeated after a confirmation', inbox.unexpectedDuplicates.length),
   ];
 }
 
 function makeFlaky(receiver: WebhookReceiver, random: Random): Inbox {
   const messages = new Map<string, WebhookBody>();
-  const unjustifiedRepeats: string[] = [];
+  const unexpectedDuplicates: string[] = [];
   const confirmed = new Set<string>();
   let latest = { id: '', atMs: 0 };
   receiver.respond = (response, { text, atMs }) => {
     const body = JSON.parse(text) as WebhookBody;
     if (confirmed.has(body.id) || JSON.stringify(messages.get(body.id) ?? body) !== text)
-      unjustifiedRepeats.push(body.id);
+      unexpectedDuplicates.push(body.id);
     latest = { id: body.id, atMs };
-    const luck = random.next();
-    if (luck < 0.1) return void response.writeHead(500).end();
-    if (luck < 0.15) return void response.writeHead(429, { 'retry-after': '1' }).end();
+    const roll = random.next();
+    if (roll < 0.1) return void response.writeHead(500).end();
+    if (roll < 0.15) return void response.writeHead(429, { 'retry-after': '1' }).end();
     messages.set(body.id, messages.get(body.id) ?? body);
-    if (luck < 0.25) return void response.destroy();
+    if (roll < 0.25) return void response.destroy();
     confirmed.add(body.id);
     response.end();
   };
   const recordKill = (): void => {
     if (performance.now() - latest.atMs < 1_000) confirmed.delete(latest.id);
   };
-  return { messages, unjustifiedRepeats, recordKill };
+  return { messages, unexpectedDuplicates, recordKill };
 }

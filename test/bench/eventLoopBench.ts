@@ -37,7 +37,7 @@ function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposable
 export async function measureEventLoop(): Promise<Figure[]> {
   const { model, connection, keys, load, changeLoad } = createLargeFleet();
   const disposables = new DisposableStore();
-  const { state: live } = connection;
+  const { state: liveState } = connection;
   const events: Readonly<Record<string, () => unknown>> = {
     'loading the fleet': () => load().then(() => pause(2 * settleMs)),
     'opening the Overview': () => showPage(openOverviewPage, '', model, disposables),
@@ -58,7 +58,7 @@ export async function measureEventLoop(): Promise<Figure[]> {
       }
     },
     'losing the aggregator': () => connection.setState({ kind: 'halted', error: buildError() }),
-    'reconnecting to it': () => connection.setState(live),
+    'reconnecting to it': () => connection.setState(liveState),
   };
   try {
     startViews(model, systemClock, disposables);

@@ -55,13 +55,13 @@ export async function measureFailover(): Promise<Figure[]> {
       clusters.map(async ({ description, failureMode, nodes }, index): Promise<Figure> => {
         // The first polls open connections and measure the response times.
         await waitForFreshData(collector, index, 0, null);
-        const answering = await waitForFreshData(collector, index, Date.now(), null);
-        const failing = answering === 'n1' ? nodes[0] : nodes[1];
-        const diedMs = Date.now();
+        const respondingNode = await waitForFreshData(collector, index, Date.now(), null);
+        const failing = respondingNode === 'n1' ? nodes[0] : nodes[1];
+        const failedAtMs = Date.now();
         const startedMs = performance.now();
         if (failureMode === null) failing.stop();
         else failing.failureMode = failureMode;
-        await waitForFreshData(collector, index, diedMs, answering);
+        await waitForFreshData(collector, index, failedAtMs, respondingNode);
         return {
           name: `one of two addresses ${description}: time to fresh data`,
           value: (performance.now() - startedMs) / 1000,

@@ -9,12 +9,12 @@ import { largeSnapshot } from './largeSnapshot.ts';
 
 const snapshot = largeSnapshot('static');
 const { cluster, ...lists } = snapshot;
-const head = { schemaVersion: 1, epoch: 'bench', seq: 1, serverTimeMs: 0, aggregatorVersion: 'bench' };
+const header = { schemaVersion: 1, epoch: 'bench', seq: 1, serverTimeMs: 0, aggregatorVersion: 'bench' };
 const records = (): FleetSnapshot =>
-  structuredClone({ ...head, ...emptyRecords(), ...lists, clusters: [cluster] }) as FleetSnapshot;
+  structuredClone({ ...header, ...emptyRecords(), ...lists, clusters: [cluster] }) as FleetSnapshot;
 const changed = new Emitter<FleetDelta>();
 warmUpPrediction({ onDidChange: changed.event, records }, systemClock);
-changed.fire({ ...head, upserted: records(), removed: [] });
+changed.fire({ ...header, upserted: records(), removed: [] });
 setTimeout(() => {
   const start = performance.now();
   whatIf(snapshot, [snapshot.nodes[0]?.name ?? '']);

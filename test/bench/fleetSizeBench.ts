@@ -70,7 +70,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
     // Usage is reported once per second, so the interval between two reports is used instead of this loop's duration.
     const after = server.usage();
     const reply = await timeRequest(`${server.url}/fleet`);
-    const { clusters, guests: known } = parseResponse(fleetSnapshotSchema, JSON.parse(reply.text));
+    const { clusters, guests: loadedGuests } = parseResponse(fleetSnapshotSchema, JSON.parse(reply.text));
     // The median is used, because a poll that coincided with this large response reports an extra second.
     const intervals = clusters.map(({ freshness }) => freshness.intervalMs ?? 0).sort((a, b) => a - b);
     const intervalMs = intervals[Math.floor(intervals.length / 2)] ?? Number.NaN;
@@ -99,7 +99,7 @@ export async function measureFleetSize(): Promise<Figure[]> {
       },
       {
         name: '  configurations of HA guests that were read by then',
-        value: known.filter(({ localResources: loadedConfigs }) => loadedConfigs !== null).length,
+        value: loadedGuests.filter(({ localResources }) => localResources !== null).length,
         unit: '',
       },
       {

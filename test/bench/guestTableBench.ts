@@ -33,15 +33,15 @@ const timingScript = `window.draw = (message) => {
 export async function measureGuestTable(): Promise<Figure[]> {
   const { model, load, changeLoad } = createLargeFleet();
   await load();
-  const shown = await openPage(1090);
+  const harness = await openPage(1090);
   try {
-    await shown.page.evaluate(timingScript);
+    await harness.page.evaluate(timingScript);
     // In the editor, the alarms have already been evaluated when a page opens.
     model.clusters();
     await pause(1_000);
-    return await measure(model, changeLoad, shown);
+    return await measure(model, changeLoad, harness);
   } finally {
-    await shown.close();
+    await harness.close();
     model.dispose();
   }
 }
@@ -49,7 +49,7 @@ export async function measureGuestTable(): Promise<Figure[]> {
 async function measure(
   model: FleetModel,
   changeLoad: () => Promise<void>,
-  shown: PageHarness,
+  harness: PageHarness,
 ): Promise<Figure[]> {
   const stopWatching = watchEventLoop();
   const run = async (_command: string, argument: unknown): Promise<void> => {
@@ -65,7 +65,7 @@ async function measure(
   const draw = async (): Promise<number> => {
     let totalMs = 0;
     for (const message of pending.splice(0))
-      totalMs += Number(await shown.page.evaluate(`draw(${JSON.stringify(message)})`));
+      totalMs += Number(await harness.page.evaluate(`draw(${JSON.stringify(message)})`));
     return totalMs;
   };
   const timed = async (work: () => unknown): Promise<number> => {

@@ -29,7 +29,7 @@ import { measureRollingUpdates } from './rollingBench.ts';
 import { measureSizes } from './sizeBench.ts';
 import { measureStorageRequestRate } from './storageRequestBench.ts';
 
-const measures = {
+const benchmarks = {
   sizes: measureSizes,
   aggregator: measureAggregator,
   failover: measureFailover,
@@ -58,15 +58,15 @@ const measures = {
   'fleet-alarms': measureFleetAlarms,
 };
 const selected = process.argv.slice(2);
-const unknown = selected.filter((name) => !Object.hasOwn(measures, name));
+const unknown = selected.filter((name) => !Object.hasOwn(benchmarks, name));
 if (unknown.length > 0) {
   console.error(
-    `bench: no ${unknown.join(', ')}. There are ${Object.keys(measures).join(', ')}; none named: all.`,
+    `bench: no ${unknown.join(', ')}. There are ${Object.keys(benchmarks).join(', ')}; none named: all.`,
   );
   process.exit(2);
 }
 const figures: Figure[] = [];
-for (const [name, measure] of Object.entries(measures))
+for (const [name, measure] of Object.entries(benchmarks))
   if (selected.length === 0 || selected.includes(name)) figures.push(...(await measure()));
 for (const { name, value, unit, goal } of figures) {
   const shown = `${Number(value.toFixed(value < 10 ? 2 : 0))} ${unit}`;

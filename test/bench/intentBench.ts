@@ -115,9 +115,9 @@ async function measurePlan(file: string): Promise<Figure[]> {
       headers: { 'x-proxbox-api-key': key },
       body,
     });
-    const answer = (await reply.json()) as { verdicts?: readonly { readonly verdict: string }[] };
-    if (answer.verdicts?.filter(({ verdict }) => verdict !== 'blocked').length !== diffCount)
-      throw new Error(`no plan: ${JSON.stringify(answer)}`);
+    const result = (await reply.json()) as { verdicts?: readonly { readonly verdict: string }[] };
+    if (result.verdicts?.filter(({ verdict }) => verdict !== 'blocked').length !== diffCount)
+      throw new Error(`no plan: ${JSON.stringify(result)}`);
     return performance.now() - start;
   };
   try {
@@ -159,9 +159,9 @@ async function measureStore(file: string): Promise<Figure[]> {
     { clock: systemClock, logger: nullLogger, secrets: [] },
   );
   try {
-    await store.db.transaction().execute(async (within) => {
+    await store.db.transaction().execute(async (transaction) => {
       const journal = new AuditJournal({
-        db: within,
+        db: transaction,
         dialect: store.dialect,
         clock: systemClock,
         secrets: [],
@@ -195,23 +195,23 @@ async function measureKeys(store: Awaited<ReturnType<typeof openStore>>): Promis
   const { KeyRing } = await import('../../src/aggregator/identity/keyRing.ts');
   const ring = new KeyRing({ keys: store.keys, clock: systemClock, logger: nullLogger });
   await ring.start();
-  const by = { actor: 'bench', keyId: null };
-  const selected = { actor: 'mira', label: null, permissions: ['view'] as const, expiresAtMs: null };
-  for (let index = 0; index < 200; index += 1) await store.keys.create(selected, by);
-  const { key: own } = await store.keys.create(selected, by);
+  const auditActor = { actor: 'bench', keyId: null };
+  const keyOptions = { actor: 'mira', label: null, permissions: ['view'] as const, expiresAtMs: null };
+  for (let index = 0; index < 200; index += 1) await store.keys.create(keyOptions, auditActor);
+  const { key: testKey } = await store.keys.create(keyOptions, auditActor);
   await ring.refresh();
-  const each = async (isFresh: boolean): Promise<number> => {
+  const timeVerification = async (isFresh: boolean): Promise<number> => {
     const count = 2_000;
     const start = performance.now();
     for (let index = 0; index < count; index += 1)
-      if ((await ring.verify(own, isFresh)) === null) throw new Error('the key is right');
+      if ((await ring.verify(testKey, isFresh)) === null) throw new Error('the key is right');
     return (performance.now() - start) / count;
   };
-  await each(false);
-  await each(true);
+  await timeVerification(false);
+  await timeVerification(true);
   const figures = [
-    { name: 'key check among 200 keys', value: await each(false), unit: 'ms', goal: 0.1 },
-    { name: 'key check with a store lookup', value: await each(true), unit: 'ms', goal: 0.1 },
+    { name: 'key check among 200 keys', value: await timeVerification(false), unit: 'ms', goal: 0.1 },
+    { name: 'key check with a store lookup', value: await timeVerification(true), unit: 'ms', goal: 0.1 },
   ];
   ring.dispose();
   return figures;

@@ -13,7 +13,7 @@ export const size = { clusters: 100, guests: 1_000 };
 export function createLargeFleet() {
   const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
   const connection = new FakeConnection();
-  connection.show({}, Date.now());
+  connection.setRecords({}, Date.now());
   serveGuestDetails(connection);
   const read = connection.read.bind(connection);
   connection.read = (...args) => pause(5).then(() => read(...args));

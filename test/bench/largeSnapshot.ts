@@ -7,7 +7,7 @@ export const nodeNames = Array.from({ length: nodeCount }, (_, index) => `pve${i
 
 /** Builds a cluster with many nodes, whose guests are all HA resources without rules. */
 export function largeSnapshot(scheduler: 'basic' | 'static'): ClusterSnapshot {
-  const places = Array.from({ length: resourceCount }, (_, index) => ({
+  const placements = Array.from({ length: resourceCount }, (_, index) => ({
     vmid: 100 + index,
     node: nodeNames[index % nodeCount] ?? '',
   }));
@@ -19,9 +19,9 @@ export function largeSnapshot(scheduler: 'basic' | 'static'): ClusterSnapshot {
     nodes: nodeNames.map((name) => buildNode(name, { haState: 'online', votes: 1 })),
     groups: [],
     rules: [],
-    resources: places.map(({ vmid, node }) =>
+    resources: placements.map(({ vmid, node }) =>
       buildResource(vmid, { node, crmState: 'started', requestState: 'started', group: null }),
     ),
-    guests: places.map(({ vmid, node }) => buildGuest(vmid, { node, maxCpu: 1 + (vmid % 8) })),
+    guests: placements.map(({ vmid, node }) => buildGuest(vmid, { node, maxCpu: 1 + (vmid % 8) })),
   };
 }

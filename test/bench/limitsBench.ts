@@ -10,7 +10,7 @@ import { benchKey } from './size/fleet.ts';
 const repeated = (item: string, count: number): string => Array(count).fill(item).join();
 const plan = (diffs: string): string => `{"cluster":"lab","diffs":[${diffs}]}`;
 const fields = (prefix: number): string =>
-  Array.from({ length: 290 }, (_, at) => `"k${prefix}_${at}":0`).join();
+  Array.from({ length: 290 }, (_, index) => `"k${prefix}_${index}":0`).join();
 
 /**
  * Invalid request bodies of nearly 4 MB for `POST /intent/plan`. A body that is within every limit is parsed in full,
@@ -23,7 +23,7 @@ const bodies: Readonly<Record<string, () => string>> = {
       `{"op":"create","kind":"qemu","payload":{"x":[${repeated(`[${repeated('[{},{}]', 500)}]`, 1_000)}]}}`,
     ),
   'invalid items within every limit': () => plan(repeated(`{"op":1,"payload":{${fields(100)}}}`, 1_000)),
-  'unknown fields': () => plan(Array.from({ length: 1_000 }, (_, at) => `{${fields(at)}}`).join()),
+  'unknown fields': () => plan(Array.from({ length: 1_000 }, (_, index) => `{${fields(index)}}`).join()),
 };
 
 /** Measures the peak resident memory of a new aggregator that rejects one oversized request. This works only on Linux. */
@@ -37,15 +37,15 @@ export async function measureLimits(): Promise<Figure[]> {
     const store = { sqlite: path.join(folder, 'store.db') };
     writeFileSync(config, JSON.stringify({ clusters: [], apiKeys: [{ key: benchKey }], store }));
     const figures: Figure[] = [];
-    for (const [what, body] of Object.entries(bodies))
-      figures.push(...(await measureRejection(config, what, body())));
+    for (const [description, body] of Object.entries(bodies))
+      figures.push(...(await measureRejection(config, description, body())));
     return figures;
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-async function measureRejection(config: string, what: string, body: string): Promise<Figure[]> {
+async function measureRejection(config: string, description: string, body: string): Promise<Figure[]> {
   const server = await startProgram('dist/aggregator.js', ['--config', config, '--port', '0']);
   const peakMb = (): number =>
     Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${server.process.child.pid}/status`, 'utf8'))?.[1]) *
@@ -59,9 +59,10 @@ async function measureRejection(config: string, what: string, body: string): Pro
       body,
     });
     const { length } = await reply.text();
-    if (reply.status !== 422) throw new Error(`A request of ${what} was answered with ${reply.status}.`);
+    if (reply.status !== 422)
+      throw new Error(`A request of ${description} was answered with ${reply.status}.`);
     return [
-      { name: `rejecting 4 MB of ${what}: peak memory`, value: peakMb(), unit: 'MB', goal: 150 },
+      { name: `rejecting 4 MB of ${description}: peak memory`, value: peakMb(), unit: 'MB', goal: 150 },
       { name: '  peak memory before the request', value: idle, unit: 'MB' },
       { name: '  response size', value: length, unit: 'B' },
     ];

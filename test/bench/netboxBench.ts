@@ -4,15 +4,15 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { netboxFields, pluginPath } from '../support/netbox/netboxFields.ts';
 import { fleetOf, update as updateFleet } from '../support/netbox/netboxFleet.ts';
-import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import {
   type NetBoxUnderTest,
   realNetBox,
   startStandIn,
   useRealNetBox,
 } from '../support/netbox/netboxUnderTest.ts';
+import { syncOnce } from '../support/netbox/syncOnce.ts';
 import type { Figure } from './figure.ts';
-import { measureFollowing } from './netboxFollowBench.ts';
+import { measureChangePropagation } from './netboxPropagationBench.ts';
 import { compareWithProxboxApi } from './proxboxApiBench.ts';
 
 /** The cluster sizes for measuring change propagation. Filling a real NetBox for a larger cluster takes minutes. */
@@ -33,7 +33,7 @@ export async function measureNetBox(): Promise<Figure[]> {
       ...(await measureDemo(netbox, address !== null)),
       ...(address === null ? [] : await measureLarge(netbox)),
       await measureKills(),
-      ...(await measureFollowing(netbox, address === null ? nodeCounts.standIn : nodeCounts.real)),
+      ...(await measureChangePropagation(netbox, address === null ? nodeCounts.standIn : nodeCounts.real)),
     ];
   } finally {
     await netbox.stop();
@@ -62,12 +62,12 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
   try {
     if (isReal) await netbox.empty();
     await registerClusters(netbox, simulator.clusters);
-    const writing = watchWrites();
+    const writeTimer = watchWrites();
     const first = await update(simulator, netbox);
-    const writingMs = writing.stop();
+    const writingMs = writeTimer.stop();
     const [rejected] = first.failed;
     if (rejected !== undefined) throw new Error(`NetBox refused ${rejected.object}: ${rejected.reason}`);
-    const again = await update(simulator, netbox);
+    const second = await update(simulator, netbox);
     const guest = [...(simulator.world.clusters.get('lab')?.world.guests.values() ?? [])][0];
     if (guest === undefined) throw new Error('the demo has guests');
     guest.config.set('name', 'renamed');
@@ -81,12 +81,12 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
         unit: '×',
         goal: 1.3,
       },
-      { name: 'NetBox, again, nothing changed', value: again.durationMs / 1000, unit: 's' },
+      { name: 'NetBox, again, nothing changed', value: second.durationMs / 1000, unit: 's' },
     ];
     return [
       { name: 'NetBox, first update of 46 guests', value: requestsOf(first), unit: 'requests', goal: 60 },
-      { name: 'NetBox, again, nothing changed', value: requestsOf(again), unit: 'requests', goal: 25 },
-      { name: 'NetBox, again, nothing changed', value: again.requests.writes, unit: 'writes', goal: 0 },
+      { name: 'NetBox, again, nothing changed', value: requestsOf(second), unit: 'requests', goal: 25 },
+      { name: 'NetBox, again, nothing changed', value: second.requests.writes, unit: 'writes', goal: 0 },
       { name: 'NetBox, one guest renamed', value: changed.requests.writes, unit: 'writes', goal: 3 },
       ...(isReal ? times : []),
     ];
@@ -100,10 +100,10 @@ async function measureLarge(netbox: NetBoxUnderTest): Promise<Figure[]> {
   try {
     await netbox.empty();
     const first = await update(simulator, netbox);
-    const again = await update(simulator, netbox);
+    const second = await update(simulator, netbox);
     return [
       { name: 'NetBox, first update of 300 guests', value: first.durationMs / 1000, unit: 's', goal: 180 },
-      { name: 'NetBox, again, 300 guests', value: again.durationMs / 1000, unit: 's', goal: 4 },
+      { name: 'NetBox, again, 300 guests', value: second.durationMs / 1000, unit: 's', goal: 4 },
     ];
   } finally {
     await simulator.close();
@@ -150,24 +150,24 @@ async function measureKills(): Promise<Figure> {
           .map(netbox.all),
       )
     ).flat().length;
-  const whole = await startStandIn();
-  const { sent } = await updateFleet(whole, fleet);
-  const selected = await count(whole);
-  await whole.stop();
+  const reference = await startStandIn();
+  const { requestCounts: sent } = await updateFleet(reference, fleet);
+  const expectedCount = await count(reference);
+  await reference.stop();
   let differences = 0;
   for (let kill = 0; kill < kills; kill += 1) {
     const netbox = await startStandIn();
     const { standIn } = netbox;
     if (standIn === null) throw new Error('kills are tried on the stand-in');
-    let left = Math.floor((kill * sent.writes) / kills);
-    standIn.interfere = ({ method }) => {
-      if (method !== 'GET') left -= 1;
-      return left < 0 && method !== 'GET' ? { status: 502, body: '<html>' } : null;
+    let remainingWrites = Math.floor((kill * sent.writes) / kills);
+    standIn.intercept = ({ method }) => {
+      if (method !== 'GET') remainingWrites -= 1;
+      return remainingWrites < 0 && method !== 'GET' ? { status: 502, body: '<html>' } : null;
     };
     await updateFleet(netbox, fleet).catch(() => undefined);
-    standIn.interfere = () => null;
+    standIn.intercept = () => null;
     await updateFleet(netbox, fleet);
-    differences += Math.abs((await count(netbox)) - selected);
+    differences += Math.abs((await count(netbox)) - expectedCount);
     await netbox.stop();
   }
   return {

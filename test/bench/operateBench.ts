@@ -18,14 +18,14 @@ export async function measureOperate(): Promise<Figure[]> {
   const proxmox = clusterClient(cluster);
   try {
     await enableWrites(service);
-    const [through, direct]: [number[], number[]] = [[], []];
+    const [aggregatorTimes, directTimes]: [number[], number[]] = [[], []];
     for (let round = 0; round < rounds; round += 1) {
       const verb = guest.verbs[round % 2];
-      const beganMs = performance.now();
+      const startedMs = performance.now();
       const isDirect = round % 4 > 1;
       if (isDirect) {
         await proxmox.write('POST', `${guest.path}/status/${verb}`, {});
-        direct.push(performance.now() - beganMs);
+        directTimes.push(performance.now() - startedMs);
       } else {
         const { status, text, body } = await service.request(
           'mira',
@@ -34,20 +34,20 @@ export async function measureOperate(): Promise<Figure[]> {
           {},
         );
         if (status !== 200) throw new Error(text);
-        through.push(performance.now() - beganMs);
-        await ended(service, body as unknown as DispatchedOperation);
+        aggregatorTimes.push(performance.now() - startedMs);
+        await waitForCompletion(service, body as unknown as DispatchedOperation);
       }
-      const selected = verb === 'start' ? 'running' : 'stopped';
+      const expectedStatus = verb === 'start' ? 'running' : 'stopped';
       await eventually(
         () => proxmox.get(`${guest.path}/status/current`),
-        () => service.guest(251)?.status === selected,
+        () => service.guest(251)?.status === expectedStatus,
       );
     }
     return [
-      { name: 'guest operation: time to the Proxmox task', value: median(through), unit: 'ms' },
+      { name: 'guest operation: time to the Proxmox task', value: median(aggregatorTimes), unit: 'ms' },
       {
         name: '  overhead over a direct call',
-        value: median(through) - median(direct),
+        value: median(aggregatorTimes) - median(directTimes),
         unit: 'ms',
         goal: 50,
       },
@@ -58,7 +58,10 @@ export async function measureOperate(): Promise<Figure[]> {
   }
 }
 
-async function ended(service: IntentService, { journal_entry_url: url }: DispatchedOperation): Promise<void> {
+async function waitForCompletion(
+  service: IntentService,
+  { journal_entry_url: url }: DispatchedOperation,
+): Promise<void> {
   await eventually(
     async () => (await service.request('mira', 'GET', url ?? '')).body as unknown as IntentRun,
     ({ state }) => state === 'done',

@@ -10,7 +10,7 @@ import type { Figure } from './figure.ts';
 import { startViews } from './startViews.ts';
 
 /** A script that renders `window.update`, and resolves to the milliseconds until the frame with its rows is laid out. */
-const rendering = `new Promise((resolve) => {
+const renderScript = `new Promise((resolve) => {
   const start = performance.now();
   window.addEventListener('message', () => requestAnimationFrame(() => {
     document.querySelector('#clusters tbody tr').getBoundingClientRect();
@@ -27,7 +27,7 @@ export async function measureOverview(): Promise<Figure[]> {
   const { model, clock } = openModel({ c0: joinFleets(...sites) });
   const disposables = new DisposableStore();
   startViews(model, clock, disposables);
-  const shown = await openPage(1090);
+  const harness = await openPage(1090);
   try {
     // Lets the browser finish starting, which an editor has done long before.
     await pause(1_000);
@@ -42,8 +42,8 @@ export async function measureOverview(): Promise<Figure[]> {
     const nextUpdate = () =>
       JSON.stringify(differ.computeUpdate(page.pageKey, page.build(clock.now()), clock.now()));
     const render = async (update: string): Promise<number> => {
-      await shown.page.evaluate(`window.update = ${update}; undefined`);
-      return (await shown.page.evaluate(rendering)) as number;
+      await harness.page.evaluate(`window.update = ${update}; undefined`);
+      return (await harness.page.evaluate(renderScript)) as number;
     };
     nextUpdate();
     differ.reset();
@@ -59,7 +59,7 @@ export async function measureOverview(): Promise<Figure[]> {
       { name: `${name}: all rows`, value: buildMs + renderMs + restMs, unit: 'ms' },
     ];
   } finally {
-    await shown.close();
+    await harness.close();
     disposables.dispose();
     model.dispose();
   }

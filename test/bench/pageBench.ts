@@ -14,7 +14,7 @@ import { openPage } from '../webview/support/pageHarness.ts';
 import type { Figure } from './figure.ts';
 
 /** A script that answers the page's requests for more rows, and records when the first rows and all rows are rendered. */
-const watching = `
+const observerScript = `
   window.sendNext = () => window.postMessage(parts.shift(), '*');
   const push = sentMessages.push;
   sentMessages.push = (message) => { if (message.type === 'more') sendNext(); return push.call(sentMessages, message); };
@@ -28,7 +28,7 @@ const watching = `
   undefined`;
 
 /** A script that types and deletes filter terms character by character, timing each keystroke including layout. */
-const typing = `(() => {
+const typingScript = `(() => {
   const filter = document.querySelector('#resources input.filter');
   const took = [];
   for (const word of ['guest-99', 'error', 'guest-1234', 'pve1', 'guest-5'])
@@ -52,22 +52,22 @@ export async function measurePage(): Promise<Figure[]> {
   });
   model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
   const host = new HaStatusHarness(model, 'cluster:c0.prod');
-  const shown = await openPage();
+  const harness = await openPage();
   try {
     const parts: (HostToPageMessage | null)[] = [];
     do parts.push(host.send(builtAtMs));
     while (parts.at(-1)?.hasMore === true);
     // Parsing the 7 MB of test data is not part of the measurement, so it happens first.
-    await shown.page.evaluate(`window.parts = ${JSON.stringify(parts)}; undefined`);
-    await shown.page.evaluate(watching);
-    await shown.page.evaluate('window.startedAt = performance.now(); sendNext();');
+    await harness.page.evaluate(`window.parts = ${JSON.stringify(parts)}; undefined`);
+    await harness.page.evaluate(observerScript);
+    await harness.page.evaluate('window.startedAt = performance.now(); sendNext();');
     await waitUntil(
       'all rows to be there',
-      async () => (await shown.page.evaluate('window.wholeAt !== undefined')) === true,
+      async () => (await harness.page.evaluate('window.wholeAt !== undefined')) === true,
       30_000,
     );
     const figure = async (expression: string): Promise<number> =>
-      (await shown.page.evaluate(expression)) as number;
+      (await harness.page.evaluate(expression)) as number;
     const name = 'HA page, 10,000 HA resources';
     return [
       {
@@ -83,7 +83,7 @@ export async function measurePage(): Promise<Figure[]> {
       },
       {
         name: `${name}: a keystroke in the filter, 95th percentile`,
-        value: await figure(typing),
+        value: await figure(typingScript),
         unit: 'ms',
         goal: 16,
       },
@@ -95,6 +95,6 @@ export async function measurePage(): Promise<Figure[]> {
       },
     ];
   } finally {
-    await shown.close();
+    await harness.close();
   }
 }

@@ -8,7 +8,7 @@ import type { Figure } from './figure.ts';
 import { largeSnapshot, nodeCount, nodeNames, resourceCount } from './largeSnapshot.ts';
 
 /** Returns the duration of the first prediction in a new process, in milliseconds. */
-function firstInProcess(): number {
+function timeFirstPrediction(): number {
   const script = fileURLToPath(new URL('firstWhatIf.ts', import.meta.url));
   return Number(execFileSync(process.execPath, [script], { encoding: 'utf8' }));
 }
@@ -18,13 +18,13 @@ export async function measurePredictions(): Promise<Figure[]> {
   const names = nodeNames;
   const snapshot = largeSnapshot('basic');
   const byLoad = largeSnapshot('static');
-  const time = (lost: readonly string[], reported = snapshot): number => {
+  const time = (failedNodes: readonly string[], reported = snapshot): number => {
     const start = performance.now();
-    const { resources } = whatIf(reported, lost);
+    const { resources } = whatIf(reported, failedNodes);
     if (resources.length === 0) throw new Error('nothing was predicted');
     return performance.now() - start;
   };
-  const inTurn = (reported: ClusterSnapshot): number =>
+  const timeEachNode = (reported: ClusterSnapshot): number =>
     names.reduce((sum, name) => sum + time([name], reported), 0);
   const first = names[0] ?? '';
   const median = (reported: ClusterSnapshot): number => {
@@ -32,7 +32,7 @@ export async function measurePredictions(): Promise<Figure[]> {
     const times = Array.from({ length: 7 }, () => time([first], reported)).sort((a, b) => a - b);
     return times[3] ?? 0;
   };
-  const once = (act: () => unknown): number => {
+  const timeAfterWarmUp = (act: () => unknown): number => {
     act();
     const begin = performance.now();
     act();
@@ -47,13 +47,13 @@ export async function measurePredictions(): Promise<Figure[]> {
     },
     {
       name: '  by static load, first prediction in a new process',
-      value: Math.max(...Array.from({ length: 3 }, firstInProcess)),
+      value: Math.max(...Array.from({ length: 3 }, timeFirstPrediction)),
       unit: 'ms',
       goal: 100,
     },
     {
       name: `what-if for each of ${nodeCount} nodes in turn`,
-      value: inTurn(snapshot),
+      value: timeEachNode(snapshot),
       unit: 'ms',
       goal: 3_000,
     },
@@ -65,19 +65,19 @@ export async function measurePredictions(): Promise<Figure[]> {
     },
     {
       name: `what-if for each of ${nodeCount} nodes in turn, by static load`,
-      value: inTurn(byLoad),
+      value: timeEachNode(byLoad),
       unit: 'ms',
       goal: 3_000,
     },
     {
       name: `maintenance readiness of one of ${nodeCount} nodes with ${resourceCount} HA resources`,
-      value: once(() => maintenanceReadiness(snapshot, first)),
+      value: timeAfterWarmUp(() => maintenanceReadiness(snapshot, first)),
       unit: 'ms',
       goal: 250,
     },
     {
       name: `explaining one placement among ${resourceCount} HA resources`,
-      value: once(() => explainPlacement(snapshot, 'vm:100')),
+      value: timeAfterWarmUp(() => explainPlacement(snapshot, 'vm:100')),
       unit: 'ms',
       goal: 250,
     },

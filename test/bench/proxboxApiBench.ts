@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { type RealNetBox, startNetBox } from '../support/netbox/netboxServer.ts';
-import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { useRealNetBox } from '../support/netbox/netboxUnderTest.ts';
+import { syncOnce } from '../support/netbox/syncOnce.ts';
 import { freePort, startOwned, waitUntil } from '../support/processes.ts';
 import { startCountingProxy } from './countingProxy.ts';
 import type { Figure } from './figure.ts';
@@ -31,7 +31,7 @@ export async function compareWithProxboxApi(
   clusters: readonly SimulatedCluster[],
 ): Promise<Figure[]> {
   const [first, again] = await updateWithSync(clusters);
-  const [theirFirst, theirAgain] = await updateWithProxboxApi(python, clusters);
+  const [proxboxApiFirst, proxboxApiSecond] = await updateWithProxboxApi(python, clusters);
   const figures = (name: string, update: MeasuredUpdate | undefined): Figure[] =>
     update === undefined
       ? []
@@ -42,9 +42,9 @@ export async function compareWithProxboxApi(
         ];
   return [
     ...figures('NetBox with its plugin, first update', first),
-    ...figures('the same by proxbox-api', theirFirst),
+    ...figures('the same by proxbox-api', proxboxApiFirst),
     ...figures('NetBox with its plugin, again, nothing changed', again),
-    ...figures('the same by proxbox-api, again', theirAgain),
+    ...figures('the same by proxbox-api, again', proxboxApiSecond),
   ];
 }
 
@@ -79,12 +79,12 @@ async function updateWithProxboxApi(
   clusters: readonly SimulatedCluster[],
 ): Promise<MeasuredUpdate[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-api-'));
-  const stops: (() => unknown)[] = [() => rmSync(folder, { recursive: true, force: true })];
+  const cleanups: (() => unknown)[] = [() => rmSync(folder, { recursive: true, force: true })];
   try {
     const netbox = await startNetBox(log);
-    stops.unshift(netbox.stop);
+    cleanups.unshift(netbox.stop);
     const proxy = await startCountingProxy(netbox.url);
-    stops.unshift(proxy.stop);
+    cleanups.unshift(proxy.stop);
     const port = await freePort();
     const backend = startOwned(
       python,
@@ -98,7 +98,7 @@ async function updateWithProxboxApi(
         },
       },
     );
-    stops.unshift(backend.stop);
+    cleanups.unshift(backend.stop);
     const isUp = async (): Promise<boolean> =>
       backend.child.exitCode !== null ||
       (await fetch(`http://127.0.0.1:${port}/health`).then(
@@ -107,7 +107,7 @@ async function updateWithProxboxApi(
       ));
     await waitUntil('proxbox-api to answer', isUp, 300_000);
     if (backend.child.exitCode !== null) throw new Error(`proxbox-api ended.\n${backend.output()}`);
-    const call = callsTo(netbox);
+    const call = createApiCaller(netbox);
     await registerServers(call, { backendPort: port, netboxPort: proxy.port, token: netbox.token });
     for (const id of await registerClusters(useRealNetBox(netbox), clusters))
       await approve(call, `${plugin}/endpoints/proxmox/${id}`);
@@ -122,28 +122,28 @@ async function updateWithProxboxApi(
     }
     return updates;
   } finally {
-    for (const stop of stops) await stop();
+    for (const stop of cleanups) await stop();
   }
 }
 
-type Call = <Answer>(method: string, at: string, body?: unknown) => Promise<Answer>;
+type Call = <Result>(method: string, apiPath: string, body?: unknown) => Promise<Result>;
 
 const plugin = '/plugins/proxbox';
 
-function callsTo({ url, token }: RealNetBox): Call {
-  return async <Answer>(method: string, at: string, body?: unknown): Promise<Answer> => {
-    const reply = await fetch(`${url}/api${at}`, {
+function createApiCaller({ url, token }: RealNetBox): Call {
+  return async <Result>(method: string, apiPath: string, body?: unknown): Promise<Result> => {
+    const reply = await fetch(`${url}/api${apiPath}`, {
       method,
       headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json', connection: 'close' },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     const text = await reply.text();
-    if (!reply.ok) throw new Error(`${method} ${at}: ${reply.status} ${text.slice(0, 500)}`);
-    return JSON.parse(text) as Answer;
+    if (!reply.ok) throw new Error(`${method} ${apiPath}: ${reply.status} ${text.slice(0, 500)}`);
+    return JSON.parse(text) as Result;
   };
 }
 
-const onThisMachine = { domain: 'localhost', verify_ssl: false };
+const localEndpoint = { domain: 'localhost', verify_ssl: false };
 
 /** Registers proxbox-api and NetBox itself with the plugin. */
 async function registerServers(
@@ -151,7 +151,7 @@ async function registerServers(
   { backendPort, netboxPort, token }: { backendPort: number; netboxPort: number; token: string },
 ): Promise<void> {
   await call('POST', `${plugin}/endpoints/fastapi/`, {
-    ...onThisMachine,
+    ...localEndpoint,
     name: 'backend',
     port: backendPort,
     use_https: false,
@@ -159,7 +159,7 @@ async function registerServers(
   });
   const [key = '', secret = ''] = token.split('.');
   const { id } = await call<{ id: number }>('POST', `${plugin}/endpoints/netbox/`, {
-    ...onThisMachine,
+    ...localEndpoint,
     name: 'netbox',
     port: netboxPort,
     token_version: 'v2',

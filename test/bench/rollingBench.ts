@@ -30,9 +30,9 @@ export async function measureRollingUpdates(): Promise<Figure[]> {
   }
   const delays: number[] = [];
   for (let seed = 1; seed <= 10; seed += 1) delays.push(...(await measureGateDelays(seed)));
-  const total = (name: string, of: (result: RandomRunResult) => number): Figure => ({
+  const total = (name: string, countOf: (result: RandomRunResult) => number): Figure => ({
     name: `${count} rolling updates: ${name}`,
-    value: results.reduce((sum, result) => sum + of(result), 0),
+    value: results.reduce((sum, result) => sum + countOf(result), 0),
     unit: '',
   });
   return [

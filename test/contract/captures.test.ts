@@ -8,9 +8,9 @@ import { emptyMetadata } from '../../src/aggregator/model/recordInputs.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
+import { toListResult } from '../support/listResults.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
-import { toPartResult } from '../support/readings.ts';
+import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 
 /** Recorded Proxmox VE responses. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');
@@ -23,12 +23,12 @@ interface Frame {
 }
 
 function toReading(list: PveListName, response: unknown): ListResult {
-  if (Array.isArray(response)) return toPartResult(list, response);
+  if (Array.isArray(response)) return toListResult(list, response);
   const text =
     typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
   if (/not implemented|no such|501/i.test(text)) return { state: 'unsupported' };
-  if (typeof response === 'object' && response !== null && text === '') return toPartResult(list, response);
+  if (typeof response === 'object' && response !== null && text === '') return toListResult(list, response);
   return {
     state: 'failed',
     error: {

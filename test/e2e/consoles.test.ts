@@ -5,7 +5,7 @@ import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { waitMs } from './support/locators.ts';
-import { terminalText } from './support/terminalText.ts';
+import { waitForTerminalText } from './support/waitForTerminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
@@ -45,7 +45,7 @@ describe('consoles in the running workbench', function () {
     await workbench.runCommand('Proxbox: Open Console');
     await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
   };
-  const waitForText = (expected: RegExp): Promise<void> => terminalText(workbench, expected);
+  const waitForText = (expected: RegExp): Promise<void> => waitForTerminalText(workbench, expected);
   const waitForLitPixels = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
     let count = 0;
     await waitUntil(

@@ -27,7 +27,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { withVotes } from '../unit/ui/expectedTexts.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { ContextMenu, closeMenus } from './support/contextMenu.ts';
-import { attempt, waitMs } from './support/locators.ts';
+import { attemptOptions, waitMs } from './support/locators.ts';
 import { waitForText } from './support/pages.ts';
 import {
   anyAge,
@@ -157,9 +157,9 @@ describe('the extension in a workbench', function () {
           await workbench.page.keyboard.press('Escape');
           await workbench.page.keyboard.press('Escape');
           await tree.pane.locator('.pane-header').hover();
-          await tree.pane.locator('.pane-header .codicon-toolbar-more').click(attempt);
-          await entry('Group Guests By').hover(attempt);
-          await entry('✓').waitFor(attempt);
+          await tree.pane.locator('.pane-header .codicon-toolbar-more').click(attemptOptions);
+          await entry('Group Guests By').hover(attemptOptions);
+          await entry('✓').waitFor(attemptOptions);
           await act();
           return true;
         },
@@ -174,7 +174,7 @@ describe('the extension in a workbench', function () {
     });
     await inMenu('the default to be selected', async () => {
       // The editor ignores a button release just after a menu has opened.
-      await entry(/^Automatic/).click({ ...attempt, delay: 300 });
+      await entry(/^Automatic/).click({ ...attemptOptions, delay: 300 });
       await waitUntil(
         'the groups to disappear',
         async () => !(await tree.labels()).includes(guestStateMessages.running()),

@@ -22,7 +22,7 @@ import { inOrder } from '../support/expectedTexts.ts';
 import { vmLabel, vmOnCluster } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
-import { attempt, waitMs } from './support/locators.ts';
+import { attemptOptions, waitMs } from './support/locators.ts';
 import { waitForText } from './support/pages.ts';
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
@@ -243,12 +243,12 @@ describe('changing guests with two-person approval', function () {
       async () => {
         // A page that takes the focus late closes the search.
         if (!(await input.isVisible())) await workbench.runCommand('Proxbox: Search Everything…');
-        await input.fill('web-1', attempt);
-        await hits('web-1').first().waitFor(attempt);
-        await input.fill('old-wiki', attempt);
+        await input.fill('web-1', attemptOptions);
+        await hits('web-1').first().waitFor(attemptOptions);
+        await input.fill('old-wiki', attemptOptions);
         await hits('web-1')
           .first()
-          .waitFor({ state: 'detached', ...attempt });
+          .waitFor({ state: 'detached', ...attemptOptions });
         return (await hits('old-wiki').count()) === 0;
       },
       waitMs,

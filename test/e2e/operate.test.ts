@@ -22,7 +22,7 @@ import { answerRowPicker } from './support/answerRowPicker.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { closeMenus } from './support/contextMenu.ts';
 import { waitMs } from './support/locators.ts';
-import { terminalText } from './support/terminalText.ts';
+import { waitForTerminalText } from './support/waitForTerminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const maxSteps = 3;
@@ -178,7 +178,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('opens the console of a guest', async () => {
     await menu('251 netbox', 'Open Console');
-    await terminalText(workbench, /netbox login: /);
+    await waitForTerminalText(workbench, /netbox login: /);
   });
 
   it('opens the page of a guest in Proxmox', async () => {
@@ -264,7 +264,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('puts a node into maintenance, and watches it drain', async () => {
     await menu('pve1', 'Maintenance > Enter Maintenance in Terminal…');
-    await terminalText(
+    await waitForTerminalText(
       workbench,
       /ssh root@127\.1\.0\.1 ha-manager crm-command node-maintenance enable pve1/,
     );

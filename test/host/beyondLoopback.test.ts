@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert';
 import { networkInterfaces } from 'node:os';
 import * as vscode from 'vscode';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { access, eventually, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 /** Returns an external address of this machine, or a second loopback address if it has no network. */
 function ownAddress(): string {
@@ -13,8 +13,8 @@ function ownAddress(): string {
 
 describe('Proxmox nodes on an address other than loopback', () => {
   const host = ownAddress();
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
 
   before(async () => {
     parts = await access();

@@ -4,14 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { getProtection } from '../../src/extension/settings/protectionSetting.ts';
 import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 /** Returns the PIDs of a process's children that run a script. */
 function childrenOf(parent: number, script: string): number[] {
@@ -29,8 +29,8 @@ function childOf(parent: number, script: string): number {
 }
 
 describe('connections in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
   const stored = (): unknown =>
     vscode.workspace.getConfiguration('proxbox').inspect('connections')?.globalValue;
   const stateOf = (id: string) => parts.services.registry.active.get(id)?.connection.state;

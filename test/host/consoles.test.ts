@@ -4,7 +4,7 @@ import { changeServiceMessages } from '../../src/aggregator/changes/changeServic
 import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
@@ -15,11 +15,11 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('consoles in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
 
   before(async () => {
     parts = await access();

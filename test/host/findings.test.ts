@@ -3,10 +3,10 @@ import * as vscode from 'vscode';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('findings in the Problems panel', () => {
-  let simulated: Simulated;
+  let simulated: SimulatorConnection;
   const published = (): readonly [vscode.Uri, readonly vscode.Diagnostic[]][] =>
     vscode.languages
       .getDiagnostics()

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
@@ -19,8 +19,8 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
-import { runCommand } from './support/operator.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { runCommand } from './support/scriptedCommands.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 /** The text to type, or part of the label to select. A function runs while its prompt is open. */
 type Answer = string | (() => Promise<string>);
@@ -83,8 +83,8 @@ async function saveManually(): Promise<void> {
 }
 
 describe('creating and editing guests in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
   const lab = 'cluster:guided.lab';
   const applyOne = changeTextMessages.applyButton({ count: 1 });
 

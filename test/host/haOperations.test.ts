@@ -4,18 +4,18 @@ import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMe
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
-import { runCommand } from './support/operator.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { runCommand } from './support/scriptedCommands.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('HA operations in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
 
   before(async () => {
     parts = await access();

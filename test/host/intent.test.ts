@@ -7,8 +7,8 @@ import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
 import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
-import { openComparison } from '../../src/extension/intent/comparison.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
+import { openComparison } from '../../src/extension/intent/planComparison.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -25,7 +25,7 @@ import {
   withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 const text = `version: 1
 cluster: lab
@@ -49,8 +49,8 @@ guests:
 `;
 
 describe('intent documents in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
   let uri: vscode.Uri;
 
   before(async () => {
@@ -235,7 +235,7 @@ describe('intent documents in a real extension host', () => {
     assert.ok(intent);
     const editor = await show();
     await change(editor, 'vmid: 150', 'vmid: 161');
-    (await parts.intent.load()).documents.sessionOf(editor.document);
+    (await parts.intent.load()).documents.intentDocumentFor(editor.document);
     await planNow();
     const [blocker] = (await session()).blockers();
     assert.equal(blocker?.code, 'writesDisabled');

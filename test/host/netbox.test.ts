@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { netboxCommandMessages } from '../../src/extension/commands/netbox/netboxCommandMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import type { NetBoxViews } from '../../src/extension/netbox/netboxViews.ts';
 import { netboxFactMessages } from '../../src/ui/netbox/netboxFactMessages.ts';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
@@ -17,14 +17,14 @@ import {
   withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 const vms = '/virtualization/virtual-machines/';
 const guest = 'guest:kept.lab/101';
 
 describe('NetBox in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
   let netbox: NetBoxUnderTest;
   let views: NetBoxViews;
 
@@ -158,13 +158,13 @@ describe('NetBox in a real extension host', () => {
   };
 
   it('adopts a manually created VM after a confirmation that names it', async () => {
-    const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
+    const cluster = (await netbox.getByName('/virtualization/clusters/', 'lab')).id;
     const id = await netbox.put(vms, { name: 'scratch', cluster, description: 'ours' });
     assert.match(
       await runAndConfirm('proxbox.netbox.adopt', netboxCommandMessages.adoptButton({ count: 1 })),
       messagePattern(netboxCommandMessages.adoptOneQuestion, { object: 'scratch' }),
     );
-    const machine = await netbox.named(vms, 'scratch');
+    const machine = await netbox.getByName(vms, 'scratch');
     assert.deepEqual([machine.id, machine.description], [id, 'ours']);
     assert.equal(parts.services.model.netbox('guest:kept.lab/150')?.object?.netboxId, id);
   });
@@ -173,7 +173,7 @@ describe('NetBox in a real extension host', () => {
     simulated.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const marking = await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.markButton());
     assert.match(marking, inOrder(netboxCommandMessages.markQuestion({ count: 1 }), '150 scratch'));
-    assert.match(JSON.stringify((await netbox.named(vms, 'scratch')).status), /decommissioning/);
+    assert.match(JSON.stringify((await netbox.getByName(vms, 'scratch')).status), /decommissioning/);
     assert.match(
       await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.deleteButton()),
       messagePattern(netboxCommandMessages.deleteQuestion, { count: 1 }),

@@ -2,16 +2,16 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('notifications in a real extension host', () => {
-  let simulated: Simulated;
-  let parts: TestAccess;
+  let simulated: SimulatorConnection;
+  let parts: TestApi;
   const configuration = () => vscode.workspace.getConfiguration('proxbox.notifications');
   const setEnabled = (value: boolean) =>
     configuration().update('quorum', value, vscode.ConfigurationTarget.Global);

@@ -1,16 +1,16 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { access, eventually, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection } from './support/simulatorConnection.ts';
 
 describe('polling', () => {
-  let simulated: Simulated;
+  let simulated: SimulatorConnection;
   const setStatusBar = (enabled: boolean | undefined): Thenable<void> =>
     vscode.workspace
       .getConfiguration('proxbox')
       .update('statusBar.enabled', enabled, vscode.ConfigurationTarget.Global);
-  let parts: TestAccess;
+  let parts: TestApi;
   const stateKind = (): string | undefined =>
     parts.services.registry.active.get('quiet')?.connection.state.kind;
   const requests = (): number => simulated.simulator.requests.get('lab')?.counts.total ?? -1;

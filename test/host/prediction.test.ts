@@ -5,10 +5,10 @@ import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { access, closePages, eventually, openTabs, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('predictions in a real extension host', () => {
-  let simulated: Simulated;
+  let simulated: SimulatorConnection;
   const tabs = (): string[] => openTabs().map(({ label }) => label);
   const waitForTab = (label: string): Promise<true> =>
     eventually(`the tab "${label}"`, () => (tabs().includes(label) ? true : undefined), tabs);

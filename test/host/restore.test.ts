@@ -1,21 +1,21 @@
 import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { restoreViewMessages } from '../../src/ui/restore/restoreViewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { access, setConnections } from './support/access.ts';
-import { runCommand } from './support/operator.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { runCommand } from './support/scriptedCommands.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('Restore Backup in a real extension host', () => {
   const command = 'proxbox.guest.restoreBackup';
   const original = vmLabel(150, 'scratch');
   const confirmation = (vmid: number): string =>
     `$(check) ${restoreViewMessages.restoreAs({ guest: vmLabel(vmid, 'scratch') })}`;
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
   let backup: string;
   const world = () => simulated.simulator.world.clusters.get('lab')?.world ?? assert.fail('no cluster');
 

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { rollingLabelMessages } from '../../src/domain/text/rollingLabelMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { rollingCommandMessages } from '../../src/extension/rolling/rollingCommandMessages.ts';
 import { pendingUpdates } from '../../src/simulator/world/packages.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
@@ -16,14 +16,14 @@ import {
   withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
-import { runCommand, withTerminals } from './support/operator.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { runCommand, withTerminals } from './support/scriptedCommands.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('rolling updates in a real extension host', function () {
   this.timeout(300_000);
   const clusterId = 'cluster:roll.trio';
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
 
   before(async () => {
     parts = await access();

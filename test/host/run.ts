@@ -1,7 +1,7 @@
 // Runs the host suite in a real extension host: starts the editor server on loopback with its test driver, and opens the
 // workbench in a browser, which loads this extension and the bundled tests from their folders.
 // Usage: node test/host/run.ts [--oldest] [--grep TEXT]
-import { notificationSettingOf } from '../../src/extension/notifications/notificationSettingOf.ts';
+
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -15,10 +15,11 @@ import {
   writeSettings,
 } from '../../scripts/lib/editorServer.ts';
 import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
+import { notificationSettingKey } from '../../src/extension/notifications/notificationSettingKey.ts';
 
 /** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
 const notificationsOff = Object.fromEntries(
-  notificationKinds.map((kind) => [`proxbox.${notificationSettingOf(kind)}`, false]),
+  notificationKinds.map((kind) => [`proxbox.${notificationSettingKey(kind)}`, false]),
 );
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
@@ -40,10 +41,10 @@ async function cleanUp(): Promise<void> {
   rmSync(workDir, { recursive: true, force: true });
 }
 
-let ending = false;
+let isExiting = false;
 
 function exitWith(code: number): void {
-  ending = true;
+  isExiting = true;
   void cleanUp().finally(() => process.exit(code));
 }
 
@@ -82,25 +83,25 @@ async function runInPage(page: Page, origin: string): Promise<number> {
   });
   await page.goto(`${origin}/?${query}`, { timeout: 60_000 });
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<number>((resolve) => {
+  const timedOut = new Promise<number>((resolve) => {
     timer = setTimeout(() => {
       announce(`host: the suite did not finish within ${deadlineMs / 1000} s`);
       resolve(1);
     }, deadlineMs);
   });
-  const gone = new Promise<number>((resolve) => {
+  const crashed = new Promise<number>((resolve) => {
     page.once('crash', () => {
       announce('host: the page crashed');
       resolve(1);
     });
     void server?.process.exited.then((code) => {
-      if (!ending) {
+      if (!isExiting) {
         announce(`host: the editor host exited with ${code ?? 'a signal'}`);
       }
       resolve(1);
     });
   });
-  const code = await Promise.race([exitCode, late, gone]);
+  const code = await Promise.race([exitCode, timedOut, crashed]);
   clearTimeout(timer);
   if (code !== 0) {
     mkdirSync(resultsDir, { recursive: true });

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
 import { runPageAction } from '../../src/extension/commands/pageAction.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
@@ -23,7 +23,7 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 interface CapturedPick {
   readonly shown: vscode.QuickPick<vscode.QuickPickItem>;
@@ -71,8 +71,8 @@ async function acceptUntil(done: Thenable<unknown>): Promise<void> {
 const numberOf = (id: string): number => Number(id.slice(id.lastIndexOf('/') + 1));
 
 describe('pages and searching in a real extension host', () => {
-  let parts: TestAccess;
-  let simulated: Simulated;
+  let parts: TestApi;
+  let simulated: SimulatorConnection;
 
   before(async () => {
     parts = await access();

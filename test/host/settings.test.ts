@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { maxConnections } from '../../src/extension/settings/connectionSettings.ts';
 import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
 import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
@@ -11,7 +11,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
 
 describe('invalid settings in a real extension host', () => {
-  let parts: TestAccess;
+  let parts: TestApi;
   const warnings: string[] = [];
 
   /** Sets the connection list and waits until the extension has read it. */

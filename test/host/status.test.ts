@@ -2,18 +2,18 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('the status bar item in a real extension host', () => {
-  let simulated: Simulated;
-  let parts: TestAccess;
+  let simulated: SimulatorConnection;
+  let parts: TestApi;
 
   before(async () => {
     parts = await access();

@@ -1,17 +1,17 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import type { RowElement } from '../../src/extension/trees/fleetTreeProvider.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';
-import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('the Clusters tree in a real extension host', () => {
-  let simulated: Simulated;
-  let parts: TestAccess;
+  let simulated: SimulatorConnection;
+  let parts: TestApi;
 
   before(async () => {
     parts = await access();

@@ -14,7 +14,7 @@ import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/exte
 import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
 import { snapshotScheme } from '../../src/extension/documentSchemes.ts';
-import type { TestAccess } from '../../src/extension/extension.ts';
+import type { TestApi } from '../../src/extension/extension.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -26,7 +26,7 @@ import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.t
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, extensionId, openTabs, setConnections } from './support/access.ts';
-import { runCommand, typedInTerminals } from './support/operator.ts';
+import { runCommand, typedInTerminals } from './support/scriptedCommands.ts';
 
 /** Two users, each with their own connection to the same aggregator. */
 const people = ['mira', 'tom'] as const;
@@ -40,7 +40,7 @@ const bothGuestsMoved = messagePattern(runStateMessages.guestsCompleted, {
 
 describe("an operator's day", function () {
   this.timeout(420_000);
-  let parts: TestAccess;
+  let parts: TestApi;
   let simulator: Awaited<ReturnType<typeof startSimulator>>;
   let server: EmbeddedAggregator;
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-walk-'));
@@ -88,7 +88,7 @@ describe("an operator's day", function () {
     await closePages();
     await setConnections([]);
     server.dispose();
-    await server.ended;
+    await server.exited;
     await simulator.close();
     rmSync(folder, { recursive: true, force: true });
   });

@@ -21,8 +21,8 @@ const files = [
 ].map((name) => `test/unit/aggregator/netbox/${name}.test.ts`);
 
 async function main(): Promise<number | null> {
-  const say = (text: string): void => void process.stdout.write(`  ${text} …\n`);
-  const own = realNetBox() === null ? await startNetBox(say) : null;
+  const log = (text: string): void => void process.stdout.write(`  ${text} …\n`);
+  const startedNetBox = realNetBox() === null ? await startNetBox(log) : null;
   try {
     const mocha = startOwned(
       process.execPath,
@@ -36,12 +36,18 @@ async function main(): Promise<number | null> {
       {
         cwd: rootDir,
         inherit: true,
-        ...(own === null ? {} : { env: { PROXBOX_TEST_NETBOX: `${own.url} ${own.token} ${own.database}` } }),
+        ...(startedNetBox === null
+          ? {}
+          : {
+              env: {
+                PROXBOX_TEST_NETBOX: `${startedNetBox.url} ${startedNetBox.token} ${startedNetBox.database}`,
+              },
+            }),
       },
     );
     return await mocha.exited;
   } finally {
-    await own?.stop();
+    await startedNetBox?.stop();
   }
 }
 

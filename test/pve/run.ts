@@ -26,7 +26,7 @@ interface Target {
   readonly timing: { readonly pollMs: number; readonly waitMs: number };
   readonly launch: Launcher;
   /** Names of test files that do not apply. */
-  readonly without?: readonly string[];
+  readonly excludedFiles?: readonly string[];
 }
 
 const { values: flags, positionals } = parseArgs({
@@ -40,8 +40,8 @@ const selected = namedFiles.map((file) => path.resolve(file));
 process.setMaxListeners(100);
 const results = new EventEmitter();
 new JsonLinesReporter(results as Mocha.Runner, {});
-const interruption = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
+const abortController = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => abortController.abort());
 
 function filesIn(folder: 'guests' | 'cluster'): string[] {
   const directory = path.join(import.meta.dirname, folder);
@@ -64,8 +64,8 @@ async function check(title: string, body: () => Promise<void> | void): Promise<v
 }
 
 /** Runs the selected tests on one cluster, and then removes what they created, whatever happened. */
-async function testCluster({ settings, timing, launch, without = [] }: Target): Promise<Lab> {
-  const { signal } = interruption;
+async function testCluster({ settings, timing, launch, excludedFiles = [] }: Target): Promise<Lab> {
+  const { signal } = abortController;
   const pve = new Proxmox({ ...settings, ...timing, signal });
   const layout = await inspectCluster(pve, settings);
   await checkUnused(pve, settings, layout);
@@ -73,7 +73,8 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
   const lab = new Lab({ pve, settings, layout }, aggregator, signal);
   const options = { results, signal, grep: flags.grep, title: `PVE ${layout.version}` };
   const isSelected = (file: string): boolean =>
-    (selected.length === 0 || selected.includes(file)) && !without.includes(path.basename(file, '.test.ts'));
+    (selected.length === 0 || selected.includes(file)) &&
+    !excludedFiles.includes(path.basename(file, '.test.ts'));
   try {
     await lab.aggregator.ok('PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
@@ -100,7 +101,7 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
 }
 
 async function checkCoverage(labs: readonly Lab[]): Promise<void> {
-  if (selected.length > 0 || flags.grep !== undefined || interruption.signal.aborted) return;
+  if (selected.length > 0 || flags.grep !== undefined || abortController.signal.aborted) return;
   await check('every operation has succeeded in a test, or its test was skipped', () => {
     const isCovered = (operation: string): boolean =>
       labs.some((lab) => lab.aggregator.succeeded.has(operation) || lab.skippedOperations.has(operation));
@@ -116,7 +117,7 @@ async function testRealCluster(): Promise<void> {
   const timing = { pollMs: 1_500, waitMs: 10 * 60_000 };
   if (flags.clean !== true)
     return checkCoverage([await testCluster({ settings, timing, launch: launchCommand })]);
-  const pve = new Proxmox({ ...settings, ...timing, signal: interruption.signal });
+  const pve = new Proxmox({ ...settings, ...timing, signal: abortController.signal });
   const target = { pve, settings, layout: await inspectCluster(pve, settings) };
   await check('removes what earlier runs left behind', async () => {
     for (const tag of await findLeftoverTags(target)) await removeRun(target, tag);
@@ -131,7 +132,7 @@ async function testSimulator(): Promise<void> {
         settings: simulatedSettings(cluster),
         timing: { pollMs: 100, waitMs: 150_000 },
         launch: launchAccelerated,
-        without: cluster.version === '8.4' ? ['haRules', 'disarm'] : ['haGroups'],
+        excludedFiles: cluster.version === '8.4' ? ['haRules', 'disarm'] : ['haGroups'],
       }),
     );
     await checkCoverage(await Promise.all(labs));
@@ -146,7 +147,7 @@ try {
   if (unknown !== undefined) throw new RefusedError(`${unknown} is not a test file of this suite.`);
   await (mode === 'cluster' ? testRealCluster() : testSimulator());
 } catch (error) {
-  const shown = error instanceof RefusedError ? { message: error.message } : error;
-  results.emit('fail', { titlePath: () => ['the acceptance suite did not start'] }, shown);
+  const reportedError = error instanceof RefusedError ? { message: error.message } : error;
+  results.emit('fail', { titlePath: () => ['the acceptance suite did not start'] }, reportedError);
 }
 results.emit('end');

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { breakingChanges } from './brokenPromises.ts';
-import { schemaPromises } from './schemaPromises.ts';
+import { breakingChanges } from './breakingChanges.ts';
+import { schemaGuarantees } from './schemaGuarantees.ts';
 
 const guest = {
   type: 'object',
   properties: { id: { type: 'number' }, note: { type: ['string', 'null'] } },
   required: ['id'],
 } as const;
-const answer = (schema: object): string[] => schemaPromises('GET /x', schema, 'answer');
-const request = (schema: object): string[] => schemaPromises('POST /x', schema, 'request');
+const answer = (schema: object): string[] => schemaGuarantees('GET /x', schema, 'answer');
+const request = (schema: object): string[] => schemaGuarantees('POST /x', schema, 'request');
 
 describe('the compatibility check', () => {
   it('allows additions', () => {

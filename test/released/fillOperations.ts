@@ -2,7 +2,7 @@
 // registrations.
 import { waitUntil } from '../support/processes.ts';
 import { registrations } from './registeredServers.ts';
-import { type HttpResult, type RunningStore, successfulCalls } from './runningStore.ts';
+import { createCheckedClient, type HttpResult, type RunningStore } from './runningStore.ts';
 
 const permissions =
   'view,operate_guests,operate_nodes,manage_ha,intent_update_vm,intent_update_lxc,authorize_deletion_request';
@@ -28,9 +28,9 @@ export interface FilledOperations {
 const step = (verb: string, vmid: number, options: object = {}) => ({ verb, vmid, options });
 
 /** Returns helpers that run operations with the key `operator`. */
-function operator(running: RunningStore, keys: Record<string, string>) {
-  const call = successfulCalls(running, keys);
-  const runWhen = (run: string, isMet: (body: HttpResult['body']) => unknown) =>
+function createOperatorClient(running: RunningStore, keys: Record<string, string>) {
+  const call = createCheckedClient(running, keys);
+  const waitForRun = (run: string, isMet: (body: HttpResult['body']) => unknown) =>
     waitUntil(
       `the run ${run}`,
       async () => {
@@ -44,7 +44,7 @@ function operator(running: RunningStore, keys: Record<string, string>) {
     await call('operator', 'POST', '/operate', request);
     return request;
   };
-  const end = (run: string) => runWhen(run, ({ state }) => state === 'done');
+  const end = (run: string) => waitForRun(run, ({ state }) => state === 'done');
   const slowDown = async (task: object): Promise<void> => {
     const { url, token } = running.simulator.admin;
     const response = await fetch(`${url}/clusters/lab/tasks/fault`, {
@@ -54,7 +54,7 @@ function operator(running: RunningStore, keys: Record<string, string>) {
     });
     if (!response.ok) throw new Error(`The simulator rejected the fault: ${await response.text()}`);
   };
-  return { call, runWhen, start, end, slowDown };
+  return { call, runWhen: waitForRun, start, end, slowDown };
 }
 
 /** Requires a store that `fillStore` has filled, and adds its own keys to `keys`. */
@@ -64,7 +64,7 @@ export async function fillOperations(
 ): Promise<FilledOperations> {
   keys.operator = await running.keys('create', '--actor', 'mira', '--permissions', permissions);
   keys.plugin = await running.keys('create', '--actor', 'netbox', '--permissions', 'view,netbox_plugin');
-  const { call, runWhen, start, end, slowDown } = operator(running, keys);
+  const { call, runWhen: waitForRun, start, end, slowDown } = createOperatorClient(running, keys);
 
   const finishedRequest = await start('guest-operations', [
     step('snapshot', 150, { name: 'kept', description: 'ümlaut 木' }),
@@ -123,16 +123,16 @@ export async function fillOperations(
     step('backup', 110, { storage: 'nas' }),
     step('backup', 150, { storage: 'nas' }),
   ]);
-  await runWhen('cancelled', ({ results }) => results[0].proxmox_upid);
+  await waitForRun('cancelled', ({ results }) => results[0].proxmox_upid);
   await call('operator', 'POST', '/intent/runs/cancelled/cancel', {});
   await end('cancelled');
 
   const acknowledgements = [];
-  for (const [who, alarm, guests] of [
+  for (const [role, alarm, guests] of [
     ['reader', 'node:lab/pve3 lost', [104, 111]],
     ['decider', 'storage:lab/nas full 木', []],
   ] as const) {
-    const { by } = await call(who, 'POST', '/fleet/clusters/lab/acknowledgements', { alarm, guests });
+    const { by } = await call(role, 'POST', '/fleet/clusters/lab/acknowledgements', { alarm, guests });
     acknowledgements.push({ alarm, by, guests: [...guests] });
   }
 
@@ -146,11 +146,11 @@ export async function startUnfinishedDrain(
   running: RunningStore,
   keys: Record<string, string>,
 ): Promise<HttpResult['body']> {
-  const { runWhen, start, slowDown } = operator(running, keys);
+  const { runWhen: waitForRun, start, slowDown } = createOperatorClient(running, keys);
   await slowDown({ type: 'qmigrate', vmid: 110 });
   await start(
     'killed-drain',
     [183, 110, 251].map((vmid) => step('migrate', vmid, { target: 'pve3' })),
   );
-  return runWhen('killed-drain', ({ results }) => results[1].proxmox_upid);
+  return waitForRun('killed-drain', ({ results }) => results[1].proxmox_upid);
 }

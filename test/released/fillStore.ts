@@ -1,8 +1,8 @@
 // Fills a new store with sample data through the API. write.ts records the result as the store of a release.
 import { waitUntil } from '../support/processes.ts';
-import { type RunningStore, successfulCalls } from './runningStore.ts';
+import { createCheckedClient, type RunningStore } from './runningStore.ts';
 
-const writes =
+const writePermissions =
   'view,intent_create_vm,intent_update_vm,intent_delete_vm,intent_create_lxc,intent_update_lxc,intent_delete_lxc,authorize_deletion_request';
 /** This guest exists in every simulated `lab`, so its approved request can be executed there. */
 const portableGuest = 901;
@@ -16,22 +16,25 @@ export interface FilledStore {
 
 export async function fillStore(running: RunningStore): Promise<FilledStore> {
   const keys: Record<string, string> = {};
-  const call = successfulCalls(running, keys);
+  const call = createCheckedClient(running, keys);
   keys.admin = await running.keys('bootstrap', '--actor', 'lena', '--label', 'first key');
-  keys.asker = await running.keys('create', '--actor', 'nils', '--permissions', writes);
+  keys.asker = await running.keys('create', '--actor', 'nils', '--permissions', writePermissions);
   keys.decider = await running.keys(
     'create',
     '--actor',
     'zoe',
     '--permissions',
-    writes,
+    writePermissions,
     '--label',
     'Zoë · 木',
   );
   keys.reader = await running.keys('create', '--actor', 'wall', '--permissions', 'view');
-  const left = await call('admin', 'POST', '/auth/keys', { actor: 'left', permissions: ['view', 'admin'] });
-  keys.revoked = left.raw_key;
-  await call('admin', 'DELETE', `/auth/keys/${left.id}`);
+  const revokedKey = await call('admin', 'POST', '/auth/keys', {
+    actor: 'left',
+    permissions: ['view', 'admin'],
+  });
+  keys.revoked = revokedKey.raw_key;
+  await call('admin', 'DELETE', `/auth/keys/${revokedKey.id}`);
   const robot = await call('admin', 'POST', '/auth/keys', { actor: 'robot', permissions: ['view'] });
   keys.beforeRotation = robot.raw_key;
   keys.rotated = (await call('admin', 'POST', `/auth/keys/${robot.id}/rotate`)).raw_key;

@@ -11,13 +11,13 @@ import type { Simulator } from '../../src/simulator/simulator.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
-import { breakingChanges } from './brokenPromises.ts';
-import { currentPromises } from './currentPromises.ts';
+import { breakingChanges } from './breakingChanges.ts';
+import { currentGuarantees } from './currentGuarantees.ts';
 import { portableRollback } from './fillOperations.ts';
 import type { Recording } from './recordStore.ts';
 import { registrations } from './registeredServers.ts';
 import {
-  findLosses,
+  findMissingValues,
   type RunningStore,
   readStore,
   type StoreLocation,
@@ -106,10 +106,10 @@ for (const version of versions) {
         after(() => running.stop());
 
         const ask = async (who: string, method: string, route: string, body?: unknown) =>
-          running.ask(keys[who] ?? '', method, route, body);
+          running.request(keys[who] ?? '', method, route, body);
 
         it('opens with all its data', async () => {
-          assert.deepEqual(findLosses(contents, await readStore(running, keys)), []);
+          assert.deepEqual(findMissingValues(contents, await readStore(running, keys)), []);
           assert.equal((await ask('asker', 'GET', '/audit/verify')).body.intact, true);
         });
 
@@ -143,7 +143,7 @@ for (const version of versions) {
           it('returns the stored run for a repeated operation', async () => {
             const { status, body } = await ask('operator', 'POST', '/operate', operations.finishedRequest);
             assert.equal(status, 200);
-            assert.deepEqual(findLosses(contents.runs[operations.finishedRequest.run_uuid], body), []);
+            assert.deepEqual(findMissingValues(contents.runs[operations.finishedRequest.run_uuid], body), []);
           });
 
           it('shows its acknowledgements', async () => {
@@ -182,7 +182,7 @@ for (const version of versions) {
           it('keeps the finished step of a killed drain, and does not repeat the interrupted step', async () => {
             const [finished, inProgress] = killedDrain.results;
             const { results } = (await ask('operator', 'GET', `/intent/runs/${killedDrain.run_uuid}`)).body;
-            assert.deepEqual(findLosses(finished, results[0]), []);
+            assert.deepEqual(findMissingValues(finished, results[0]), []);
             assert.equal(results[1].proxmox_upid, inProgress?.proxmox_upid);
             assert.notEqual(results[1].status, 'succeeded');
             const { guestNodes } = running.simulator.world.cluster('lab').world.store;
@@ -193,7 +193,7 @@ for (const version of versions) {
           it('still has every released route, field, option, setting and command', async () => {
             const broken = breakingChanges(
               read('promises.txt').trim().split('\n'),
-              await currentPromises(running, { keys, requests }),
+              await currentGuarantees(running, { keys, requests }),
             );
             const corrected = existsSync(path.join(folder, 'corrected.txt'))
               ? read('corrected.txt').split('\n')

@@ -24,7 +24,7 @@ export interface RunningStore {
   readonly ready: unknown;
   readonly simulator: Simulator;
   readonly registered: RegisteredServers;
-  ask(key: string, method: string, route: string, body?: unknown): Promise<HttpResult>;
+  request(key: string, method: string, route: string, body?: unknown): Promise<HttpResult>;
   /** Runs `aggregator keys …` against the same store and returns its output. */
   keys(...args: readonly string[]): Promise<string>;
   /** Kills the aggregator to simulate a crash. `stop` must still be called. */
@@ -72,7 +72,7 @@ export async function startWithStore(
     ready: program.ready,
     simulator,
     registered,
-    async ask(key, method, route, body) {
+    async request(key, method, route, body) {
       const response = await fetch(`${url}${route}`, {
         method,
         headers: {
@@ -105,9 +105,9 @@ export async function startWithStore(
 }
 
 /** Returns a function that sends a request with one of `keys` and throws unless it succeeds. */
-export function successfulCalls(running: RunningStore, keys: Record<string, string>) {
-  return async (who: string, method: string, route: string, body?: unknown): Promise<HttpResult['body']> => {
-    const result = await running.ask(keys[who] ?? '', method, route, body);
+export function createCheckedClient(running: RunningStore, keys: Record<string, string>) {
+  return async (role: string, method: string, route: string, body?: unknown): Promise<HttpResult['body']> => {
+    const result = await running.request(keys[role] ?? '', method, route, body);
     if (result.status >= 300) throw new Error(`${method} ${route}: ${result.status} ${result.text}`);
     return result.body;
   };
@@ -115,11 +115,11 @@ export function successfulCalls(running: RunningStore, keys: Record<string, stri
 
 /** Returns all stored data that later versions must still serve. */
 export async function readStore(running: RunningStore, keys: Record<string, string>) {
-  const call = successfulCalls(running, keys);
-  const get = (who: string, route: string) => call(who, 'GET', route);
+  const call = createCheckedClient(running, keys);
+  const get = (role: string, route: string) => call(role, 'GET', route);
   const keyStatuses: Record<string, number> = {};
   for (const [name, key] of Object.entries(keys))
-    keyStatuses[name] = (await running.ask(key, 'GET', '/me')).status;
+    keyStatuses[name] = (await running.request(key, 'GET', '/me')).status;
   // A later version finishes work in progress, so only completed work must stay the same.
   const runs = (await get('asker', '/intent/runs')).runs.filter(({ state }: Row) => state === 'done');
   const journal = (await get('asker', '/audit?limit=500')).entries.filter(
@@ -147,21 +147,21 @@ export async function readStore(running: RunningStore, keys: Record<string, stri
 
 type Row = Record<string, unknown>;
 
-function byId(rows: readonly Row[], id: string, without: readonly string[] = []): Record<string, Row> {
+function byId(rows: readonly Row[], id: string, omittedFields: readonly string[] = []): Record<string, Row> {
   return Object.fromEntries(
     rows.map((row) => [
       String(row[id]),
-      Object.fromEntries(Object.entries(row).filter(([name]) => !without.includes(name))),
+      Object.fromEntries(Object.entries(row).filter(([name]) => !omittedFields.includes(name))),
     ]),
   );
 }
 
 /** Returns one sentence for each expected value that is missing or different. Additional values are allowed. */
-export function findLosses(expected: unknown, actual: unknown, parentPath = ''): string[] {
+export function findMissingValues(expected: unknown, actual: unknown, parentPath = ''): string[] {
   if (typeof expected === 'object' && expected !== null && typeof actual === 'object' && actual !== null) {
     return Object.entries(expected).flatMap(([name, value]) => {
       const at = parentPath === '' ? name : `${parentPath} › ${name}`;
-      return name in actual ? findLosses(value, (actual as Row)[name], at) : [`${at} is gone`];
+      return name in actual ? findMissingValues(value, (actual as Row)[name], at) : [`${at} is gone`];
     });
   }
   return Object.is(expected, actual)

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
-import { currentPromises } from './currentPromises.ts';
+import { currentGuarantees } from './currentGuarantees.ts';
 import { recordStore } from './recordStore.ts';
 import { startWithStore } from './runningStore.ts';
 
@@ -26,7 +26,7 @@ const draft = path.join(scratch, productVersion);
 const save = (name: string, text: string): void => writeFileSync(path.join(draft, name), text);
 const saveJson = (name: string, value: unknown): void => save(name, `${JSON.stringify(value, null, 1)}\n`);
 
-async function recordSqliteAndPromises(): Promise<void> {
+async function recordSqliteAndInterface(): Promise<void> {
   const sqlite = path.join(scratch, 'store.db');
   const recording = await recordStore({ sqlite });
   saveJson('sqlite.json', recording);
@@ -36,7 +36,7 @@ async function recordSqliteAndPromises(): Promise<void> {
 
   const running = await startWithStore({ sqlite });
   try {
-    save('promises.txt', `${(await currentPromises(running, recording)).join('\n')}\n`);
+    save('promises.txt', `${(await currentGuarantees(running, recording)).join('\n')}\n`);
   } finally {
     await running.stop();
   }
@@ -60,7 +60,7 @@ async function recordPostgres(): Promise<void> {
 
 try {
   mkdirSync(draft);
-  await recordSqliteAndPromises();
+  await recordSqliteAndInterface();
   await recordPostgres();
   cpSync(draft, target, { recursive: true });
 } finally {

@@ -102,7 +102,9 @@ describe('an acknowledged alarm', () => {
     const mira = openConsole(service, 'mira');
     const tom = openConsole(service, 'tom');
     try {
-      service.opened[0]?.alarms.setOwnAlarms('test', [channelAlarm('chat', { sinceMs: 1, reason: 'down' })]);
+      service.opened[0]?.alarms.setServerAlarms('test', [
+        channelAlarm('chat', { sinceMs: 1, reason: 'down' }),
+      ]);
       const alarm = await waitUntil('mira to see the alarm', mira.own, waitMs);
       await mira.intent.acknowledge(null, { ...toSharedAlarm(alarm), comment: 'Chat is being moved' });
       await waitUntil('tom to see it', () => tom.own()?.acknowledged?.by === 'mira', waitMs);

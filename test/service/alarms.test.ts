@@ -13,7 +13,7 @@ import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, serviceKey, startService, until } from './harness.ts';
 
 async function readAlarms(service: Service, query = ''): Promise<FleetAlarm[]> {
-  const { status, body } = await service.ask(`/fleet/alarms${query}`);
+  const { status, body } = await service.request(`/fleet/alarms${query}`);
   assert.equal(status, 200);
   return parseResponse(alarmRoutes.alarms.reply, body).alarms;
 }
@@ -61,10 +61,10 @@ describe('the alarms of an aggregator', () => {
     });
     assert.equal((await readAlarms(service, '?severity=warning')).some(isLost), false);
     assert.equal((await readAlarms(service, '?minSeverity=warning')).some(isLost), true);
-    assert.equal((await service.ask('/fleet/alarms?cluster=missing')).status, 404);
-    assert.equal((await service.ask('/fleet/alarms?severity=red')).status, 422);
+    assert.equal((await service.request('/fleet/alarms?cluster=missing')).status, 404);
+    assert.equal((await service.request('/fleet/alarms?severity=red')).status, 422);
 
-    const history = await service.ask('/fleet/alarms/history?cluster=lab&severity=critical');
+    const history = await service.request('/fleet/alarms/history?cluster=lab&severity=critical');
     assert.partialDeepStrictEqual(history.body, {
       persistence: 'memory',
       alarms: [{ id: 'nodeLost node:lab/pve3', endedMs: null }],
@@ -72,11 +72,11 @@ describe('the alarms of an aggregator', () => {
     });
     const first = parseResponse(
       alarmRoutes.alarmHistory.reply,
-      (await service.ask('/fleet/alarms/history?limit=1')).body,
+      (await service.request('/fleet/alarms/history?limit=1')).body,
     );
-    const older = await service.ask(`/fleet/alarms/history?limit=1&before=${first.next}`);
+    const older = await service.request(`/fleet/alarms/history?limit=1&before=${first.next}`);
     assert.notDeepEqual(parseResponse(alarmRoutes.alarmHistory.reply, older.body).alarms, first.alarms);
-    assert.equal((await service.ask('/fleet/alarms/history?before=x')).status, 422);
+    assert.equal((await service.request('/fleet/alarms/history?before=x')).status, 422);
   });
 
   it('reach the extension unchanged, but only for the clusters of its key', async () => {
@@ -94,7 +94,7 @@ describe('the alarms of an aggregator', () => {
         subject: 'aggregator',
         summary: 'Disk full',
       };
-      service.alarms.setOwnAlarms('test', [
+      service.alarms.setServerAlarms('test', [
         parseResponse(fleetAlarmSchema, { ...own, severity: 'warning', sinceMs: 1 }),
       ]);
       await until(() => all.model.alarms.all().some(({ kind }) => kind === 'noFailureTolerance'));

@@ -18,10 +18,10 @@ export interface AuditedCall {
 
 const vm = '/nodes/{node}/qemu/{vmid}';
 const ct = '/nodes/{node}/lxc/{vmid}';
-const given = /./;
+const anyValue = /./;
 // By default, HA powers a guest off after 60s, whatever delay the guest is configured with.
 const shutdown: AuditedCall = {
-  requiresWithHa: { timeout: given },
+  requiresWithHa: { timeout: anyValue },
   omits: ['forceStop', 'keepActive', 'skiplock'],
 };
 const creationOmits = ['bwlimit', 'ha-managed', 'pool', 'start'];
@@ -75,7 +75,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /nodes/{node}/vzdump': {
     sends: ['protected'],
     // The node's vzdump.conf can set `mode: stop` or another storage.
-    requires: { remove: /^0$/, mode: given, storage: given, vmid: /^\d+$/ },
+    requires: { remove: /^0$/, mode: anyValue, storage: anyValue, vmid: /^\d+$/ },
     omits: [
       ...[
         'all',
@@ -114,7 +114,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /nodes/{node}/lxc': {
     sends: [...creationSends, 'ostemplate', 'password', 'restore', 'ssh-public-keys'],
     // Proxmox VE 8 creates a privileged container by default.
-    requires: { unprivileged: given },
+    requires: { unprivileged: anyValue },
     omits: [...creationOmits, 'ignore-unpack-errors'],
     settingsOf: 'lxc',
   },
@@ -137,7 +137,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /cluster/ha/resources': {
     sends: ['sid', ...resourceSettings],
     // The default state is `started`, which would start a guest that is off.
-    requires: { state: given },
+    requires: { state: anyValue },
     omits: ['type'],
   },
   'PUT /cluster/ha/resources/{sid}': { sends: ['delete', 'state', ...resourceSettings], omits: ['digest'] },
@@ -150,10 +150,10 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /cluster/ha/resources/{sid}/relocate': { sends: ['node'] },
   'POST /cluster/ha/rules': { sends: ['rule', ...ruleSettings] },
   // Without the digest, a change overwrites one that another user has just made.
-  'PUT /cluster/ha/rules/{rule}': { sends: ['delete', ...ruleSettings], requires: { digest: given } },
+  'PUT /cluster/ha/rules/{rule}': { sends: ['delete', ...ruleSettings], requires: { digest: anyValue } },
   'DELETE /cluster/ha/rules/{rule}': {},
   'POST /cluster/ha/groups': { sends: ['group', ...groupSettings], omits: ['type'] },
-  'PUT /cluster/ha/groups/{group}': { sends: ['delete', ...groupSettings], requires: { digest: given } },
+  'PUT /cluster/ha/groups/{group}': { sends: ['delete', ...groupSettings], requires: { digest: anyValue } },
   'DELETE /cluster/ha/groups/{group}': {},
   'POST /cluster/ha/status/disarm-ha': { sends: ['resource-mode'] },
   'POST /cluster/ha/status/arm-ha': {},

@@ -13,7 +13,7 @@ describe('GET /fleet/backups', () => {
   /** Repeats the request until nothing is still being read. */
   async function read(query = ''): Promise<FleetBackups> {
     for (;;) {
-      const reply = parseResponse(fleetBackupsSchema, (await service.ask(`/fleet/backups${query}`)).body);
+      const reply = parseResponse(fleetBackupsSchema, (await service.request(`/fleet/backups${query}`)).body);
       const isRead = reply.guests.every(
         ({ state, snapshots, storages }) =>
           state !== 'unknown' && snapshots !== null && storages.every(({ content }) => content !== 'unknown'),
@@ -56,7 +56,7 @@ describe('GET /fleet/backups', () => {
   });
 
   it('rejects an unknown cluster and an invalid VMID', async () => {
-    assert.equal((await service.ask('/fleet/backups?cluster=nowhere')).status, 404);
-    assert.equal((await service.ask('/fleet/backups?vmid=web')).status, 422);
+    assert.equal((await service.request('/fleet/backups?cluster=nowhere')).status, 404);
+    assert.equal((await service.request('/fleet/backups?vmid=web')).status, 422);
   });
 });

@@ -24,8 +24,8 @@ describe('Ceph through the aggregator', () => {
     for (const osd of ceph.osds) osd.isStopped = nodes.includes(osd.node);
   };
   const refreshAndAsk = async (path: string) => {
-    await service.ask('/fleet/refresh', { method: 'POST' });
-    return service.ask(path);
+    await service.request('/fleet/refresh', { method: 'POST' });
+    return service.request(path);
   };
   const cephAlarms = async () =>
     z

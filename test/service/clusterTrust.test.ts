@@ -39,9 +39,9 @@ describe('nodes with individual certificates', () => {
     });
   };
   const lab = async (): Promise<Cluster | undefined> =>
-    ((await service.ask('/fleet')).body as { clusters: Cluster[] }).clusters[0];
+    ((await service.request('/fleet')).body as { clusters: Cluster[] }).clusters[0];
   const addresses = async (): Promise<ClusterAddresses> =>
-    parseResponse(clusterAddressesSchema, (await service.ask('/fleet/clusters/lab/addresses')).body);
+    parseResponse(clusterAddressesSchema, (await service.request('/fleet/clusters/lab/addresses')).body);
   /** Configures every node to trust only the cluster's CA. */
   const byAuthority = (ca?: string | null) => (clusters: readonly SimulatedCluster[]) => ({
     ...configFor(clusters),

@@ -27,7 +27,7 @@ describe('connections to Proxmox', () => {
   }
 
   async function statusOf(service: Service, cluster: string): Promise<unknown> {
-    const rows = (await service.ask('/proxmox/cluster/ha/status')).body as Row[];
+    const rows = (await service.request('/proxmox/cluster/ha/status')).body as Row[];
     return rows.find((row) => row.cluster_name === cluster)?.status;
   }
 
@@ -46,7 +46,7 @@ describe('connections to Proxmox', () => {
         return { ...config, clusters: pinned };
       },
     });
-    const rows = (await service.ask('/proxmox/cluster/ha/status')).body as Row[];
+    const rows = (await service.request('/proxmox/cluster/ha/status')).body as Row[];
     assert.ok(rows.some((row) => row.cluster_name === 'lab' && row.id === 'quorum'));
     assert.match(String(rows.find((row) => row.cluster_name === 'prod')?.status), /^error: /);
     interface Fleet {
@@ -55,7 +55,7 @@ describe('connections to Proxmox', () => {
     // On a busy machine, the first request may time out before the certificate is checked.
     const code = await eventually(
       async () => {
-        const { clusters } = (await service.ask('/fleet')).body as Fleet;
+        const { clusters } = (await service.request('/fleet')).body as Fleet;
         return clusters.find(({ key }) => key === 'prod')?.endpoints[0]?.error?.code;
       },
       (reported) => reported !== 'timeout',
@@ -97,7 +97,9 @@ describe('connections to Proxmox', () => {
       body: JSON.stringify({ action: 'expireTickets' }),
     });
     assert.equal(expired.status, 200);
-    assert.deepEqual((await service.ask('/fleet/refresh', { method: 'POST' })).body, { refreshed: ['lab'] });
+    assert.deepEqual((await service.request('/fleet/refresh', { method: 'POST' })).body, {
+      refreshed: ['lab'],
+    });
     assert.equal(await statusOf(service, 'lab'), 'OK');
   });
 
@@ -121,7 +123,7 @@ describe('connections to Proxmox', () => {
     });
     assert.match(String(await statusOf(service, 'lab')), /^error: /);
     assert.equal(await statusOf(service, 'prod'), 'OK');
-    const { text } = await service.ask('/proxmox/cluster/ha/summary');
+    const { text } = await service.request('/proxmox/cluster/ha/summary');
     assert.ok(!text.includes('00000000-0000'));
   });
 
@@ -129,8 +131,10 @@ describe('connections to Proxmox', () => {
     const service = await start({ simulator: { clusters: ['prod'], listenersPerCluster: 2 } });
     assert.equal(await statusOf(service, 'prod'), 'OK');
     await service.fault('prod', { kind: 'down', endpoint: 0 });
-    assert.deepEqual((await service.ask('/fleet/refresh', { method: 'POST' })).body, { refreshed: ['prod'] });
-    const rows = (await service.ask('/proxmox/cluster/ha/status')).body as Row[];
+    assert.deepEqual((await service.request('/fleet/refresh', { method: 'POST' })).body, {
+      refreshed: ['prod'],
+    });
+    const rows = (await service.request('/proxmox/cluster/ha/status')).body as Row[];
     assert.deepEqual(
       rows.filter((row) => row.id === 'quorum').map((row) => row.status),
       ['OK'],
@@ -138,7 +142,7 @@ describe('connections to Proxmox', () => {
     assert.equal(rows.filter((row) => row.id === 'master').length, 1);
     // Both endpoint IDs select the same cluster.
     for (const id of [1, 2]) {
-      const selected = (await service.ask(`/proxmox/cluster/ha/status?endpoint_ids=${id}`)).body as Row[];
+      const selected = (await service.request(`/proxmox/cluster/ha/status?endpoint_ids=${id}`)).body as Row[];
       assert.equal(selected.length, rows.length);
     }
   });
@@ -170,9 +174,9 @@ describe('connections to Proxmox', () => {
 
   it('returns the details of an HA guest', async () => {
     const service = await start({ simulator: { clusters: ['lab'] } });
-    const { body } = await service.ask('/proxmox/cluster/ha/resources');
+    const { body } = await service.request('/proxmox/cluster/ha/resources');
     const sid = String((body as Row[])[0]?.sid);
-    const reply = await service.ask(`/fleet/clusters/lab/guests/${sid.split(':')[1]}?timeframe=day`);
+    const reply = await service.request(`/fleet/clusters/lab/guests/${sid.split(':')[1]}?timeframe=day`);
     assert.equal(reply.status, 200);
     const detail = reply.body as Record<string, Row>;
     assert.equal(detail.resource?.sid, sid);

@@ -16,7 +16,7 @@ import { SocketReader, statusOf, terminalInput } from '../support/consoles/socke
 import { messagePattern } from '../support/messagePattern.ts';
 import { request, until } from './harness.ts';
 import {
-  type Answer,
+  type ApiResponse,
   enableWrites,
   type IntentService,
   people,
@@ -37,11 +37,11 @@ describe('consoles of guests and nodes', () => {
   });
   after(() => service.stop());
 
-  const open = (body: object): Promise<Answer> =>
+  const open = (body: object): Promise<ApiResponse> =>
     service.request('mira', 'POST', '/consoles', { cluster: 'lab', ...body });
   const join = (id: unknown, headers: Record<string, string> = { 'x-proxbox-api-key': people.mira }) =>
     new WebSocket(`${service.urls[0]?.replace('http', 'ws')}/consoles/${id}`, 'binary', { headers });
-  const enter = async (body: object): Promise<{ response: Answer; reader: SocketReader }> => {
+  const enter = async (body: object): Promise<{ response: ApiResponse; reader: SocketReader }> => {
     const response = await open(body);
     assert.equal(response.status, 200, response.text);
     return { response, reader: await new SocketReader(join(response.body.console_id)).opened() };

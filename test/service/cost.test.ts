@@ -16,7 +16,7 @@ describe('requests to Proxmox', () => {
     [...service.simulator.requests.values()].map((log) => log.counts.sinceReset);
 
   it('number at most five per cluster for a summary, regardless of the number of resources', async () => {
-    const { body } = await service.ask('/proxmox/cluster/ha/summary');
+    const { body } = await service.request('/proxmox/cluster/ha/summary');
     assert.equal((body as { resources: unknown[] }).resources.length, 100);
     for (const [name, log] of service.simulator.requests) {
       assert.ok(log.counts.sinceReset <= 5, `${name}: ${JSON.stringify(log.counts.byPath)}`);
@@ -24,15 +24,15 @@ describe('requests to Proxmox', () => {
   });
 
   it('are shared by concurrent requests', async () => {
-    await Promise.all(Array.from({ length: 10 }, () => service.ask('/proxmox/cluster/ha/summary')));
+    await Promise.all(Array.from({ length: 10 }, () => service.request('/proxmox/cluster/ha/summary')));
     for (const calls of callsPerCluster()) assert.ok(calls > 0 && calls <= 5, String(calls));
   });
 
   it('are not sent while idle', async () => {
-    await service.ask('/proxmox/cluster/ha/summary');
+    await service.request('/proxmox/cluster/ha/summary');
     for (const log of service.simulator.requests.values()) log.reset();
-    assert.equal((await service.ask('/health')).status, 200);
-    assert.equal((await service.ask('/version')).status, 200);
+    assert.equal((await service.request('/health')).status, 200);
+    assert.equal((await service.request('/version')).status, 200);
     assert.deepEqual(callsPerCluster(), [0, 0]);
   });
 });

@@ -21,7 +21,7 @@ describe('guest, storage and task details', () => {
   after(() => service.stop());
 
   const ask = async <Reply extends z.ZodType>(path: string, reply: Reply): Promise<z.output<Reply>> => {
-    const { status, text, body } = await service.ask(path);
+    const { status, text, body } = await service.request(path);
     assert.equal(status, 200, text);
     return parseResponse(reply, body);
   };
@@ -70,7 +70,7 @@ describe('guest, storage and task details', () => {
       facts.replications?.map(({ id, failures, error }) => [id, failures, error]),
       [['101-0', 3, 'gone']],
     );
-    const missing = await service.ask('/fleet/clusters/nowhere/guests/101/facts');
+    const missing = await service.request('/fleet/clusters/nowhere/guests/101/facts');
     assert.equal(missing.status, 404);
   });
 
@@ -111,7 +111,7 @@ describe('guest, storage and task details', () => {
       expected.map(({ vmid }) => vmid).sort((a, b) => a - b),
     );
     const local = storages.find(({ node }) => node !== null);
-    assert.equal((await service.ask(`/fleet/clusters/lab/storages/${local?.name}`)).status, 404);
+    assert.equal((await service.request(`/fleet/clusters/lab/storages/${local?.name}`)).status, 404);
     await ask(
       `/fleet/clusters/lab/storages/${local?.name}?node=${local?.node}&timeframe=day`,
       storageDetailSchema,
@@ -137,10 +137,10 @@ describe('guest, storage and task details', () => {
     );
     const listed = await ask('/fleet/clusters/lab/guest-addresses', guestAddressesSchema);
     assert.ok(listed.guests.find(({ vmid }) => vmid === 103)?.addresses.includes(address));
-    assert.equal((await service.ask('/fleet/clusters/nowhere/guest-addresses')).status, 404);
+    assert.equal((await service.request('/fleet/clusters/nowhere/guest-addresses')).status, 404);
     for (const bad of ['', 'db-01', '10', '%25.%25', '1'.repeat(46), "10.0'--"])
-      assert.equal((await service.ask(`/fleet/guests?address=${bad}`)).status, 422, bad);
-    assert.equal((await service.ask('/fleet/guests?address=10.0&cluster=nowhere')).status, 404);
+      assert.equal((await service.request(`/fleet/guests?address=${bad}`)).status, 422, bad);
+    assert.equal((await service.request('/fleet/guests?address=10.0&cluster=nowhere')).status, 404);
   });
 
   it('failed tasks include those from before the aggregator started', async () => {
@@ -167,7 +167,7 @@ describe('guest, storage and task details', () => {
       one.tasks.some(({ upid }) => upid === old.upid) && one.tasks.every(({ node }) => node === 'pve2'),
     );
     for (const bad of ['', '?since=x', '?since=0&errors=1'])
-      assert.equal((await service.ask(`/fleet/failed-tasks${bad}`)).status, 422, bad);
+      assert.equal((await service.request(`/fleet/failed-tasks${bad}`)).status, 422, bad);
     await service.fault('lab', { kind: 'down' });
     const unreachable = await ask('/fleet/failed-tasks?since=0', failedTasksSchema);
     assert.equal(unreachable.unreadableNodes.length, 3);

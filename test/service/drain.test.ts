@@ -5,7 +5,7 @@ import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { runOf, worldOf } from './proxmoxCallCases.ts';
+import { runRequest, worldOf } from './proxmoxCallCases.ts';
 
 const node = 'pve1';
 const guestsOnNode = 40;
@@ -48,7 +48,7 @@ describe('draining a node with 40 guests', () => {
       if (action === 'migrate') return [{ operation: action, vmid, options: { target } }];
       return action === 'shutdown' ? [{ operation: action, vmid }] : [];
     });
-    const changeRequest = runOf(service, pendingSteps, { concurrency: 2 });
+    const changeRequest = runRequest(service, pendingSteps, { concurrency: 2 });
     let maxConcurrent = 0;
     const step = service.simulator.world.onDidChange;
     service.simulator.world.onDidChange = () => {

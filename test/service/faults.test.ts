@@ -36,7 +36,7 @@ describe('a failing cluster', () => {
   let baseline: Summary;
 
   async function summary(): Promise<{ readonly body: Summary; readonly durationMs: number }> {
-    const { status, body, durationMs } = await service.ask(summaryPath, { bypassCache: true });
+    const { status, body, durationMs } = await service.request(summaryPath, { bypassCache: true });
     assert.equal(status, 200);
     return { body: body as Summary, durationMs };
   }
@@ -88,18 +88,18 @@ describe('a failing cluster', () => {
         const allowedMs = known ? slackMs : Math.max(callDeadlineMs, graceMs) + slackMs;
         assert.ok(durationMs < allowedMs, `${kind}: ${durationMs} ms`);
       }
-      const unknown = await service.ask('/proxmox/cluster/ha/resources/by-vm/999999');
+      const unknown = await service.request('/proxmox/cluster/ha/resources/by-vm/999999');
       assert.equal(unknown.status, 502);
       assert.match(unknown.text, /prod/);
 
       await service.fault('prod', { kind: 'none' });
-      assert.deepEqual((await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' })).body, {
+      assert.deepEqual((await service.request('/fleet/refresh?cluster=prod', { method: 'POST' })).body, {
         refreshed: ['prod'],
       });
       const recovered = (await summary()).body;
       assert.deepEqual(shapeOf(recovered, 'prod'), shapeOf(baseline, 'prod'));
       assert.deepEqual(recovered.errors, []);
-      const absent = await service.ask('/proxmox/cluster/ha/resources/by-vm/999999');
+      const absent = await service.request('/proxmox/cluster/ha/resources/by-vm/999999');
       assert.deepEqual([absent.status, absent.text], [200, 'null']);
     });
   }
@@ -122,7 +122,7 @@ describe('a failing cluster', () => {
 
   it('is reported within one round to clients that use the cache', async () => {
     const asked = async () => {
-      const { status, body } = await service.ask(summaryPath);
+      const { status, body } = await service.request(summaryPath);
       assert.equal(status, 200);
       return (body as Summary).errors.some((row) => row.cluster_name === 'prod');
     };
@@ -145,41 +145,41 @@ describe('a failing cluster', () => {
     for (const healthy of ['lab', 'edge-01']) {
       assert.deepEqual(shapeOf(body, healthy), shapeOf(baseline, healthy));
     }
-    assert.equal((await service.ask(`/proxmox/cluster/ha/resources/by-vm/${vmid}`)).status, 502);
+    assert.equal((await service.request(`/proxmox/cluster/ha/resources/by-vm/${vmid}`)).status, 502);
     for (const path of [
       '/proxmox/cluster/status',
       '/proxmox/cluster/resources',
       '/proxmox/nodes/',
       '/fleet',
     ]) {
-      assert.equal((await service.ask(path)).status, 200, path);
+      assert.equal((await service.request(path)).status, 200, path);
     }
     await service.fault('prod', { kind: 'none' });
-    await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
+    await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
     assert.deepEqual((await summary()).body.errors, []);
   });
 
   for (const kind of ['500', '401', 'brokenJson', 'html', 'halfBody', 'hang'] as const) {
     it(`loses only the list that fails with ${kind}`, async () => {
       await service.fault('prod', { kind, path: '/cluster/ha/rules' });
-      assert.equal((await service.ask('/proxmox/cluster/ha/rules')).status, 200);
+      assert.equal((await service.request('/proxmox/cluster/ha/rules')).status, 200);
       const { body } = await summary();
       assert.deepEqual(
         body.errors.map((row) => [row.cluster_name, row.section]),
         [['prod', 'rules']],
       );
       assert.ok(body.resources.some((row) => row.cluster_name === 'prod'));
-      const status = (await service.ask('/proxmox/cluster/status')).body as Row[];
+      const status = (await service.request('/proxmox/cluster/status')).body as Row[];
       assert.equal(status.find((row) => row.name === 'prod')?.error, null);
       await service.fault('prod', { kind: 'none' });
-      await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
+      await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
     });
   }
 
   it('gets an error row in the cluster and node routes', async () => {
     await service.fault('prod', { kind: 'refuse' });
-    await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
-    const status = (await service.ask('/proxmox/cluster/status')).body as Row[];
+    await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
+    const status = (await service.request('/proxmox/cluster/status')).body as Row[];
     assert.deepEqual(
       status.map((row) => [row.name, row.error === null, row.quorate]),
       [
@@ -188,24 +188,24 @@ describe('a failing cluster', () => {
         ['edge-01', true, true],
       ],
     );
-    const resources = (await service.ask('/proxmox/cluster/resources?type=node')).body as Record<
+    const resources = (await service.request('/proxmox/cluster/resources?type=node')).body as Record<
       string,
       Row[]
     >[];
     assert.equal(resources.length, 3);
     assert.match(String(resources[1]?.prod?.[0]?.status), /^error: /);
-    const nodes = (await service.ask('/proxmox/nodes/')).body as Record<string, Row>[];
+    const nodes = (await service.request('/proxmox/nodes/')).body as Record<string, Row>[];
     assert.ok(nodes.filter((entry) => 'lab' in entry).length === 3);
     await service.fault('prod', { kind: 'none' });
-    await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
+    await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
   });
 
   it('keeps its last known records in the fleet, along with the error', async () => {
-    await service.ask('/fleet/refresh', { method: 'POST' });
-    const before = (await service.ask('/fleet')).body as Record<string, Row[]>;
+    await service.request('/fleet/refresh', { method: 'POST' });
+    const before = (await service.request('/fleet')).body as Record<string, Row[]>;
     await service.fault('prod', { kind: 'down' });
-    await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
-    const during = (await service.ask('/fleet')).body as Record<string, Row[]>;
+    await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
+    const during = (await service.request('/fleet')).body as Record<string, Row[]>;
     const guests = (fleet: Record<string, Row[]>): number =>
       fleet.guests?.filter((guest) => guest.cluster === 'prod').length ?? 0;
     assert.ok(guests(before) > 0);
@@ -213,8 +213,8 @@ describe('a failing cluster', () => {
     const cluster = during.clusters?.find((row) => row.key === 'prod') as { freshness: { error: unknown } };
     assert.notEqual(cluster.freshness.error, null);
     await service.fault('prod', { kind: 'none' });
-    await service.ask('/fleet/refresh?cluster=prod', { method: 'POST' });
-    const after = (await service.ask('/fleet')).body as Record<string, Row[]>;
+    await service.request('/fleet/refresh?cluster=prod', { method: 'POST' });
+    const after = (await service.request('/fleet')).body as Record<string, Row[]>;
     const healed = after.clusters?.find((row) => row.key === 'prod') as { freshness: { error: unknown } };
     assert.equal(healed.freshness.error, null);
   });

@@ -38,7 +38,7 @@ export function request(
   const startedMs = performance.now();
   const key = options.key === undefined ? serviceKey : options.key;
   return new Promise((resolve, reject) => {
-    const sent = http.request(
+    const clientRequest = http.request(
       url,
       {
         method: options.method ?? 'GET',
@@ -65,15 +65,15 @@ export function request(
         response.on('error', reject);
       },
     );
-    sent.on('error', reject);
-    sent.end();
+    clientRequest.on('error', reject);
+    clientRequest.end();
   });
 }
 
 /** Returns a configuration with every listener of these clusters, each pinned to its certificate. */
 export function configFor(
   clusters: readonly SimulatedCluster[],
-  change: Partial<AggregatorConfigInput> = {},
+  overrides: Partial<AggregatorConfigInput> = {},
 ): AggregatorConfigInput {
   return {
     clusters: clusters.map((cluster) => ({
@@ -89,7 +89,7 @@ export function configFor(
     pollIntervalMs: 500,
     // Tests poll frequently.
     rateLimitPerMinute: 100_000,
-    ...change,
+    ...overrides,
   };
 }
 
@@ -109,7 +109,7 @@ export interface Service {
   readonly alarms: AlarmFeed;
   readonly url: string;
   /** Sends a request. `bypassCache` forces a request to Proxmox. */
-  ask(path: string, options?: { method?: string; bypassCache?: boolean }): Promise<JsonReply>;
+  request(path: string, options?: { method?: string; bypassCache?: boolean }): Promise<JsonReply>;
   /** Activates a fault. `none` clears it. */
   fault(cluster: string, fault: Fault): Promise<void>;
   stop(): Promise<void>;
@@ -133,7 +133,7 @@ export async function startService(options: ServiceOptions = {}): Promise<Servic
     collector: aggregator.collector,
     alarms: aggregator.alarms,
     url,
-    ask: (path, askOptions) => request(`${url}${path}`, askOptions),
+    request: (path, requestOptions) => request(`${url}${path}`, requestOptions),
     async fault(cluster, fault) {
       simulator.faults.get(cluster)?.set(fault);
       await simulator.updateListeners();
@@ -154,9 +154,9 @@ export async function until(isMet: () => boolean): Promise<void> {
 }
 
 /** Polls until the result meets a condition. The test timeout ends it otherwise. */
-export async function eventually<T>(ask: () => Promise<T>, isMet: (answer: T) => boolean): Promise<T> {
+export async function eventually<T>(read: () => Promise<T>, isMet: (answer: T) => boolean): Promise<T> {
   for (;;) {
-    const answer = await ask();
+    const answer = await read();
     if (isMet(answer)) return answer;
     await delay(pollIntervalMs);
   }

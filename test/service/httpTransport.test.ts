@@ -107,9 +107,9 @@ describe('requests to an aggregator', () => {
       date = 'Fri, 02 Jan 2026 10:01:00 GMT';
       assert.deepEqual(await waits(), [30, 30]);
       date = null;
-      clock.set(-24 * 3_600_000);
+      clock.shiftWallClock(-24 * 3_600_000);
       assert.deepEqual(await waits(), [300, 300]);
-      clock.set(48 * 3_600_000);
+      clock.shiftWallClock(48 * 3_600_000);
       assert.deepEqual(await waits(), [0, 0]);
     } finally {
       client.dispose();

@@ -44,7 +44,9 @@ function openConsole({ collector }: Service, isOtherBroken: boolean) {
   ]);
   const watch = new PredictionMonitor(model, systemClock);
   const tree = createFleetTree(model, systemClock);
-  const subscription = collector.onDidChange(() => connection.show(collector.snapshot(), systemClock.now()));
+  const subscription = collector.onDidChange(() =>
+    connection.setRecords(collector.snapshot(), systemClock.now()),
+  );
   return {
     read(): FirstLines {
       const { text, tooltipMarkdown } = summarizeQuorum(model, systemClock.now());

@@ -23,7 +23,7 @@ export const people = {
 } as const;
 export type Person = keyof typeof people;
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   // Loosely typed, because tests check single fields of many different bodies.
   readonly body: Record<string, never> & Record<string, unknown>;
@@ -37,11 +37,17 @@ export interface IntentService {
   /** One per process that shares the store. */
   readonly urls: readonly string[];
   readonly opened: readonly OpenedAggregator[];
-  request(person: Person, method: string, route: string, body?: object, process?: number): Promise<Answer>;
+  request(
+    person: Person,
+    method: string,
+    route: string,
+    body?: object,
+    process?: number,
+  ): Promise<ApiResponse>;
   /** Calls the admin API of the simulated cluster. */
   admin(route: string, body: object, cluster?: string): Promise<void>;
   /** Returns the number of DELETE requests that reached the cluster. */
-  destroys(): number;
+  deleteRequestCount(): number;
   guest(vmid: number): { readonly status: string; readonly tags: readonly string[] } | undefined;
   stop(): Promise<void>;
 }
@@ -52,7 +58,7 @@ export interface IntentServiceOptions {
   /** How many aggregators share the store. Default 1. */
   readonly processes?: number;
   /** How far each aggregator's clock is ahead. Default 0. */
-  readonly aheadMs?: readonly number[];
+  readonly clockOffsetsMs?: readonly number[];
   readonly logger?: Logger;
   /** Simulated clusters; `admin` and `guest` are for the first. Default: lab. */
   readonly clusters?: readonly ['lab', ...string[]];
@@ -107,7 +113,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
   for (let index = 0; index < (options.processes ?? 1); index += 1) {
     const item = await openAggregator({
       config,
-      clock: clockAhead(options.aheadMs?.[index] ?? 0),
+      clock: clockAhead(options.clockOffsetsMs?.[index] ?? 0),
       logger: options.logger ?? nullLogger,
       random: () => 0.5,
       allowedHosts: loopbackHosts,
@@ -142,7 +148,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
       });
       if (!reply.ok) throw new Error(await reply.text());
     },
-    destroys: () =>
+    deleteRequestCount: () =>
       Object.entries(log?.counts.byPath ?? {})
         .filter(([template]) => template.startsWith('DELETE'))
         .reduce((sum, [, count]) => sum + count, 0),
@@ -155,8 +161,8 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
   };
 }
 
-function clockAhead(byMs: number): Clock {
-  return { ...systemClock, now: () => systemClock.now() + byMs };
+function clockAhead(offsetMs: number): Clock {
+  return { ...systemClock, now: () => systemClock.now() + offsetMs };
 }
 
 /** Enables write access globally and for the given clusters. */

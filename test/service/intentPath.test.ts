@@ -106,7 +106,7 @@ describe('plans, applies and approvals over real sockets', () => {
         ['delete-pending-approval', null],
       ],
     );
-    assert.equal(service.destroys(), 0);
+    assert.equal(service.deleteRequestCount(), 0);
     assert.notEqual(service.guest(160), undefined);
     assert.notEqual(service.guest(161), undefined);
     assert.ok(service.guest(105)?.tags.includes('proxbox-pending-deletion'));
@@ -143,7 +143,7 @@ describe('plans, applies and approvals over real sockets', () => {
     );
     assert.equal(finished.state, 'succeeded', String(finished.error));
     assert.equal(service.guest(105), undefined);
-    assert.equal(service.destroys(), 1);
+    assert.equal(service.deleteRequestCount(), 1);
     assert.deepEqual(
       finished.history.map(({ to_state: state, actor }) => [state, actor]),
       [
@@ -279,7 +279,7 @@ describe('plans, applies and approvals over real sockets', () => {
     const finished = await executed(id);
     assert.equal(finished.state, 'succeeded', String(finished.error));
     assert.equal(service.guest(105), undefined);
-    assert.equal(service.destroys(), 1);
+    assert.equal(service.deleteRequestCount(), 1);
   });
 
   it('reports a failed destroy with the error from Proxmox', async () => {
@@ -288,7 +288,7 @@ describe('plans, applies and approvals over real sockets', () => {
     const finished = await executed(id);
     assert.equal(finished.state, 'failed');
     assert.match(finished.error ?? '', /lvremove: in use/);
-    assert.equal(service.destroys(), 1);
+    assert.equal(service.deleteRequestCount(), 1);
   });
 
   it('does not delete a guest that changed after the approval', async () => {
@@ -303,7 +303,7 @@ describe('plans, applies and approvals over real sockets', () => {
       () => request(id),
       ({ state }) => state !== 'executing',
     );
-    assert.equal(service.destroys(), 0, `${response.text} ${finished.state}`);
+    assert.equal(service.deleteRequestCount(), 0, `${response.text} ${finished.state}`);
     assert.notEqual(service.guest(105), undefined);
     assert.notEqual(finished.state, 'succeeded');
   });
@@ -365,7 +365,7 @@ describe('plans, applies and approvals over real sockets', () => {
     const approved = await service.request('tom', 'POST', `${route}/approve`, target);
     assert.deepEqual([approved.status, approved.body.reason], [409, 'guest_changed']);
     assert.equal((await service.request('tom', 'POST', `${route}/execute`, target)).status, 409);
-    assert.equal(service.destroys(), 0);
+    assert.equal(service.deleteRequestCount(), 0);
     assert.notEqual(service.guest(105), undefined);
   });
 

@@ -8,7 +8,7 @@ import { snapshotHeader, snapshotInParts } from '../../src/contract/stream.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { eventually, serviceKey } from './harness.ts';
-import { type Answer, startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
+import { type ApiResponse, startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
 const limitedKey = 'limited-key-of-at-least-thirty-two-characters';
 
@@ -31,7 +31,7 @@ type Inputs = Readonly<Record<string, unknown>>;
 const selectors = ['cluster', 'endpoint_id', 'name', 'proxmox_endpoint_ids'];
 
 /** Returns the status and text of a response, with placeholders for the first mention of each input and for numbers. */
-function withoutEcho({ status, text }: Answer, { upid, cluster, run_uuid }: Inputs): string {
+function withoutEcho({ status, text }: ApiResponse, { upid, cluster, run_uuid }: Inputs): string {
   const rest = [upid, cluster, run_uuid].reduce(
     (all: string, value) => all.replace(String(value), '…'),
     text,
@@ -56,13 +56,13 @@ describe('a key that is limited to one cluster', function () {
     },
   };
 
-  const asRoot = async (method: string, route: string, body?: object): Promise<Answer> => {
-    const answer = await service.ask(serviceKey, method, route, body);
+  const asRoot = async (method: string, route: string, body?: object): Promise<ApiResponse> => {
+    const answer = await service.request(serviceKey, method, route, body);
     assert.ok(answer.status < 300, `${route}: ${answer.text}`);
     return answer;
   };
   const asLimited = (method: string, route: string, body?: object) =>
-    service.ask(limitedKey, method, route, body);
+    service.request(limitedKey, method, route, body);
 
   before(async () => {
     netbox = await startStandIn();
@@ -174,7 +174,10 @@ describe('a key that is limited to one cluster', function () {
           assert.ok(answer.status < 500 && (answer.status !== 422 || path === '/intent/settings'), context);
           if (JSON.stringify(ofHidden) === JSON.stringify(ofMissing)) {
             assert.doesNotMatch(answer.text, trace, context);
-            if (method === 'GET' && trace.test((await service.ask(serviceKey, method, ofHidden.url)).text))
+            if (
+              method === 'GET' &&
+              trace.test((await service.request(serviceKey, method, ofHidden.url)).text)
+            )
               seenByRoot.push(path);
             continue;
           }
@@ -240,7 +243,9 @@ describe('a key that is limited to one cluster', function () {
     for (const clusters of [['ours', 'zebra'], [], null])
       assert.equal((await create({ clusters })).status, 422);
     const rotated = (await asLimited('POST', `/auth/keys/${created.id}/rotate`)).json();
-    assert.deepEqual((await service.ask(String(rotated.raw_key), 'GET', '/me')).json().clusters, ['ours']);
+    assert.deepEqual((await service.request(String(rotated.raw_key), 'GET', '/me')).json().clusters, [
+      'ours',
+    ]);
     const wide = (await asRoot('POST', '/auth/keys', { actor: 'eva', permissions: ['view'] })).json();
     assert.deepEqual((await asLimited('POST', `/auth/keys/${wide.id}/rotate`)).json().detail, {
       code: 'unknown_key',
@@ -259,7 +264,7 @@ describe('a key that is limited to one cluster', function () {
       ['/intent/deletion-requests/1/execute', { vmid: guest.vmid, node: guest.node, kind: 'qemu' }],
     ] as const)
       assert.equal(
-        (await service.ask(String(plugin.json().raw_key), 'POST', route, body)).json().reason,
+        (await service.request(String(plugin.json().raw_key), 'POST', route, body)).json().reason,
         limitedKeyReason,
         route,
       );

@@ -86,9 +86,9 @@ describe('the local resources of guests', () => {
 
   it('are not read for a fleet snapshot or an HA summary', async () => {
     service = await startService({ simulator: { clusters: 1, nodes: 3, guests: 60, ha: 50 } });
-    await service.ask('/fleet');
-    await service.ask('/proxmox/cluster/ha/summary');
-    await service.ask('/fleet');
+    await service.request('/fleet');
+    await service.request('/proxmox/cluster/ha/summary');
+    await service.request('/fleet');
     assert.equal(configCalls(service), 0);
     for (const log of service.simulator.requests.values())
       assert.equal(log.counts.byPath['GET /cluster/replication'], undefined);

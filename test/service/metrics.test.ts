@@ -101,7 +101,7 @@ describe('GET /metrics', () => {
     });
     await eventually(
       async () => {
-        const { body } = await service.ask('/fleet/alarms?cluster=lab&severity=critical');
+        const { body } = await service.request('/fleet/alarms?cluster=lab&severity=critical');
         const listed = parseResponse(alarmRoutes.alarms.reply, body).alarms.length;
         return { listed, counted: (await readSeries())[lab('alarms', ',severity="critical"')] };
       },

@@ -7,7 +7,7 @@ import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { runOf, worldOf } from './proxmoxCallCases.ts';
+import { runRequest, worldOf } from './proxmoxCallCases.ts';
 
 describe('migration targets', () => {
   let service: IntentService;
@@ -51,7 +51,7 @@ describe('migration targets', () => {
       : [];
   };
   const migrate = async (vmid: number, target: string) => {
-    const changeRequest = runOf(service, [{ operation: 'migrate', vmid, options: { target } }]);
+    const changeRequest = runRequest(service, [{ operation: 'migrate', vmid, options: { target } }]);
     await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
     const results = await eventually(changeRequest.results, (found) => found !== null);
     return [results?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];

@@ -5,8 +5,8 @@ import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import type { PluginCalls } from '../support/plugin/pluginCalls.ts';
-import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
+import type { PluginClient } from '../support/plugin/pluginClient.ts';
+import { pushedNetBox } from '../support/plugin/pluginClient.ts';
 import { PluginFixture } from './pluginHarness.ts';
 
 const encryption = { netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' } };
@@ -19,7 +19,7 @@ describe('the backend for the NetBox plugin', () => {
   afterEach(() => fixture.stop());
 
   /** Names of the clusters that the HA page shows for these endpoints. */
-  const clustersOn = async (plugin: PluginCalls, ids: string): Promise<string[]> => {
+  const clustersOn = async (plugin: PluginClient, ids: string): Promise<string[]> => {
     const path = `/proxmox/cluster/ha/summary?source=database&proxmox_endpoint_ids=${ids}`;
     const { status, body } = await plugin.call('GET', path);
     assert.equal(status, 200);
@@ -152,7 +152,7 @@ describe('the backend for the NetBox plugin', () => {
   it('keeps the endpoint ID that a previous backend stored in NetBox', async () => {
     const netbox = await startStandIn();
     assert.ok(netbox.standIn);
-    netbox.standIn.interfere = ({ path }) => {
+    netbox.standIn.intercept = ({ path }) => {
       if (!path.endsWith('/sync-state/devices/')) return null;
       const rows = [
         { id: 1, proxmox_cluster_name: 'edge-01', proxmox_endpoint_raw_id: 2 },

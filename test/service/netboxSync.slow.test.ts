@@ -20,8 +20,8 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
-import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { syncOnce } from '../support/netbox/syncOnce.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { aggregatorBundle } from '../support/processes.ts';
 import { configFor } from './harness.ts';
@@ -116,7 +116,7 @@ describe('the sync command', () => {
       update.orphans.map(({ object, cluster, vmid }) => [object, cluster, vmid]),
       [['scratch', 'lab', 150]],
     );
-    const status = async (): Promise<unknown> => (await netbox.named(vms, 'scratch')).status;
+    const status = async (): Promise<unknown> => (await netbox.getByName(vms, 'scratch')).status;
     assert.deepEqual(await status(), { value: 'offline', label: 'offline' });
 
     const before = writes();
@@ -211,7 +211,7 @@ describe('the sync command with the whole demo fleet and the plugin', () => {
       assert.deepEqual(first.failed, []);
       assert.equal((await netbox.all('/plugins/proxbox/sync-state/virtual-machines/')).length, 46);
       assert.deepEqual((await netbox.all('/ipam/vlans/')).map(({ vid }) => vid).sort(), [20, 30, 40]);
-      assert.equal((await netbox.named('/extras/tags/', 'prod')).color, 'c62828');
+      assert.equal((await netbox.getByName('/extras/tags/', 'prod')).color, 'c62828');
       const given = await netbox.all('/plugins/proxbox/vm-cloudinit/');
       assert.match(given.map(({ sshkeys }) => sshkeys).join(), /ssh-ed25519 \w+ ops@example\.net/);
       assert.partialDeepStrictEqual((await netbox.all('/plugins/proxbox/guest-vm-interface-addresses/'))[0], {

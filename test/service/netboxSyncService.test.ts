@@ -35,7 +35,7 @@ describe('an aggregator that syncs to NetBox', () => {
   });
 
   const state = async (): Promise<NetBoxState> =>
-    parseResponse(netboxStateSchema, (await service.ask('/netbox')).body);
+    parseResponse(netboxStateSchema, (await service.request('/netbox')).body);
   const post = (body: object): Promise<Response> =>
     fetch(`${service.url}/netbox/updates`, {
       method: 'POST',
@@ -47,7 +47,7 @@ describe('an aggregator that syncs to NetBox', () => {
 
   it('returns the difference without writing, and then writes the selected part', async () => {
     await start(false);
-    const { status, body } = await service.ask('/netbox/difference');
+    const { status, body } = await service.request('/netbox/difference');
     assert.equal(status, 200);
     const difference = parseResponse(netboxReportSchema, body);
     assert.equal(difference.dryRun, true);
@@ -71,12 +71,12 @@ describe('an aggregator that syncs to NetBox', () => {
 
   it('returns the NetBox page and role of the synced objects', async () => {
     await start(false);
-    assert.deepEqual((await service.ask('/netbox/objects')).body, { objects: [] });
+    assert.deepEqual((await service.request('/netbox/objects')).body, { objects: [] });
     await post({ subjects: ['vm:lab/101'] });
     await updated();
     const role = await netbox.put('/dcim/device-roles/', { name: 'Web server', slug: 'web-server' });
-    await netbox.change(vms, Number((await netbox.named(vms, 'web-1')).id), { role });
-    const { objects } = (await service.ask('/netbox/objects')).body as { objects: NetBoxObject[] };
+    await netbox.change(vms, Number((await netbox.getByName(vms, 'web-1')).id), { role });
+    const { objects } = (await service.request('/netbox/objects')).body as { objects: NetBoxObject[] };
     assert.deepEqual(objects.map(({ subject }) => subject).sort(), [
       'cluster:lab',
       'device:lab/pve1',
@@ -90,7 +90,7 @@ describe('an aggregator that syncs to NetBox', () => {
   it("reports that NetBox's CA file cannot be read", async () => {
     await start(false, { caFile: '/nowhere/ca.pem' });
     for (const path of ['/netbox/difference', '/netbox/objects']) {
-      const { status, body } = await service.ask(path);
+      const { status, body } = await service.request(path);
       assert.equal(status, 502);
       assert.match(
         JSON.stringify(body),

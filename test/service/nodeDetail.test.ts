@@ -13,7 +13,7 @@ describe('node details and tasks', () => {
   });
   after(() => service.stop());
 
-  const get = (path: string) => service.ask(serviceKey, 'GET', path);
+  const get = (path: string) => service.request(serviceKey, 'GET', path);
   const nodePath = (cluster: string): string =>
     `/fleet/clusters/${cluster}/nodes/${service.opened.collector.records(cluster)?.nodes[1]?.name}`;
   const readAll = async (cluster: string) =>
@@ -73,7 +73,7 @@ describe('node details and tasks', () => {
         .records('ours')
         ?.guests.find(({ kind, haManaged }) => kind === 'qemu' && haManaged !== 'managed') ?? assert.fail();
     const steps = [{ verb: 'snapshot', vmid, options: { name: 'before' } }];
-    await service.ask(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'run-1', steps });
+    await service.request(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'run-1', steps });
     await service.opened.waitForRuns();
     const ofNode = parseResponse(
       failedTasksSchema,

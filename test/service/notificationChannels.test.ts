@@ -13,7 +13,7 @@ import {
   type IncidentEvent,
   incidentKey,
   type Notification,
-  statusOf,
+  notificationStatus,
 } from '../../src/aggregator/notifications/incident.ts';
 import { notificationText } from '../../src/aggregator/notifications/notificationText.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
@@ -56,7 +56,7 @@ function eventOf(
 }
 
 function messageOf(...events: [IncidentEvent, ...IncidentEvent[]]): Notification {
-  return { id: randomUUID(), status: statusOf(events[0]), events };
+  return { id: randomUUID(), status: notificationStatus(events[0]), events };
 }
 
 async function failureOf(channel: Channel): Promise<DeliveryError> {

@@ -6,7 +6,7 @@ import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { BranchStandIn, vmsPath } from '../support/plugin/branchStandIn.ts';
-import { type PluginCalls, type PluginReply, pushedNetBox } from '../support/plugin/pluginCalls.ts';
+import { type PluginClient, type PluginReply, pushedNetBox } from '../support/plugin/pluginClient.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 /** A fixture for tests that plan and apply the changes of a NetBox branch. */
@@ -18,8 +18,8 @@ export class BranchFixture {
   readonly fixture: PluginFixture;
   readonly netbox: NetBoxUnderTest;
   readonly branch: BranchStandIn;
-  readonly plugin: PluginCalls;
-  readonly admin: PluginCalls;
+  readonly plugin: PluginClient;
+  readonly admin: PluginClient;
   readonly endpoints: { readonly lab: number; readonly edge: number };
 
   private constructor(parts: Pick<BranchFixture, 'fixture' | 'netbox' | 'plugin' | 'admin' | 'endpoints'>) {
@@ -77,7 +77,7 @@ export class BranchFixture {
 
   /** Returns the NetBox ID of the VM with this name. */
   async vm(name: string): Promise<number> {
-    return Number((await this.netbox.named(vmsPath, name)).id);
+    return Number((await this.netbox.getByName(vmsPath, name)).id);
   }
 
   guests(cluster: string) {

@@ -103,7 +103,10 @@ describe('a NetBox branch that is applied to Proxmox', () => {
     const { scsi0, net0 } = world.config('lab', lowest);
     assert.match(`${scsi0} ${net0}`, /^nas:.*size=16G.* virtio=.*bridge=vmbr0/);
     await world.sync();
-    assert.equal(((await world.netbox.named(vmsPath, 'app-1')).custom_fields as Row).proxmox_vm_id, lowest);
+    assert.equal(
+      ((await world.netbox.getByName(vmsPath, 'app-1')).custom_fields as Row).proxmox_vm_id,
+      lowest,
+    );
   });
 
   it('blocks a new VM that has no node or is not in a Proxmox cluster', async () => {

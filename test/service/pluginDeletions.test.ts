@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import type { PluginCalls, PluginReply } from '../support/plugin/pluginCalls.ts';
+import type { PluginClient, PluginReply } from '../support/plugin/pluginClient.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 const guest = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -10,8 +10,8 @@ const tomsKey = 'the-key-of-tom-who-decides-on-deletions';
 
 describe('a deletion that was approved in NetBox', () => {
   let fixture: PluginFixture;
-  let plugin: PluginCalls;
-  let admin: PluginCalls;
+  let plugin: PluginClient;
+  let admin: PluginClient;
 
   beforeEach(async () => {
     fixture = await PluginFixture.start();

@@ -18,9 +18,9 @@ describe('the full update that the standalone scheduler calls', () => {
     await world.netbox.change(endpointsPath, world.endpoints.lab, { overwrite_vm_description: false });
     await world.netbox.change(vmsPath, web, { description: 'entered' });
     assert.equal(await world.plugin.schedulerResult(), 'complete');
-    const { description, primary_ip4: address } = await world.netbox.named(vmsPath, 'web-1');
+    const { description, primary_ip4: address } = await world.netbox.getByName(vmsPath, 'web-1');
     assert.deepEqual([description, address !== null], ['entered', true]);
-    assert.ok(Number((await world.netbox.named(vmsPath, 'camera-nvr')).interface_count) > 0);
+    assert.ok(Number((await world.netbox.getByName(vmsPath, 'camera-nvr')).interface_count) > 0);
     const before = writes();
     const { status, body } = await world.plugin.call('GET', '/full-update');
     assert.deepEqual([status, (body as Row).status, writes()], [200, 'completed', before]);
@@ -52,7 +52,10 @@ describe('the full update that the standalone scheduler calls', () => {
       [result.created, result.updated, result.dry_run],
       [preview.created, preview.updated, undefined],
     );
-    assert.notEqual(((await world.netbox.named(vmsPath, 'web-1')).status as Row).value, 'decommissioning');
+    assert.notEqual(
+      ((await world.netbox.getByName(vmsPath, 'web-1')).status as Row).value,
+      'decommissioning',
+    );
   });
 
   it('rejects a key without the permission, and fails if NetBox rejects a write', async () => {
@@ -60,7 +63,7 @@ describe('the full update that the standalone scheduler calls', () => {
     assert.equal((await world.admin.call('GET', '/full-update')).status, 403);
     assert.equal(writes(), before);
     const standIn = world.netbox.standIn ?? assert.fail();
-    standIn.interfere = ({ method, path }) =>
+    standIn.intercept = ({ method, path }) =>
       method === 'POST' && path === '/ipam/ip-addresses/' ? { status: 403, body: '{"detail":"no"}' } : null;
     assert.equal(await world.plugin.schedulerResult(), 'error');
     assert.equal((await world.plugin.call('GET', '/full-update')).status, 502);

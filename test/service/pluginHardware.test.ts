@@ -26,7 +26,7 @@ describe('hardware discovery over SSH', () => {
 
   beforeEach(async () => {
     world = await BranchFixture.start();
-    const { tables, interfere } = world.netbox.standIn ?? assert.fail();
+    const { tables, intercept } = world.netbox.standIn ?? assert.fail();
     // Every device gets a loopback address, so that no other host is ever contacted.
     for (const [index, { id }] of tables.all(devices).entries()) {
       const [nic] = ['nic7', 'nic8', 'a;id'].map((name) =>
@@ -42,8 +42,8 @@ describe('hardware discovery over SSH', () => {
     }
     credentials = {};
     const nodes = tables.all('/plugins/proxbox/proxmox-nodes/');
-    (world.netbox.standIn ?? assert.fail()).interfere = (request) => {
-      if (!request.path.includes('/ssh-credentials/')) return interfere(request);
+    (world.netbox.standIn ?? assert.fail()).intercept = (request) => {
+      if (!request.path.includes('/ssh-credentials/')) return intercept(request);
       const stored = nodes.filter(({ name }) => String(name) in credentials);
       const node = stored.find(({ id }) => request.path.includes(`/by-node/${id}/`));
       const login = {
@@ -64,7 +64,7 @@ describe('hardware discovery over SSH', () => {
             };
       return { status: 200, body: JSON.stringify(body) };
     };
-    sshd.answer(hardwareOutputs('nic7', 'nic8'));
+    sshd.setOutputs(hardwareOutputs('nic7', 'nic8'));
   });
   afterEach(() => world.stop());
 
@@ -85,7 +85,7 @@ describe('hardware discovery over SSH', () => {
     ].map((format) => messagePattern(format as MessageFormat<string>));
     return warnings.filter((text) => patterns.some((pattern) => pattern.test(text)));
   };
-  const serialOf = async (node: string) => (await world.netbox.named(devices, node)).serial;
+  const serialOf = async (node: string) => (await world.netbox.getByName(devices, node)).serial;
   const writes = () => world.netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length;
 
   it('runs only when turned on, with fixed commands, and writes nothing the second time', async () => {
@@ -153,7 +153,7 @@ describe('hardware discovery over SSH', () => {
       pve2: { private_key: 'broken-secret' },
       pve3: {},
     };
-    sshd.answer({ 'dmidecode -t 1': 'x'.repeat(1_100_000) });
+    sshd.setOutputs({ 'dmidecode -t 1': 'x'.repeat(1_100_000) });
     const warnings = await discover();
     assert.equal(warnings.length, 3);
     assert.doesNotMatch(warnings.join(), /-secret/);
@@ -163,11 +163,11 @@ describe('hardware discovery over SSH', () => {
   it("falls back to sudo, follows a replaced chassis, and keeps a user's serial number", async () => {
     credentials = { pve1: {}, pve2: {} };
     await discover();
-    await world.netbox.change(devices, Number((await world.netbox.named(devices, 'pve2')).id), {
+    await world.netbox.change(devices, Number((await world.netbox.getByName(devices, 'pve2')).id), {
       serial: 'entered',
     });
     const outputs = Object.entries(hardwareOutputs('nic7', 'nic8', 'NEW1'));
-    sshd.answer(
+    sshd.setOutputs(
       Object.fromEntries(outputs.map(([command, text]) => [command.replace(/^dmi/, 'sudo -n dmi'), text])),
     );
     await discover();

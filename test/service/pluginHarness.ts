@@ -9,7 +9,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
-import { PluginCalls, pushedEndpoint } from '../support/plugin/pluginCalls.ts';
+import { PluginClient, pushedEndpoint } from '../support/plugin/pluginClient.ts';
 import { configFor } from './harness.ts';
 
 /** Runs an aggregator as the backend of the NetBox plugin, for service tests. */
@@ -21,11 +21,11 @@ const operatorKey = 'the-key-of-somebody-at-the-console-0001';
 export interface RunningBackend {
   readonly opened: OpenedAggregator;
   /** A client with the plugin's key. */
-  readonly plugin: PluginCalls;
+  readonly plugin: PluginClient;
   /** A client with an administrator's key. */
-  readonly admin: PluginCalls;
+  readonly admin: PluginClient;
   /** A client with a key that may sync NetBox. */
-  readonly operator: PluginCalls;
+  readonly operator: PluginClient;
   stop(): Promise<void>;
 }
 
@@ -52,7 +52,7 @@ export class PluginFixture {
    */
   async open(
     configuredNames: readonly string[],
-    change: Partial<AggregatorConfigInput> = {},
+    overrides: Partial<AggregatorConfigInput> = {},
   ): Promise<RunningBackend> {
     const clusters = this.simulator.clusters.filter(({ name }) => configuredNames.includes(name));
     const config = configFor(clusters, {
@@ -63,7 +63,7 @@ export class PluginFixture {
       ],
       store: { sqlite: path.join(this.folder, 'store.db') },
       callDeadlineMs: 20_000,
-      ...change,
+      ...overrides,
     });
     const opened = await openAggregator({
       config: resolveConfig(parseConfig(config), {}),
@@ -76,9 +76,9 @@ export class PluginFixture {
     const url = await opened.app.listen({ host: '127.0.0.1', port: 0 });
     const running: RunningBackend = {
       opened,
-      plugin: new PluginCalls(url, pluginKey),
-      admin: new PluginCalls(url, adminKey),
-      operator: new PluginCalls(url, operatorKey),
+      plugin: new PluginClient(url, pluginKey),
+      admin: new PluginClient(url, adminKey),
+      operator: new PluginClient(url, operatorKey),
       stop: async () => {
         this.#running.delete(running);
         await opened.dispose();
@@ -90,7 +90,7 @@ export class PluginFixture {
 
   /** Returns the registration that NetBox would send for a simulated cluster. */
   endpoint(name: string, netboxId: number): ReturnType<typeof pushedEndpoint> {
-    const cluster = this.simulator.clusters.find((one) => one.name === name) ?? assert.fail();
+    const cluster = this.simulator.clusters.find((candidate) => candidate.name === name) ?? assert.fail();
     return pushedEndpoint(netboxId, cluster.endpoints[0]?.url ?? assert.fail(), cluster.token);
   }
 

@@ -3,11 +3,11 @@ import { syncStageMessages } from '../../src/aggregator/plugin/stages/syncStageM
 import { stageStreamMessages } from '../../src/aggregator/serve/stream/stageStreamMessages.ts';
 import { type StageName, stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { listJob, registerClusters } from '../support/netbox/netboxEndpoint.ts';
-import { syncOnce } from '../support/netbox/netboxSetting.ts';
+import { addPluginJob, registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import type { NetBoxStandIn } from '../support/netbox/netboxStandIn.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
-import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
+import { syncOnce } from '../support/netbox/syncOnce.ts';
+import { type PluginClient, pushedNetBox, type StageResult } from '../support/plugin/pluginClient.ts';
 import { PluginFixture } from './pluginHarness.ts';
 
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
@@ -19,7 +19,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
   let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let standIn: NetBoxStandIn;
-  let plugin: PluginCalls;
+  let plugin: PluginClient;
   let ids: Record<string, number>;
 
   const start = async (names = ['lab', 'edge']): Promise<void> => {
@@ -39,11 +39,11 @@ describe("a plugin job that appears in NetBox's job list", () => {
     await netbox.stop();
   });
 
-  const stage = (name: string, which: StageName, query = {}): Promise<StageEnd> =>
+  const stage = (name: string, which: StageName, query = {}): Promise<StageResult> =>
     plugin.stage(stagePaths[which], { proxmox_endpoint_ids: String(ids[name]), ...query });
   /** Runs a job and returns each stage's result, with keys such as `lab devices`. */
-  const runJob = async (names = Object.keys(ids), stages = allStages): Promise<Map<string, StageEnd>> => {
-    const results = new Map<string, StageEnd>();
+  const runJob = async (names = Object.keys(ids), stages = allStages): Promise<Map<string, StageResult>> => {
+    const results = new Map<string, StageResult>();
     for (const name of names)
       for (const which of stages) results.set(`${name} ${which}`, await stage(name, which));
     return results;
@@ -63,26 +63,26 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it('needs at most 65 requests for three clusters, and 25 when nothing has changed', async () => {
     await start(['prod', 'lab', 'edge']);
-    listJob(netbox);
+    addPluginJob(netbox);
     const first = await methodsOf(runJob);
     assert.ok(first.length <= 65, `${first.length} requests`);
     assert.deepEqual(await pendingChanges(), []);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
     standIn.tables.jobs.length = 0;
-    listJob(netbox, { sync_types: ['storage'] });
+    addPluginJob(netbox, { sync_types: ['storage'] });
     await runJob(Object.keys(ids), ['storage']);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
   });
 
   describe('that starts like the previous full update', () => {
-    const coresOf = async (name: string): Promise<unknown> => (await netbox.named(vms, name)).vcpus;
+    const coresOf = async (name: string): Promise<unknown> => (await netbox.getByName(vms, name)).vcpus;
     /** The name of a VM in the last cluster that was edited in NetBox. */
     let changed: string;
     let first: string;
 
     beforeEach(async () => {
       await start();
-      listJob(netbox);
+      addPluginJob(netbox);
       await runJob();
       const [firstName = '', lastName] = Object.keys(ids);
       first = firstName;
@@ -103,14 +103,14 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
     it('leaves other clusters unchanged if it covers only the first', async () => {
       standIn.tables.jobs.length = 0;
-      listJob(netbox, { proxmox_endpoint_ids: [String(ids[first])] });
+      addPluginJob(netbox, { proxmox_endpoint_ids: [String(ids[first])] });
       assert.ok([...(await runJob([first])).values()].every(({ ok }) => ok));
       assert.equal(await coresOf(changed), 99);
     });
 
     it('skips the other stages if it covers only the first', async () => {
       standIn.tables.jobs.length = 0;
-      listJob(netbox, { sync_types: ['devices'] });
+      addPluginJob(netbox, { sync_types: ['devices'] });
       await runJob(Object.keys(ids), ['devices']);
       assert.equal(await coresOf(changed), 99);
     });
@@ -118,8 +118,8 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it('reports the writes and rejections of each stage', async () => {
     await start();
-    listJob(netbox);
-    standIn.interfere = ({ method, path, body }) => {
+    addPluginJob(netbox);
+    standIn.intercept = ({ method, path, body }) => {
       const index = Array.isArray(body) ? body.findIndex(({ name }) => name === 'web-1') : -1;
       if (method !== 'POST' || path !== vms || index < 0) return null;
       const errors = [{ index, errors: { name: ['This name is not allowed here.'] } }];
@@ -132,7 +132,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
       [...results.values()].filter(({ ok }) => !ok),
       [],
     );
-    const created = (end: StageEnd | undefined): number =>
+    const created = (end: StageResult | undefined): number =>
       Number(messagePattern(stageStreamMessages.counts, { created: /(\d+)/ }).exec(end?.message ?? '')?.[1]);
     assert.equal(
       [...results.values()].reduce((sum, end) => sum + created(end), 0),
@@ -149,7 +149,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it('reports an orphaned VM in the stage of its own cluster', async () => {
     await start();
-    listJob(netbox);
+    addPluginJob(netbox);
     await runJob();
     fixture.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const warned = [...(await runJob(['edge', 'lab']))].filter(([, { warnings }]) => warnings.length > 0);
@@ -187,7 +187,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
     beforeEach(async () => {
       await start();
-      listJob(netbox);
+      addPluginJob(netbox);
       await job('first');
       await setDeleteOrphans(true);
       destroy(150);
@@ -228,35 +228,38 @@ describe("a plugin job that appears in NetBox's job list", () => {
       await job('c');
       assert.deepEqual(await marked(), ['scratch', 'web-2']);
       for (const name of ['scratch', 'web-2'])
-        await netbox.change(vms, Number((await netbox.named(vms, name)).id), { status: 'active' });
+        await netbox.change(vms, Number((await netbox.getByName(vms, name)).id), { status: 'active' });
       assert.match(await job('d'), messagePattern(syncStageMessages.orphansToMark));
       assert.deepEqual(await marked(), []);
     });
   });
 
   const narrow: [string, () => void][] = [
-    ['the job covers only that cluster', () => listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] })],
+    [
+      'the job covers only that cluster',
+      () => addPluginJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] }),
+    ],
     [
       'one of two running jobs covers only that cluster',
       () => {
-        listJob(netbox);
-        listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] });
+        addPluginJob(netbox);
+        addPluginJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] });
       },
     ],
-    ['the job for all clusters has finished', () => listJob(netbox, {}, 'completed')],
-    ['the job for all clusters selects single VMs', () => listJob(netbox, { netbox_vm_ids: ['7'] })],
+    ['the job for all clusters has finished', () => addPluginJob(netbox, {}, 'completed')],
+    ['the job for all clusters selects single VMs', () => addPluginJob(netbox, { netbox_vm_ids: ['7'] })],
     [
       'another job cannot be parsed',
       () => {
-        listJob(netbox);
-        listJob(netbox, { sync_types: 'devices' });
+        addPluginJob(netbox);
+        addPluginJob(netbox, { sync_types: 'devices' });
       },
     ],
     ...['/core/jobs/', '/plugins/proxbox/settings/'].map((rejected): [string, () => void] => [
       `the token cannot view ${rejected}`,
       () => {
-        listJob(netbox);
-        standIn.interfere = ({ path }) =>
+        addPluginJob(netbox);
+        standIn.intercept = ({ path }) =>
           path === rejected ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
       },
     ]),
@@ -267,12 +270,12 @@ describe("a plugin job that appears in NetBox's job list", () => {
       prepare();
       assert.ok([...(await runJob(['lab'])).values()].every(({ ok }) => ok));
       assert.deepEqual(await clusterNames(), ['lab']);
-      assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+      assert.ok((await netbox.getByName(vms, 'web-1')).primary_ip4);
     });
 
   it('writes only the stages that it covers', async () => {
     await start();
-    listJob(netbox, { sync_types: ['devices', 'storage'] });
+    addPluginJob(netbox, { sync_types: ['devices', 'storage'] });
     await stage('lab', 'devices');
     assert.deepEqual(await clusterNames(), ['edge-01', 'lab']);
     assert.ok((await netbox.all('/plugins/proxbox/storage/')).length > 0);
@@ -281,19 +284,19 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it("respects an endpoint's overwrite flags before the plugin requests its cluster", async () => {
     await start();
-    listJob(netbox);
+    addPluginJob(netbox);
     await runJob();
-    const vm = Number((await netbox.named(vms, 'web-1')).id);
+    const vm = Number((await netbox.getByName(vms, 'web-1')).id);
     await netbox.change(vms, vm, { description: 'ours', vcpus: 99 });
     await netbox.change(endpoints, ids.lab ?? 0, { overwrite_vm_description: false });
     await stage('edge', 'devices');
-    const { description, vcpus } = await netbox.named(vms, 'web-1');
+    const { description, vcpus } = await netbox.getByName(vms, 'web-1');
     assert.deepEqual([description, vcpus === 99], ['ours', false]);
   });
 
   it('writes a cluster stage by stage if its endpoint is not visible in NetBox', async () => {
     await start();
-    listJob(netbox);
+    addPluginJob(netbox);
     await netbox.remove(endpoints, ids.lab ?? 0);
     await runJob(['edge']);
     assert.deepEqual(await clusterNames(), ['edge-01']);
@@ -303,7 +306,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it('fails only for an unreadable cluster, and writes it on a retry', async () => {
     await start();
-    listJob(netbox);
+    addPluginJob(netbox);
     fixture.simulator.faults.get('lab')?.set({ kind: '401' });
     const unread = await stage('lab', 'devices');
     assert.deepEqual([unread.ok, await clusterNames()], [false, ['edge-01']]);
@@ -319,17 +322,17 @@ describe("a plugin job that appears in NetBox's job list", () => {
 
   it('writes again when a failed stage is retried', async () => {
     await start();
-    listJob(netbox);
-    standIn.interfere = ({ method, path }) =>
+    addPluginJob(netbox);
+    standIn.intercept = ({ method, path }) =>
       method === 'POST' && path === vms ? { status: 403, body: '{"detail":"No permission."}' } : null;
     await runJob(['lab'], ['devices', 'storage']);
     assert.equal((await stage('lab', 'virtual-machines')).ok, false);
-    standIn.interfere = () => null;
+    standIn.intercept = () => null;
     const results = await runJob(['lab'], allStages.slice(2));
     assert.deepEqual(
       [...results.values()].filter(({ ok, warnings }) => !ok || warnings.length > 0),
       [],
     );
-    assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+    assert.ok((await netbox.getByName(vms, 'web-1')).primary_ip4);
   });
 });

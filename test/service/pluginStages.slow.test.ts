@@ -8,9 +8,9 @@ import { stageStreamMessages } from '../../src/aggregator/serve/stream/stageStre
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
-import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
-import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
+import { syncOnce } from '../support/netbox/syncOnce.ts';
+import { type PluginClient, pushedNetBox, type StageResult } from '../support/plugin/pluginClient.ts';
 import { aggregatorBundle } from '../support/processes.ts';
 import { configFor } from './harness.ts';
 import { PluginFixture } from './pluginHarness.ts';
@@ -21,8 +21,8 @@ const vms = '/virtualization/virtual-machines/';
 describe("the stages of the NetBox plugin's sync job", () => {
   let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
-  let plugin: PluginCalls;
-  let admin: PluginCalls;
+  let plugin: PluginClient;
+  let admin: PluginClient;
 
   beforeEach(async () => {
     fixture = await PluginFixture.start();
@@ -37,8 +37,8 @@ describe("the stages of the NetBox plugin's sync job", () => {
   });
 
   /** Runs all stages of a job for one endpoint, in order. */
-  const runJob = async (query: Readonly<Record<string, string>> = {}): Promise<StageEnd[]> => {
-    const results: StageEnd[] = [];
+  const runJob = async (query: Readonly<Record<string, string>> = {}): Promise<StageResult[]> => {
+    const results: StageResult[] = [];
     for (const path of Object.values(stagePaths))
       results.push(await plugin.stage(path, { proxmox_endpoint_ids: '4', ...query }));
     return results;
@@ -59,7 +59,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
       (await runJob()).filter(({ ok }) => !ok),
       [],
     );
-    const vm = await netbox.named(vms, 'web-1');
+    const vm = await netbox.getByName(vms, 'web-1');
     assert.ok(vm.primary_ip4, 'the primary address is set after the VM was created');
     assert.equal((await netbox.all('/dcim/devices/')).length, 3);
     const requests = netbox.standIn?.requests.length ?? 0;
@@ -87,13 +87,13 @@ describe("the stages of the NetBox plugin's sync job", () => {
 
   it('write later changes, except for fields that an overwrite flag protects', async () => {
     await runJob();
-    const vm = await netbox.named(vms, 'web-1');
+    const vm = await netbox.getByName(vms, 'web-1');
     await netbox.change(vms, Number(vm.id), { description: 'ours' });
     const guest = fixture.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
     guest.config.set('onboot', '0');
     guest.config.set('description', 'as Proxmox has it');
     await runJob({ overwrite_vm_description: 'false' });
-    const { start_on_boot: start, description } = await netbox.named(vms, 'web-1');
+    const { start_on_boot: start, description } = await netbox.getByName(vms, 'web-1');
     assert.notDeepEqual(start, vm.start_on_boot);
     assert.equal(description, 'ours');
   });
@@ -108,7 +108,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
     assert.deepEqual(await names(), ['debian-12-template', 'ubuntu-24.04-template']);
     await runJob({ sync_mode_vm_template: 'disabled', sync_mode_mac: 'disabled' });
     assert.ok((await names()).includes('web-1'));
-    assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+    assert.ok((await netbox.getByName(vms, 'web-1')).primary_ip4);
     assert.deepEqual(await netbox.all('/dcim/mac-addresses/'), []);
     await runJob();
     assert.ok((await netbox.all('/dcim/mac-addresses/')).length > 1);
@@ -117,7 +117,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
   it('create VMs without devices if node syncing is disabled', async () => {
     assert.ok((await runJob({ sync_mode_node: 'disabled' })).every(({ ok }) => ok));
     assert.deepEqual(await netbox.all('/dcim/devices/'), []);
-    assert.equal((await netbox.named(vms, 'web-1')).device, null);
+    assert.equal((await netbox.getByName(vms, 'web-1')).device, null);
   });
 
   it('let the sync command use a cluster and a NetBox that only the plugin registered', async () => {
@@ -140,7 +140,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
         command: /proxbox-aggregator (sync --cluster \S+ --sweep \w+)/,
       }).exec(warning ?? '') ?? assert.fail(warning);
     const isMarked = async (): Promise<boolean> =>
-      JSON.stringify((await netbox.named(vms, 'scratch')).status).includes('decommissioning');
+      JSON.stringify((await netbox.getByName(vms, 'scratch')).status).includes('decommissioning');
     assert.equal(await isMarked(), false);
     await runCommand(command.split(' '));
     assert.equal(await isMarked(), true);
@@ -153,11 +153,11 @@ describe("the stages of the NetBox plugin's sync job", () => {
   it('write a single VM with all of its objects', async () => {
     await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
     await plugin.stage(stagePaths['virtual-machines'], { proxmox_endpoint_ids: '4' });
-    const { id } = await netbox.named(vms, 'web-1');
+    const { id } = await netbox.getByName(vms, 'web-1');
     const end = await plugin.stage(`${vms}${id}/create`, { proxmox_endpoint_ids: '4' });
     assert.equal(end.ok, true, end.message);
-    assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
-    assert.equal((await netbox.named(vms, 'web-2')).primary_ip4, null);
+    assert.ok((await netbox.getByName(vms, 'web-1')).primary_ip4);
+    assert.equal((await netbox.getByName(vms, 'web-2')).primary_ip4, null);
   });
 
   it('sync a single object on request, or return an error', async () => {
@@ -173,9 +173,9 @@ describe("the stages of the NetBox plugin's sync job", () => {
     );
     assert.deepEqual(await sync('node', 'node_name=pve1'), [200, 'unchanged']);
     assert.deepEqual(await sync('vm', 'node=pve1&type=qemu&vmid=101'), [200, 'created']);
-    assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+    assert.ok((await netbox.getByName(vms, 'web-1')).primary_ip4);
     assert.deepEqual(await sync('vm', 'node=pve1&type=qemu&vmid=9999'), [502, undefined]);
-    const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
+    const cluster = (await netbox.getByName('/virtualization/clusters/', 'lab')).id;
     await netbox.put(vms, { name: 'web-2', cluster });
     assert.deepEqual(await sync('vm', 'node=pve1&type=qemu&vmid=102'), [502, undefined]);
     fixture.simulator.faults.get('lab')?.set({ kind: '401' });
@@ -231,7 +231,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
 
   it('succeed with warnings if NetBox rejects a few objects', async () => {
     assert.ok(netbox.standIn);
-    netbox.standIn.interfere = ({ method, path, body }) => {
+    netbox.standIn.intercept = ({ method, path, body }) => {
       const rows = Array.isArray(body) ? (body as { name?: string }[]) : [];
       const index = rows.findIndex(({ name }) => name === 'web-1');
       if (method !== 'POST' || path !== vms || index < 0) return null;
@@ -245,7 +245,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
       end.warnings.some((text) => /web-1.*This name is not allowed here/.test(text)),
       end.warnings.join(),
     );
-    assert.equal((await netbox.named(vms, 'web-2')).name, 'web-2');
+    assert.equal((await netbox.getByName(vms, 'web-2')).name, 'web-2');
     const next = (await runJob()).filter(({ ok }) => !ok);
     assert.deepEqual(next, [], 'the next job succeeds too, although it has nothing else to write');
   });
@@ -255,7 +255,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
     const guest = fixture.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
     guest.config.set('onboot', '0');
     assert.ok(netbox.standIn);
-    netbox.standIn.interfere = ({ method }) =>
+    netbox.standIn.intercept = ({ method }) =>
       method === 'GET' ? null : { status: 403, body: '{"detail":"You do not have permission."}' };
     const failed = (await runJob()).filter(({ ok }) => !ok);
     assert.deepEqual(

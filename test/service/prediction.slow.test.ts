@@ -166,7 +166,7 @@ describe('a predicted node failure', () => {
         const predicted = reported.resources.map(({ sid, to }) => `${sid} ${to}`).sort();
         assert.ok(predicted.length > 2);
         const placed = async (): Promise<string[]> => {
-          const fleet = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
+          const fleet = parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body);
           const moved = new Set(reported.resources.map(({ sid }) => sid));
           const isAtRest = fleet.resources.every(({ crmState }) =>
             ['started', 'stopped', null].includes(crmState),
@@ -192,7 +192,7 @@ describe('a prediction while a node is offline', () => {
         (await predict<WhatIf>(service, '/fleet/what-if', { cluster: 'prod', nodes: [node] })).body;
       const vmidsOn = ({ unmanaged }: WhatIf, name: string): number[] =>
         unmanaged.flatMap(({ vmid, node }) => (node === name ? vmid : []));
-      await service.ask('/fleet/alarms');
+      await service.request('/fleet/alarms');
       const before = await eventually(
         () => ask('px-04'),
         ({ unmanaged }) => unmanaged?.length > 0,
@@ -205,8 +205,8 @@ describe('a prediction while a node is offline', () => {
       });
       await eventually(
         async () => {
-          await service.ask('/fleet/refresh', { method: 'POST' });
-          return parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
+          await service.request('/fleet/refresh', { method: 'POST' });
+          return parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body);
         },
         ({ nodes, guests }) =>
           nodes.some(({ online }) => online === false) &&
@@ -256,7 +256,7 @@ describe('a predicted drain', () => {
       (reported) => reported.drain.state === 'drained' && reported.drain.movedCount !== null,
     );
     assert.deepEqual([drain.remainingCount, drain.movedCount, drain.stuckCount], [0, moves.length, 0]);
-    const fleet = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
+    const fleet = parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body);
     assert.deepEqual(
       fleet.resources
         .filter(({ maintenanceNode }) => maintenanceNode === 'pve2')

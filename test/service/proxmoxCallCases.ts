@@ -21,7 +21,7 @@ import type { IntentService, Person } from './intentHarness.ts';
 export type ActualState = 'before' | 'wanted' | 'waiting' | 'between';
 
 /** The result that the aggregator reports for a change. */
-export type Reported = Pick<RunItem, 'status' | 'outcome' | 'message'>;
+export type ReportedResult = Pick<RunItem, 'status' | 'outcome' | 'message'>;
 
 /** A request to the aggregator that causes a call to Proxmox. */
 export interface ChangeRequest {
@@ -29,7 +29,7 @@ export interface ChangeRequest {
   readonly route: string;
   readonly body: object;
   /** Returns the reported result of each step; `null` while there is none. */
-  results(): Promise<readonly Reported[] | null>;
+  results(): Promise<readonly ReportedResult[] | null>;
 }
 
 /** The parts of the test service that the cases use. */
@@ -41,7 +41,7 @@ export interface CallCase {
    * What performs the change: a task started by the call, the call itself (which changes guest settings or other
    * configuration), or HA in a task of its own.
    */
-  readonly by: 'task' | 'settings' | 'note' | 'ha';
+  readonly performedBy: 'task' | 'settings' | 'note' | 'ha';
   /** Whether it changes settings after its task, which can be partly applied. */
   readonly hasSettings?: true;
   /** Whether it removes several disks in sequence, and can fail in between. */
@@ -65,9 +65,9 @@ const gone = { status: '', lock: null } as const;
 /** Returns a case for every kind of call that targets one guest, by description. */
 export function guestCallCases(service: ServiceClient): Readonly<Record<string, CallCase>> {
   const cluster = worldOf(service, 'lab');
-  const world = (vmid: number): SimGuest | undefined => cluster.guests.get(vmid);
-  const knownState = (vmid: number): SimGuest => {
-    const guest = world(vmid);
+  const findGuest = (vmid: number): SimGuest | undefined => cluster.guests.get(vmid);
+  const requireGuest = (vmid: number): SimGuest => {
+    const guest = findGuest(vmid);
     assert.ok(guest, String(vmid));
     return guest;
   };
@@ -84,15 +84,15 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     ): CallCase => {
       const step = (vmid: number): OperateStep => ({ operation: name, vmid, options: options(vmid) });
       return {
-        by: 'task',
+        performedBy: 'task',
         prepare(vmid) {
           put({ vmid, type, ...spec });
-          started.set(vmid, knownState(vmid).startedAtMs);
+          started.set(vmid, requireGuest(vmid).startedAtMs);
         },
         step,
-        changeRequest: (vmid) => runOf(service, [step(vmid)]),
+        changeRequest: (vmid) => runRequest(service, [step(vmid)]),
         actualState(vmid) {
-          const guest = knownState(vmid);
+          const guest = requireGuest(vmid);
           if (guest.lock !== null) return 'between';
           if (matches(guest, vmid)) return 'wanted';
           return (spec.status === 'stopped') === (guest.startedAtMs === null) ? 'before' : 'between';
@@ -101,9 +101,9 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     };
     const none = (): Record<string, unknown> => ({});
     const off = { status: 'stopped' };
-    const runs = ({ status }: SimGuest): boolean => status === 'running';
+    const isRunning = ({ status }: SimGuest): boolean => status === 'running';
     const isOff = ({ status }: SimGuest): boolean => status === 'stopped';
-    const isNew = ({ startedAtMs }: SimGuest, vmid: number): boolean =>
+    const hasRestarted = ({ startedAtMs }: SimGuest, vmid: number): boolean =>
       startedAtMs !== null && startedAtMs !== started.get(vmid);
     const isOnTarget = (_guest: SimGuest, vmid: number): boolean => cluster.store.guestNodes.get(vmid) === to;
     const clone = operation(
@@ -115,10 +115,10 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     const label = type === 'qemu' ? 'VM' : 'container';
     const diskKey = type === 'qemu' ? 'scsi0' : 'rootfs';
     return {
-      [`starting a ${label}`]: operation('start', off, none, runs),
+      [`starting a ${label}`]: operation('start', off, none, isRunning),
       [`shutting a ${label} down`]: operation('shutdown', {}, none, isOff),
       [`stopping a ${label}`]: operation('stop', {}, none, isOff),
-      [`restarting a ${label}`]: operation('reboot', {}, none, isNew),
+      [`restarting a ${label}`]: operation('reboot', {}, none, hasRestarted),
       [`moving a running ${label}`]: operation('migrate', {}, () => ({ target: to }), isOnTarget),
       [`moving a stopped ${label}`]: operation('migrate', off, () => ({ target: to }), isOnTarget),
       [`taking a snapshot of a ${label}`]: operation(
@@ -155,43 +155,43 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
         actualState(vmid) {
           const copy = [...cluster.guests.values()].find(({ name }) => name === `copy-${vmid}`);
           if (copy !== undefined) return copy.lock === null ? 'wanted' : 'between';
-          return knownState(vmid).lock === null ? 'before' : 'between';
+          return requireGuest(vmid).lock === null ? 'before' : 'between';
         },
       },
     };
   };
   /** Returns a case for a change from an intent document. */
-  const document = (
+  const intentCase = (
     diff: (vmid: number) => object,
-    rest: Pick<CallCase, 'actualState'> & Partial<Pick<CallCase, 'prepare' | 'by'>>,
+    rest: Pick<CallCase, 'actualState'> & Partial<Pick<CallCase, 'prepare' | 'performedBy'>>,
   ): CallCase => ({
-    by: 'task',
+    performedBy: 'task',
     prepare: () => {},
-    changeRequest: (vmid) => applied(service, diff(vmid)),
+    changeRequest: (vmid) => applyRequest(service, diff(vmid)),
     ...rest,
   });
   const creationState = (vmid: number): ActualState => {
-    const guest = world(vmid);
+    const guest = findGuest(vmid);
     if (guest === undefined) return 'before';
     return guest.lock === null ? 'wanted' : 'between';
   };
   const desiredSettings = { description: 'changed', tags: ['web'], nics: [{ bridge: 'vmbr0', tag: 42 }] };
   /** Returns how much of {@link desiredSettings} a guest has. */
   const settingsState = (vmid: number): ActualState => {
-    const { config, pending } = knownState(vmid);
+    const { config, pending } = requireGuest(vmid);
     const has = (values: ReadonlyMap<string, string | null>) => [
       values.get('description')?.trim() === 'changed',
       values.get('tags') === 'web',
       values.get('net0')?.includes('tag=42') === true,
     ];
     const now = has(config);
-    const next = has(pending).map((waits, index) => waits || now[index] === true);
+    const next = has(pending).map((isPending, index) => isPending || now[index] === true);
     if (now.every(Boolean)) return 'wanted';
     if (next.every(Boolean)) return 'waiting';
     return next.some(Boolean) ? 'between' : 'before';
   };
-  const changed = (type: 'qemu' | 'lxc', status: string): CallCase =>
-    document(
+  const settingsCase = (type: 'qemu' | 'lxc', status: string): CallCase =>
+    intentCase(
       (vmid) => ({
         op: 'update',
         kind: type,
@@ -201,15 +201,15 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
           ...(type === 'lxc' ? { nics: [{ name: 'eth0', bridge: 'vmbr0', tag: 42 }] } : {}),
         },
       }),
-      { by: 'settings', prepare: (vmid) => put({ vmid, type, status }), actualState: settingsState },
+      { performedBy: 'settings', prepare: (vmid) => put({ vmid, type, status }), actualState: settingsState },
     );
-  const larger = (type: 'qemu' | 'lxc', key: string): CallCase =>
-    document((vmid) => ({ op: 'update', kind: type, payload: { vmid, disk_gb: 2 } }), {
+  const resizeCase = (type: 'qemu' | 'lxc', key: string): CallCase =>
+    intentCase((vmid) => ({ op: 'update', kind: type, payload: { vmid, disk_gb: 2 } }), {
       prepare: (vmid) => put({ vmid, type }),
-      actualState: (vmid) => (knownState(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
+      actualState: (vmid) => (requireGuest(vmid).config.get(key)?.includes('size=2G') ? 'wanted' : 'before'),
     });
   /** Returns a case for an action that is requested and approved first. */
-  const guarded = (
+  const approvalCase = (
     type: 'qemu' | 'lxc',
     request: (vmid: number) => object,
     spec: Partial<GuestSpec>,
@@ -218,21 +218,21 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   ): CallCase => {
     const requests = new Map<number, ChangeRequest>();
     return {
-      by: 'task',
+      performedBy: 'task',
       async prepare(vmid) {
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
         const target = { vmid, node: from, kind: type, ...request(vmid) };
-        if ('action' in target) knownState(vmid).config.set('cores', '7');
+        if ('action' in target) requireGuest(vmid).config.set('cores', '7');
         requests.set(vmid, await approvedRequest(service, target));
       },
       changeRequest: (vmid) => requests.get(vmid) ?? assert.fail(`guest ${vmid} was not prepared`),
       actualState,
     };
   };
-  const isGone = (vmid: number): ActualState => {
-    const { lock } = world(vmid) ?? gone;
-    const guest = world(vmid);
+  const destroyState = (vmid: number): ActualState => {
+    const { lock } = findGuest(vmid) ?? gone;
+    const guest = findGuest(vmid);
     if (guest === undefined) return 'wanted';
     const isIntact = disksOf(guest.type, guest.config).every(
       ({ volid }) => cluster.volumes.find(from, volid) !== undefined,
@@ -240,7 +240,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     return lock === 'destroyed' || !isIntact ? 'between' : 'before';
   };
   const addDisk = (vmid: number): void => {
-    const { type, config } = knownState(vmid);
+    const { type, config } = requireGuest(vmid);
     const { volid } = cluster.volumes.allocate(from, 'nas', {
       ...{ vmid, type, sizeBytes: 1024 ** 3, nowMs: Date.now() },
     });
@@ -248,7 +248,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     config.set(key, `${volid}${rest},size=1G`);
   };
   const rollbackState = (vmid: number): ActualState => {
-    const { lock, config } = knownState(vmid);
+    const { lock, config } = requireGuest(vmid);
     if (lock !== null) return 'between';
     return config.get('cores') === '7' ? 'before' : 'wanted';
   };
@@ -257,23 +257,26 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   const overwrite = (vmid: number) => ({ action: 'restore', backup: putBackup(cluster, vmid) });
   /** A restore that fails leaves an unlocked VM without disks. */
   const lacksDisks = (vmid: number): boolean => {
-    const guest = world(vmid);
+    const guest = findGuest(vmid);
     return (
-      guest !== undefined && (disksOf(guest.type, guest.config).length === 0 || isGone(vmid) === 'between')
+      guest !== undefined &&
+      (disksOf(guest.type, guest.config).length === 0 || destroyState(vmid) === 'between')
     );
   };
   const overwriteState = (vmid: number): ActualState =>
-    world(vmid) === undefined || lacksDisks(vmid) ? 'between' : rollbackState(vmid);
+    findGuest(vmid) === undefined || lacksDisks(vmid) ? 'between' : rollbackState(vmid);
   const restoredCopy = (type: 'qemu' | 'lxc'): CallCase => {
     const backups = new Map<number, string>();
     return {
-      by: 'task',
+      performedBy: 'task',
       prepare(vmid) {
         put({ vmid: vmid + 10_000, type, status: 'stopped' });
         backups.set(vmid, putBackup(cluster, vmid + 10_000));
       },
       changeRequest: (vmid) =>
-        runOf(service, [{ operation: 'restore', vmid, node: from, options: { backup: backups.get(vmid) } }]),
+        runRequest(service, [
+          { operation: 'restore', vmid, node: from, options: { backup: backups.get(vmid) } },
+        ]),
       actualState: (vmid) => (lacksDisks(vmid) ? 'between' : creationState(vmid)),
     };
   };
@@ -281,19 +284,19 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     storage: 'local-zfs',
     snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
   };
-  const machine = operations('qemu');
-  const plain = (
+  const vmCases = operations('qemu');
+  const vmOperationCase = (
     name: OperateStep['operation'],
     status: string,
     matches: (guest: SimGuest) => boolean,
   ): CallCase => ({
-    by: 'task',
+    performedBy: 'task',
     prepare: (vmid) => put({ vmid, status }),
-    changeRequest: (vmid) => runOf(service, [{ operation: name, vmid }]),
-    actualState: (vmid) => (matches(knownState(vmid)) ? 'wanted' : 'before'),
+    changeRequest: (vmid) => runRequest(service, [{ operation: name, vmid }]),
+    actualState: (vmid) => (matches(requireGuest(vmid)) ? 'wanted' : 'before'),
   });
   return {
-    'creating a VM': document(
+    'creating a VM': intentCase(
       (vmid) => ({
         op: 'create',
         kind: 'qemu',
@@ -301,7 +304,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
       }),
       { actualState: creationState },
     ),
-    'creating a container': document(
+    'creating a container': intentCase(
       (vmid) => ({
         op: 'create',
         kind: 'lxc',
@@ -319,7 +322,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     ...Object.fromEntries(
       (['qemu', 'lxc'] as const).map((kind) => [
         `cloning a ${kind === 'qemu' ? 'VM' : 'container'} from a template`,
-        document(
+        intentCase(
           (vmid) => ({
             op: 'create',
             kind,
@@ -333,7 +336,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
       ]),
     ),
     'cloning a VM from a template with settings': {
-      ...document(
+      ...intentCase(
         (vmid) => ({
           op: 'create',
           kind: 'qemu',
@@ -350,27 +353,27 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
       ),
       hasSettings: true,
     },
-    'changing a stopped VM': changed('qemu', 'stopped'),
-    'changing a running VM': changed('qemu', 'running'),
-    'changing a running container': changed('lxc', 'running'),
-    'resizing a VM disk': larger('qemu', 'scsi0'),
-    'resizing a container volume': larger('lxc', 'rootfs'),
-    'destroying a VM': { ...guarded('qemu', destroy, {}, isGone, addDisk), removesDisks: true },
+    'changing a stopped VM': settingsCase('qemu', 'stopped'),
+    'changing a running VM': settingsCase('qemu', 'running'),
+    'changing a running container': settingsCase('lxc', 'running'),
+    'resizing a VM disk': resizeCase('qemu', 'scsi0'),
+    'resizing a container volume': resizeCase('lxc', 'rootfs'),
+    'destroying a VM': { ...approvalCase('qemu', destroy, {}, destroyState, addDisk), removesDisks: true },
     'destroying a container': {
-      ...guarded('lxc', destroy, {}, isGone, addDisk),
+      ...approvalCase('lxc', destroy, {}, destroyState, addDisk),
       removesDisks: true,
     },
-    'rolling a VM back': guarded('qemu', rollback, withSnapshot, rollbackState),
-    'rolling a container back': guarded('lxc', rollback, withSnapshot, rollbackState),
+    'rolling a VM back': approvalCase('qemu', rollback, withSnapshot, rollbackState),
+    'rolling a container back': approvalCase('lxc', rollback, withSnapshot, rollbackState),
     'restoring a VM to a new VMID': restoredCopy('qemu'),
     'restoring a container to a new VMID': restoredCopy('lxc'),
-    'restoring over a VM': guarded('qemu', overwrite, {}, overwriteState),
-    'restoring over a container': guarded('lxc', overwrite, {}, overwriteState),
-    ...machine,
+    'restoring over a VM': approvalCase('qemu', overwrite, {}, overwriteState),
+    'restoring over a container': approvalCase('lxc', overwrite, {}, overwriteState),
+    ...vmCases,
     ...operations('lxc'),
     ...haCallCases(service, put),
     'resetting a VM': {
-      ...plain('reset', 'running', () => false),
+      ...vmOperationCase('reset', 'running', () => false),
       // A reset restarts only the guest OS.
       actualState: (vmid) =>
         [...cluster.tasks.all].some(
@@ -381,17 +384,17 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
           : 'before',
     },
     'reverting pending changes': {
-      by: 'note',
+      performedBy: 'note',
       prepare(vmid) {
         put({ vmid });
-        knownState(vmid).pending.set('cores', '7');
+        requireGuest(vmid).pending.set('cores', '7');
       },
       changeRequest: (vmid) =>
-        runOf(service, [{ operation: 'revert', vmid, options: { settings: ['cores'] } }]),
-      actualState: (vmid) => (knownState(vmid).pending.has('cores') ? 'before' : 'wanted'),
+        runRequest(service, [{ operation: 'revert', vmid, options: { settings: ['cores'] } }]),
+      actualState: (vmid) => (requireGuest(vmid).pending.has('cores') ? 'before' : 'wanted'),
     },
-    'pausing a VM': plain('suspend', 'running', ({ status }) => status === 'paused'),
-    'resuming a VM': plain('resume', 'paused', ({ status }) => status === 'running'),
+    'pausing a VM': vmOperationCase('suspend', 'running', ({ status }) => status === 'paused'),
+    'resuming a VM': vmOperationCase('resume', 'paused', ({ status }) => status === 'running'),
   };
 }
 
@@ -399,13 +402,13 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
 function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<string, CallCase>> {
   const { guests, store } = worldOf(service, 'lab');
   const entry = (vmid: number) => store.resources.get(`vm:${vmid}`);
-  const sent = (
-    by: CallCase['by'],
+  const haCase = (
+    performedBy: CallCase['performedBy'],
     spec: Partial<GuestSpec>,
     step: Pick<OperateStep, 'operation' | 'options'>,
     matches: (vmid: number) => boolean,
   ): CallCase => ({
-    by,
+    performedBy,
     async prepare(vmid) {
       put({ vmid, ...spec });
       const state = spec.ha?.state;
@@ -416,7 +419,7 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
         return status?.state === state && (state !== 'started' || Boolean(status.running));
       });
     },
-    changeRequest: (vmid) => runOf(service, [{ ...step, vmid }]),
+    changeRequest: (vmid) => runRequest(service, [{ ...step, vmid }]),
     actualState: (vmid) => (matches(vmid) ? 'wanted' : 'before'),
   });
   const started = { ha: { state: 'started' } } as const;
@@ -425,40 +428,50 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
   const isOnTarget = (vmid: number): boolean => store.guestNodes.get(vmid) === to;
   const targetOptions = { target: to };
   return {
-    'adding a guest to HA': sent('note', {}, { operation: 'add_to_ha' }, (vmid) => entry(vmid) !== undefined),
-    'removing a guest from HA': sent(
+    'adding a guest to HA': haCase(
+      'note',
+      {},
+      { operation: 'add_to_ha' },
+      (vmid) => entry(vmid) !== undefined,
+    ),
+    'removing a guest from HA': haCase(
       'note',
       started,
       { operation: 'remove_from_ha' },
       (vmid) => !entry(vmid),
     ),
-    'changing the settings of an HA resource': sent(
+    'changing the settings of an HA resource': haCase(
       'note',
       started,
       { operation: 'change_ha_resource', options: { max_restart: 3 } },
       (vmid) => entry(vmid)?.max_restart === 3,
     ),
-    'having HA start a guest': sent(
+    'having HA start a guest': haCase(
       'ha',
       stopped,
       { operation: 'set_ha_state', options: { state: 'started' } },
       hasStatus('running'),
     ),
-    'having HA move a guest': sent(
+    'having HA move a guest': haCase(
       'ha',
       started,
       { operation: 'migrate_with_ha', options: targetOptions },
       isOnTarget,
     ),
-    'having HA relocate a guest': sent(
+    'having HA relocate a guest': haCase(
       'ha',
       started,
       { operation: 'relocate_with_ha', options: targetOptions },
       isOnTarget,
     ),
-    'starting an HA guest': sent('task', stopped, { operation: 'start' }, hasStatus('running')),
-    'shutting an HA guest down': sent('task', started, { operation: 'shutdown' }, hasStatus('stopped')),
-    'moving an HA guest': sent('task', started, { operation: 'migrate', options: targetOptions }, isOnTarget),
+    'starting an HA guest': haCase('task', stopped, { operation: 'start' }, hasStatus('running')),
+    'shutting an HA guest down': haCase('task', started, { operation: 'shutdown' }, hasStatus('stopped')),
+    'moving an HA guest': haCase(
+      'task',
+      started,
+      { operation: 'migrate', options: targetOptions },
+      isOnTarget,
+    ),
   };
 }
 
@@ -467,7 +480,7 @@ export function worldOf(service: ServiceClient, name: string): SimCluster {
 }
 
 /** Returns a request that runs these steps with the given concurrency. */
-export function runOf(
+export function runRequest(
   service: ServiceClient,
   steps: readonly OperateStep[],
   { cluster = 'lab', concurrency = 1 }: { readonly cluster?: string; readonly concurrency?: number } = {},
@@ -482,7 +495,7 @@ export function runOf(
 }
 
 /** Returns a request that applies a document with one change. */
-export function applied(service: ServiceClient, diff: object): ChangeRequest {
+export function applyRequest(service: ServiceClient, diff: object): ChangeRequest {
   const uuid = randomUUID();
   return {
     person: 'mira',
@@ -492,7 +505,7 @@ export function applied(service: ServiceClient, diff: object): ChangeRequest {
   };
 }
 
-async function runResults(service: ServiceClient, uuid: string): Promise<readonly Reported[] | null> {
+async function runResults(service: ServiceClient, uuid: string): Promise<readonly ReportedResult[] | null> {
   const { state, results } = (await service.request('mira', 'GET', `/intent/runs/${uuid}`))
     .body as unknown as IntentRun;
   return state === 'done' ? results : null;

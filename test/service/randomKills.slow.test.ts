@@ -15,14 +15,14 @@ import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, startKillable } from '../support/killableAggregator.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { configFor } from './harness.ts';
-import { type Answer, enableWrites, type IntentService, people } from './intentHarness.ts';
+import { type ApiResponse, enableWrites, type IntentService, people } from './intentHarness.ts';
 import {
   type ActualState,
   type CallCase,
   type ChangeRequest,
   guestCallCases,
-  type Reported,
-  runOf,
+  type ReportedResult,
+  runRequest,
   worldOf,
 } from './proxmoxCallCases.ts';
 
@@ -68,7 +68,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     startedMs = Date.now();
     ({ child, url } = await startKillable(folder));
   };
-  const send: IntentService['request'] = async (person, method, route, body): Promise<Answer> => {
+  const send: IntentService['request'] = async (person, method, route, body): Promise<ApiResponse> => {
     const reply = await fetch(`${url}${route}`, {
       method,
       headers: { 'x-proxbox-api-key': people[person] },
@@ -162,17 +162,17 @@ describe('an aggregator that is killed at random moments and restarted', () => {
   };
 
   /** Returns the stored result of a step; `null` while it is neither finished nor being recovered. */
-  const storedResult = (vmid: number): Reported | null => {
+  const storedResult = (vmid: number): ReportedResult | null => {
     if (isRecovering(vmid)) return { status: 'running', outcome: null, message: 'being looked up' };
     const store = new DatabaseSync(storeFile, { readOnly: true });
     const found = store
       .prepare('SELECT status, outcome, message FROM intent_run_items WHERE vmid = ? AND ended_at_ms > 0')
       .get(vmid);
     store.close();
-    return found === undefined ? null : ({ ...found } as unknown as Reported);
+    return found === undefined ? null : ({ ...found } as unknown as ReportedResult);
   };
 
-  const isCorrect = ({ status, outcome, message }: Reported, actualState: ActualState): boolean => {
+  const isCorrect = ({ status, outcome, message }: ReportedResult, actualState: ActualState): boolean => {
     // A step that had not started is canceled.
     if (status === 'cancelled') return actualState === 'before';
     // A step can also be blocked before it is sent, for example while HA is picking up a guest.
@@ -210,7 +210,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const changeRequest =
         own.length === 1
           ? first.sent.changeRequest(first.vmid)
-          : runOf({ simulator, request: send }, steps, { concurrency: 2 });
+          : runRequest({ simulator, request: send }, steps, { concurrency: 2 });
       const checkedParts = own.map((part) => ({
         vmid: part.vmid,
         actualState: () => part.sent.actualState(part.vmid),
@@ -244,7 +244,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       );
       return {
         name: `${operation} twice on one ${type} guest`,
-        changeRequest: runOf({ simulator, request: send }, steps),
+        changeRequest: runRequest({ simulator, request: send }, steps),
         parts,
         maxTasks: 2,
       };
@@ -310,7 +310,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       // Retry after a lost response, as the extension does.
       if ((await response) === null)
         await send(changeRequest.person, 'POST', changeRequest.route, changeRequest.body);
-      let results: readonly Reported[] | null = null;
+      let results: readonly ReportedResult[] | null = null;
       for (let check = 0; results === null && check < 1_200; check += 1) {
         results = await changeRequest.results();
         if (results !== null) break;

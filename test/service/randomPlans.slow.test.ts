@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { documentGuestSchema } from '../../src/contract/intent/intentDocument.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
-import { type KnownCluster, RandomGuests, seeded } from '../support/randomGuests.ts';
+import { createSeededRandom, type KnownCluster, RandomGuests } from '../support/randomGuests.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 /** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
@@ -53,7 +53,7 @@ describe('a change that a plan permits', () => {
   };
 
   it('is tested with every document field', () => {
-    const random = seeded(1);
+    const random = createSeededRandom(1);
     const created = new RandomGuests(random, knownState());
     const tried = new Set(Array.from({ length: 2_000 }, () => Object.keys(created.next(1_000))).flat());
     const fields = documentGuestSchema.options.flatMap(({ shape }) => Object.keys(shape));
@@ -71,8 +71,8 @@ describe('a change that a plan permits', () => {
     let permitted = 0;
     const refused: string[] = [];
     for (let seed = first; seed < first + documents; seed += 1) {
-      await prepare(seeded(-seed));
-      const created = new RandomGuests(seeded(seed), knownState());
+      await prepare(createSeededRandom(-seed));
+      const created = new RandomGuests(createSeededRandom(seed), knownState());
       const diffs = Array.from({ length: guestsEach }, (_, index) => {
         const { op, kind, reason, ...payload } = created.next(1_000 + seed * 10 + index);
         return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };

@@ -9,7 +9,7 @@ import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
+import { pushedNetBox } from '../support/plugin/pluginClient.ts';
 import { eventually } from './harness.ts';
 import { PluginFixture, type RunningBackend } from './pluginHarness.ts';
 
@@ -40,7 +40,7 @@ describe('a NetBox that only its plugin has registered', () => {
       '/plugins/proxbox/settings/': general,
       '/plugins/proxbox/endpoints/proxmox/': { name: 'lab', domain, port, ...own },
     };
-    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+    (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
       path in rows
         ? { status: 200, body: JSON.stringify({ next: null, results: [{ id: 1, ...rows[path] }] }) }
         : null;
@@ -79,7 +79,7 @@ describe('a NetBox that only its plugin has registered', () => {
 
     const { lastUpdate, lastError } = await update({ subjects: ['vm:lab/101'] });
     assert.deepEqual([lastUpdate?.failed, lastError], [[], null]);
-    const { id } = await netbox.named(vms, 'web-1');
+    const { id } = await netbox.getByName(vms, 'web-1');
     const { body } = await backend.operator.call('GET', '/netbox/objects');
     const web = (body as { objects: NetBoxObject[] }).objects.find(({ subject }) => subject === 'vm:lab/101');
     assert.equal(web?.url, `${netbox.url}${vms}${id}/`);
@@ -93,11 +93,11 @@ describe('a NetBox that only its plugin has registered', () => {
     await register();
     const web = { subjects: ['vm:lab/101'] };
     await update(web);
-    await netbox.change(vms, Number((await netbox.named(vms, 'web-1')).id), { description: 'ours' });
+    await netbox.change(vms, Number((await netbox.getByName(vms, 'web-1')).id), { description: 'ours' });
     const isKeptWith = async (general: boolean, own: boolean | null): Promise<boolean> => {
       choose({ overwrite_vm_description: general }, { overwrite_vm_description: own });
       assert.equal((await update(web)).lastError, null);
-      return (await netbox.named(vms, 'web-1')).description === 'ours';
+      return (await netbox.getByName(vms, 'web-1')).description === 'ours';
     };
     assert.equal(await isKeptWith(false, null), true);
     assert.equal(await isKeptWith(true, false), true);
@@ -125,7 +125,7 @@ describe('a NetBox that only its plugin has registered', () => {
 
   it("is not written while the plugin's settings cannot be read", async () => {
     await register();
-    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+    (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
       path.endsWith('/settings/') ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
     assert.match((await update()).lastError ?? '', messagePattern(netboxSyncMessages.syncOptionsUnreadable));
     assert.deepEqual(await netbox.all(vms), []);

@@ -77,7 +77,7 @@ describe('reloading the configuration', () => {
 
   it('removes and adds clusters', async () => {
     const plan = async () =>
-      (await service.ask(serviceKey, 'POST', '/intent/plan', { cluster: 'ours' })).status;
+      (await service.request(serviceKey, 'POST', '/intent/plan', { cluster: 'ours' })).status;
     await service.reload({ clusters: service.config.clusters.slice(1) });
     assert.deepEqual([(await clusters()).map(({ key }) => key), await plan()], [['zebra'], 403]);
     await service.reload({});
@@ -87,7 +87,7 @@ describe('reloading the configuration', () => {
   it('lets a run finish on the connections that it started with', async () => {
     const { vmid } = service.unmanagedVms('ours')[0] ?? assert.fail();
     const steps = ['first', 'second'].map((name) => ({ verb: 'snapshot', vmid, options: { name } }));
-    await service.ask(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'snapshots', steps });
+    await service.request(serviceKey, 'POST', '/operate', { cluster: 'ours', run_uuid: 'snapshots', steps });
     await service.reload({ clusters: withToken('ours', 'root@pam!new=wrong-secret') });
     await service.opened.waitForRuns();
     const run = await service.opened.writeServices?.store.runs.find('snapshots');
@@ -105,12 +105,12 @@ describe('reloading the configuration', () => {
     );
     await service.reload({ apiKeys: [{ ...otherKey, clusters: ['ours'] }, root] });
     await Promise.all(streams.map(({ ended }) => ended));
-    assert.equal((await service.ask(teamKey.key, 'GET', '/me')).status, 401);
-    assert.partialDeepStrictEqual((await service.ask(otherKey.key, 'GET', '/me')).json(), {
+    assert.equal((await service.request(teamKey.key, 'GET', '/me')).status, 401);
+    assert.partialDeepStrictEqual((await service.request(otherKey.key, 'GET', '/me')).json(), {
       key_id: 'key-3',
       clusters: ['ours'],
     });
-    assert.equal((await service.ask(serviceKey, 'GET', '/me')).json().key_id, 'key-1');
+    assert.equal((await service.request(serviceKey, 'GET', '/me')).json().key_id, 'key-1');
   });
 
   it('applies thresholds and the rate limit, journals them, and names what needs a restart', async () => {
@@ -122,13 +122,13 @@ describe('reloading the configuration', () => {
     });
     assert.notDeepEqual((await clusters())[0]?.thresholds, before);
     assert.deepEqual(await service.reload(change), { changed: [], restartRequired: ['pollIntervalMs'] });
-    const { entries } = (await service.ask(teamKey.key, 'GET', '/audit?action=config_reload')).json<{
+    const { entries } = (await service.request(teamKey.key, 'GET', '/audit?action=config_reload')).json<{
       entries: { details: unknown }[];
     }>();
     assert.deepEqual(
       entries.map(({ details }) => details),
       [{ changed: ['thresholds', 'rateLimitPerMinute'] }],
     );
-    assert.equal((await service.ask(teamKey.key, 'GET', '/me')).status, 429);
+    assert.equal((await service.request(teamKey.key, 'GET', '/me')).status, 429);
   });
 });

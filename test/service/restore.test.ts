@@ -14,7 +14,7 @@ import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { approvedRequest, type ChangeRequest, runOf, worldOf } from './proxmoxCallCases.ts';
+import { approvedRequest, type ChangeRequest, runRequest, worldOf } from './proxmoxCallCases.ts';
 
 const node = 'pve1';
 const gib = 1024 ** 3;
@@ -48,7 +48,7 @@ describe('restoring backups', () => {
     return (await eventually(results, (found) => found !== null))?.[0] as RunItem;
   };
   const restore = (vmid: number, options: Record<string, unknown>) =>
-    complete(runOf(service, [{ operation: 'restore', vmid, node, options }]));
+    complete(runRequest(service, [{ operation: 'restore', vmid, node, options }]));
   const sendPreview = (body: object) =>
     service.request('mira', 'POST', '/operate/restore-preview', { cluster: 'lab', ...body });
   const preview = async (body: object) => parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
@@ -193,7 +193,7 @@ describe('restoring backups', () => {
     it('rejects options that could overwrite a guest or read a file of the node', async () => {
       const { vmid, backup } = backedUp();
       for (const options of [{ backup, force: 1 }, { backup: '/etc/shadow' }, { backup: '-' }, {}]) {
-        const { route, body } = runOf(service, [{ operation: 'restore', vmid, node, options }]);
+        const { route, body } = runRequest(service, [{ operation: 'restore', vmid, node, options }]);
         assert.equal((await service.request('mira', 'POST', route, body)).status, 422);
       }
     });

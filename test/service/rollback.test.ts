@@ -77,7 +77,7 @@ describe('rolling back a snapshot with two people', () => {
     assert.deepEqual([outcome, error], ['done', null]);
     assert.equal(world().config.get('cores'), '4');
     assert.equal(world().status, 'running');
-    assert.equal(service.destroys(), 0);
+    assert.equal(service.deleteRequestCount(), 0);
   });
 
   it('is not listed for clients that know only deletions', async () => {

@@ -17,7 +17,7 @@ describe('the status command', function () {
     service = await startTwoClusters();
     node = service.powerOffNode('zebra');
     await eventually(
-      () => service.ask(serviceKey, 'GET', '/fleet/alarms'),
+      () => service.request(serviceKey, 'GET', '/fleet/alarms'),
       ({ text }) => text.includes('nodeLost'),
     );
   });
@@ -59,7 +59,7 @@ describe('the status command', function () {
       },
       (guests) => guests.every(({ status }) => status === 'unknown'),
     );
-    const marked = await service.ask(serviceKey, 'POST', '/fleet/clusters/zebra/intentionally-off', {
+    const marked = await service.request(serviceKey, 'POST', '/fleet/clusters/zebra/intentionally-off', {
       type: 'node',
       name: node,
     });

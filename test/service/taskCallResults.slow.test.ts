@@ -8,7 +8,7 @@ import {
   type CallCase,
   type ChangeRequest,
   guestCallCases,
-  type Reported,
+  type ReportedResult,
 } from './proxmoxCallCases.ts';
 
 /** The outcomes that may be reported for each actual state. */
@@ -35,8 +35,8 @@ interface FaultCase {
   readonly taskTimeoutMs?: number;
 }
 
-const isTask = ({ by }: CallCase): boolean => by === 'task';
-const hasTask = ({ by }: CallCase): boolean => by === 'task' || by === 'ha';
+const isTask = ({ performedBy: by }: CallCase): boolean => by === 'task';
+const hasTask = ({ performedBy: by }: CallCase): boolean => by === 'task' || by === 'ha';
 const results: Readonly<Record<string, FaultCase>> = {
   succeeds: { fault: null, outcome: 'done' },
   'ends with warnings': { fault: { kind: 'warn' }, isFor: isTask, outcome: 'done_with_warnings' },
@@ -60,7 +60,7 @@ const results: Readonly<Record<string, FaultCase>> = {
   'returns an error after its task started': { fault: { kind: 'unlisted' }, isFor: isTask, outcome: 'done' },
   'is partly applied': {
     fault: { kind: 'partly', key: 'net0' },
-    isFor: ({ by, hasSettings }) => by === 'settings' || hasSettings === true,
+    isFor: ({ performedBy: by, hasSettings }) => by === 'settings' || hasSettings === true,
   },
   'fails between two disks': {
     fault: { kind: 'partly' },
@@ -75,7 +75,7 @@ describe('the result of every guest change sent to Proxmox', () => {
   const firstVmid = 3_000;
   afterEach(() => service.stop());
 
-  const resultOf = async (changeRequest: ChangeRequest): Promise<Reported> => {
+  const resultOf = async (changeRequest: ChangeRequest): Promise<ReportedResult> => {
     const response = await service.request(
       changeRequest.person,
       'POST',
@@ -91,7 +91,7 @@ describe('the result of every guest change sent to Proxmox', () => {
   };
 
   let earlier: Promise<unknown> = Promise.resolve();
-  const serialized = (work: () => Promise<Reported>): Promise<Reported> => {
+  const serialized = (work: () => Promise<ReportedResult>): Promise<ReportedResult> => {
     const result = earlier.then(work);
     earlier = result;
     return result;
@@ -131,7 +131,7 @@ describe('the result of every guest change sent to Proxmox', () => {
       workers.faults.clear();
       assert.deepEqual([mismatches.flat(), unused], [[], []]);
 
-      function matchesActual(reported: Reported, actualState: ActualState): boolean {
+      function matchesActual(reported: ReportedResult, actualState: ActualState): boolean {
         if (reported.outcome === null) return false;
         if (isUnknown && reported.outcome === 'unknown') return true;
         return (

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { runOf, worldOf } from './proxmoxCallCases.ts';
+import { runRequest, worldOf } from './proxmoxCallCases.ts';
 
 /** An operation for which Proxmox starts no task, and how to check its effect. */
 interface TasklessCase {
@@ -40,7 +40,7 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
         const faultInjector = service.simulator.faults.get(cluster);
         if (fault === 'lostReply') faultInjector?.set({ kind: fault });
         else if (fault !== null) faults.add({ ...fault, times: 1 });
-        const changeRequest = runOf(service, [step], { cluster });
+        const changeRequest = runRequest(service, [step], { cluster });
         await service.request('mira', 'POST', changeRequest.route, changeRequest.body);
         await service.opened[0]?.waitForRuns();
         const [reported] = (await eventually(changeRequest.results, (found) => found !== null)) ?? [];

@@ -7,7 +7,7 @@ import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type FleetEvent, type FleetEvents, fleetEventsSchema } from '../../src/contract/model/fleetEvent.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import { brief } from '../unit/aggregator/history/harness.ts';
+import { formatEvent } from '../unit/aggregator/history/harness.ts';
 import { configFor, request, type Service, startService } from './harness.ts';
 
 /** Polls until the result meets a condition. The test timeout ends it otherwise. */
@@ -46,7 +46,7 @@ describe('GET /fleet/events', () => {
     );
   };
   const ask = async (query: string): Promise<FleetEvents> => {
-    const reply = await service.ask(`/fleet/events${query}`);
+    const reply = await service.request(`/fleet/events${query}`);
     assert.equal(reply.status, 200, reply.text);
     return parseResponse(fleetEventsSchema, reply.body);
   };
@@ -63,7 +63,7 @@ describe('GET /fleet/events', () => {
 
   it('records a node failure, its fencing and the recovery of its resources', async () => {
     await start(true, 15);
-    const { guests } = parseResponse(fleetSnapshotSchema, (await service.ask('/fleet')).body);
+    const { guests } = parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body);
     const onNode = guests
       .filter(({ node, status }) => node === 'px-05' && status === 'running')
       .map(({ vmid }) => vmid)
@@ -74,7 +74,7 @@ describe('GET /fleet/events', () => {
       list.some(({ subject, to, node }) => subject === 'vm:1031' && to === 'started' && node !== 'px-05'),
     );
     const of = (subject: string): string[] =>
-      events.filter((event) => event.subject === subject).map((event) => brief(event));
+      events.filter((event) => event.subject === subject).map((event) => formatEvent(event));
     assert.deepEqual(of('node:px-05').slice(0, 3), [
       'node node:px-05 online@px-05>offline@px-05',
       'fencing node:px-05 offline@px-05>fence@px-05',
@@ -115,7 +115,7 @@ describe('GET /fleet/events', () => {
     assert.match(String(csv.headers.get('content-disposition')), /timeline\.csv/);
     assert.match(lines[0] ?? '', /^time,notBefore,end,cluster,kind,subject/);
     assert.equal(lines.length - 1, (await ask('?kind=fencing')).events.length);
-    const json = await service.ask('/fleet/events/export?format=json&kind=fencing');
+    const json = await service.request('/fleet/events/export?format=json&kind=fencing');
     assert.deepEqual(json.body, (await ask('?kind=fencing')).events);
   });
 
@@ -124,9 +124,9 @@ describe('GET /fleet/events', () => {
     await service.fault('prod', { kind: 'refuse' });
     await eventually(all, (list) => list.some(({ to }) => to === 'lost'));
     await service.fault('prod', { kind: 'none' });
-    await service.ask('/fleet/refresh', { method: 'POST' });
+    await service.request('/fleet/refresh', { method: 'POST' });
     await eventually(all, (list) => list.some(({ from }) => from === 'lost'));
-    assert.deepEqual((await all()).filter(({ kind }) => kind !== 'task').map(brief), [
+    assert.deepEqual((await all()).filter(({ kind }) => kind !== 'task').map(formatEvent), [
       'reading reading null>read',
       'reading reading read>lost',
       'reading reading lost>read',
@@ -139,9 +139,9 @@ describe('GET /fleet/events', () => {
   it('rejects invalid queries', async () => {
     await start(false, 1);
     for (const query of ['?kind=weather', '?sid=105', '?before=x', '?limit=0', '?since=-1', '?colour=red'])
-      assert.equal((await service.ask(`/fleet/events${query}`)).status, 422, query);
-    assert.equal((await service.ask('/fleet/events?cluster=nowhere')).status, 404);
+      assert.equal((await service.request(`/fleet/events${query}`)).status, 422, query);
+    assert.equal((await service.request('/fleet/events?cluster=nowhere')).status, 404);
     assert.equal((await request(`${service.url}/fleet/events`, { key: null })).status, 401);
-    assert.equal((await service.ask('/fleet/events/export?format=xml')).status, 422);
+    assert.equal((await service.request('/fleet/events/export?format=xml')).status, 422);
   });
 });

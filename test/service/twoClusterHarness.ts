@@ -21,9 +21,9 @@ export interface TwoClusterService {
   readonly url: string;
   /** The configuration at startup. {@link serviceKey} has all permissions for all clusters. */
   readonly config: AggregatorConfigInput;
-  ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
+  request(key: string, method: string, route: string, body?: unknown): Promise<ApiResponse>;
   /** Reloads the startup configuration with these settings replaced. */
-  reload(change: Partial<AggregatorConfigInput>): Promise<ReloadResult>;
+  reload(overrides: Partial<AggregatorConfigInput>): Promise<ReloadResult>;
   /** Powers off a node that serves no endpoint, and returns its name. */
   powerOffNode(cluster: string): string;
   /** Returns the VMs of a cluster that HA does not manage, by VMID. */
@@ -31,14 +31,14 @@ export interface TwoClusterService {
   stop(): Promise<void>;
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly text: string;
   json<T = Record<string, unknown>>(): T;
 }
 
 export async function startTwoClusters(
-  change: Partial<AggregatorConfigInput> = {},
+  overrides: Partial<AggregatorConfigInput> = {},
 ): Promise<TwoClusterService> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-two-clusters-'));
   const simulator = await startSimulator({
@@ -48,8 +48,11 @@ export async function startTwoClusters(
   const config = configFor(simulator.clusters, {
     store: { sqlite: path.join(folder, 'store.db') },
     callDeadlineMs: 60_000,
-    ...change,
-    apiKeys: [{ key: serviceKey, actor: 'root', permissions: [...permissions] }, ...(change.apiKeys ?? [])],
+    ...overrides,
+    apiKeys: [
+      { key: serviceKey, actor: 'root', permissions: [...permissions] },
+      ...(overrides.apiKeys ?? []),
+    ],
   });
   const resolve = (input: AggregatorConfigInput) => resolveConfig(parseConfig(input), {});
   const opened = await openAggregator({
@@ -75,7 +78,7 @@ export async function startTwoClusters(
     opened,
     url,
     config,
-    async ask(key, method, route, body) {
+    async request(key, method, route, body) {
       const reply = await fetch(`${url}${route}`, {
         method,
         headers: { 'x-proxbox-api-key': key },

@@ -12,7 +12,7 @@ describe('GET /fleet/updates', () => {
   });
   after(() => service.stop());
 
-  const get = (query: string) => service.ask(serviceKey, 'GET', `/fleet/updates?${query}`);
+  const get = (query: string) => service.request(serviceKey, 'GET', `/fleet/updates?${query}`);
   /** Reads all nodes again. A slow machine needs several requests. */
   async function read(cluster: string) {
     for (let maxAgeSeconds = 0; ; maxAgeSeconds = 3_600) {

@@ -17,7 +17,7 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { applied, type ChangeRequest, guestCallCases, runOf, worldOf } from './proxmoxCallCases.ts';
+import { applyRequest, type ChangeRequest, guestCallCases, runRequest, worldOf } from './proxmoxCallCases.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -80,7 +80,10 @@ class WriteExerciser {
       },
       { operation: 'revert', vmid: container, options: { settings: ['swap'] } },
     ]);
-    await this.#complete(applied(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }), 'delete');
+    await this.#complete(
+      applyRequest(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }),
+      'delete',
+    );
   }
 
   async #restores(): Promise<void> {
@@ -187,7 +190,7 @@ class WriteExerciser {
 
   #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
     return this.#complete(
-      runOf(this.#service, steps, { cluster }),
+      runRequest(this.#service, steps, { cluster }),
       steps.map(({ operation }) => operation).join(),
     );
   }

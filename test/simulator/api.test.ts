@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { advanceUntilSettled } from './support/advanceUntilSettled.ts';
 import { type CallResult, call } from './support/call.ts';
-import { passTime } from './support/passTime.ts';
 
 describe('simulated API over HTTPS', () => {
   const clock = new FakeClock();
@@ -21,10 +21,10 @@ describe('simulated API over HTTPS', () => {
     });
   };
   const getAs = async (name: string, path: string, headers: Record<string, string>): Promise<CallResult> =>
-    (await passTime(clock, call(`${clusterOf(name).url}/api2/json${path}`, { headers }))).result;
+    (await advanceUntilSettled(clock, call(`${clusterOf(name).url}/api2/json${path}`, { headers }))).result;
   const login = async (name: string, username: string, password: string): Promise<CallResult> =>
     (
-      await passTime(
+      await advanceUntilSettled(
         clock,
         call(`${clusterOf(name).url}/api2/json/access/ticket`, {
           method: 'POST',
@@ -103,7 +103,7 @@ describe('simulated API over HTTPS', () => {
     ];
     for (const [what, headers, reason] of wrong) {
       it(`rejects ${what} after three seconds with 401 and only a reason phrase`, async () => {
-        const { result, durationMs } = await passTime(clock, getAs('lab', '/version', headers));
+        const { result, durationMs } = await advanceUntilSettled(clock, getAs('lab', '/version', headers));
         assert.ok(durationMs >= 3000);
         assert.equal(result.headers.connection, 'close');
         assert.equal(result.status, 401);
@@ -148,7 +148,7 @@ describe('simulated API over HTTPS', () => {
       const cookie = `PVEAuthCookie=${encodeURIComponent(String(reply.ticket))}`;
       const write = async (headers: Record<string, string>): Promise<CallResult> =>
         (
-          await passTime(
+          await advanceUntilSettled(
             clock,
             call(`${url}/api2/json/cluster/ha/resources`, {
               method: 'POST',
@@ -470,10 +470,10 @@ describe('simulated API over HTTPS', () => {
     });
 
     it('returns 595 without a body for calls to that node', async () => {
-      const { result, durationMs } = await passTime(clock, get('lab', '/nodes/pve3/status'));
+      const { result, durationMs } = await advanceUntilSettled(clock, get('lab', '/nodes/pve3/status'));
       assert.deepEqual([result.status, result.reason, result.body], [595, 'Connection timed out', '']);
       assert.ok(durationMs >= 30_000);
-      const later = await passTime(clock, get('lab', '/nodes/pve3/status'));
+      const later = await advanceUntilSettled(clock, get('lab', '/nodes/pve3/status'));
       assert.equal(later.result.reason, 'No route to host');
       assert.ok(later.durationMs >= 7000);
     });
@@ -493,7 +493,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal((await get('prod', '/version', 1)).status, 200);
     await admin('/clusters/prod/nodes/px-02/partition', { isolated: true });
     await clock.advance(10_000);
-    const { result: timedOut } = await passTime(clock, get('prod', '/nodes/px-02/status', 0));
+    const { result: timedOut } = await advanceUntilSettled(clock, get('prod', '/nodes/px-02/status', 0));
     assert.deepEqual([timedOut.status, timedOut.reason], [595, 'Connection timed out']);
     const minority = (await get('prod', '/cluster/ha/status/current', 1)).rows();
     assert.equal(minority[0]?.quorate, 0);

@@ -10,7 +10,7 @@ describe('simulated backups', () => {
 
   it('lock the guest while they run and then appear on the storage', async () => {
     const upid = String(
-      await pve.accepted('POST', '/nodes/pve2/vzdump', {
+      await pve.sendAccepted('POST', '/nodes/pve2/vzdump', {
         vmid: 110,
         storage: 'nas',
         'notes-template': '{{guestname}} by hand',
@@ -34,7 +34,7 @@ describe('simulated backups', () => {
   it('continue with the other guests if one fails', async () => {
     await pve.admin('/guests/250/lock', { lock: 'snapshot' });
     const upid = String(
-      await pve.accepted('POST', '/nodes/pve3/vzdump', { vmid: '111,250', storage: 'nas', mode: 'stop' }),
+      await pve.sendAccepted('POST', '/nodes/pve3/vzdump', { vmid: '111,250', storage: 'nas', mode: 'stop' }),
     );
     assert.equal(await pve.taskResult(upid), 'job errors');
     assert.ok((await pve.taskLog(upid)).includes('ERROR: Backup of VM 250 failed - CT is locked (snapshot)'));
@@ -43,7 +43,7 @@ describe('simulated backups', () => {
   });
 
   it('silently skip a guest on another node', async () => {
-    assert.equal(await pve.accepted('POST', '/nodes/pve1/vzdump', { vmid: 110, storage: 'nas' }), 'OK');
+    assert.equal(await pve.sendAccepted('POST', '/nodes/pve1/vzdump', { vmid: 110, storage: 'nas' }), 'OK');
   });
 });
 
@@ -86,7 +86,7 @@ describe('simulated backup retention', () => {
     assert.equal(await backUp({ remove: 0 }), 'OK');
     assert.equal(await backUp({ remove: 0 }), 'job errors');
     assert.equal((await backups()).length, 2);
-    await pve.seconds(1);
+    await pve.advanceSeconds(1);
     assert.equal(await backUp({ remove: 0, protected: 1 }), 'OK');
     assert.equal((await backups()).length, 3);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
+import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 import { type Row, WorldProbe } from './support/worldProbe.ts';
 
 const folder = referenceData('pve-ha/captures/');
@@ -44,7 +44,7 @@ async function runLifecycle(probe: WorldProbe, inspect: () => void): Promise<voi
   const { world } = probe;
   const watch = async (seconds: number): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       inspect();
     }
   };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import type { FaultKind } from '../../src/simulator/faults/fault.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { advanceUntilSettled } from './support/advanceUntilSettled.ts';
 import { type CallResult, call } from './support/call.ts';
-import { passTime } from './support/passTime.ts';
 
 describe('simulated faults over real sockets', () => {
   const clock = new FakeClock();
@@ -75,7 +75,7 @@ describe('simulated faults over real sockets', () => {
 
   it('slow: the response is delayed', async () => {
     await fault('slow', { delayMs: 7000, path: '/nodes' });
-    const { result, durationMs } = await passTime(clock, get('/nodes'));
+    const { result, durationMs } = await advanceUntilSettled(clock, get('/nodes'));
     assert.equal(result.status, 200);
     assert.ok(durationMs >= 7000);
   });

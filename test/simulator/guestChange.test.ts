@@ -13,7 +13,7 @@ describe('changes to simulated guests', () => {
   it('apply immediately to a stopped guest and are rejected with an outdated digest', async () => {
     const before = await pve.row(`${scratch}/config`);
     const digest = String(before.digest);
-    assert.equal(await pve.accepted('PUT', `${scratch}/config`, { cores: 6, tags: 'b;a', digest }), null);
+    assert.equal(await pve.sendAccepted('PUT', `${scratch}/config`, { cores: 6, tags: 'b;a', digest }), null);
     const after = await pve.row(`${scratch}/config`);
     assert.deepEqual([after.cores, after.tags], [6, 'a;b']);
     assert.notEqual(after.digest, digest);
@@ -22,29 +22,32 @@ describe('changes to simulated guests', () => {
       'checksum mismatch (file change by other user?)',
     ]);
     assert.equal((await pve.refreshedGuest(150))?.maxcpu, 6);
-    await pve.accepted('PUT', `${scratch}/config`, { delete: 'tags' });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { delete: 'tags' });
     assert.equal((await pve.row(`${scratch}/config`)).tags, undefined);
     const tools = await pve.row('/nodes/pve3/lxc/250/config');
     assert.deepEqual(
       await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { memory: 1024, digest: 'f'.repeat(40) }),
       [500, 'detected modified configuration - file changed by other user? Try again.'],
     );
-    await pve.accepted('PUT', '/nodes/pve3/lxc/250/config', { memory: 1024, digest: String(tools.digest) });
+    await pve.sendAccepted('PUT', '/nodes/pve3/lxc/250/config', {
+      memory: 1024,
+      digest: String(tools.digest),
+    });
     assert.equal((await pve.row('/nodes/pve3/lxc/250/config')).memory, 1024);
   });
 
   it('apply tags immediately and cores at the next start of a running VM', async () => {
     const runner = '/nodes/pve2/qemu/110';
-    await pve.accepted('PUT', `${runner}/config`, { cores: 2, tags: 'ci;big', description: 'runner' });
+    await pve.sendAccepted('PUT', `${runner}/config`, { cores: 2, tags: 'ci;big', description: 'runner' });
     const current = await pve.row(`${runner}/config?current=1`);
     assert.deepEqual([current.cores, current.tags, current.description], [8, 'big;ci', 'runner']);
     assert.equal((await pve.row(`${runner}/config`)).cores, 2, 'what waits is shown as set');
     assert.equal((await pve.guest(110))?.maxcpu, 8);
     const cores = (await pve.rows(`${runner}/pending`)).find((row) => row.key === 'cores');
     assert.deepEqual(cores, { key: 'cores', value: 8, pending: 2 });
-    await pve.accepted('PUT', `${runner}/config`, { revert: 'cores' });
+    await pve.sendAccepted('PUT', `${runner}/config`, { revert: 'cores' });
     assert.equal((await pve.row(`${runner}/config`)).cores, 8);
-    await pve.accepted('PUT', `${runner}/config`, { cores: 2 });
+    await pve.sendAccepted('PUT', `${runner}/config`, { cores: 2 });
     assert.equal(await pve.runTask('POST', `${runner}/status/shutdown`), 'OK');
     assert.equal((await pve.row(`${runner}/status/current`)).status, 'stopped');
     assert.equal(await pve.runTask('POST', `${runner}/status/start`), 'OK');
@@ -55,7 +58,7 @@ describe('changes to simulated guests', () => {
 
   it('run as a task with POST and synchronously with PUT', async () => {
     const upid = String(
-      await pve.accepted('POST', `${scratch}/config`, { name: 'later', cipassword: 'top-secret' }),
+      await pve.sendAccepted('POST', `${scratch}/config`, { name: 'later', cipassword: 'top-secret' }),
     );
     assert.match(upid, /:qmconfig:150:/);
     assert.equal((await pve.row(`${scratch}/config`)).name, 'scratch');
@@ -63,13 +66,13 @@ describe('changes to simulated guests', () => {
     assert.equal((await pve.row(`${scratch}/config`)).name, 'later');
     assert.equal((await pve.taskLog(upid)).join().includes('top-secret'), false);
     assert.equal(
-      await pve.accepted('POST', `${scratch}/config`, { name: 'soon', background_delay: 5 }),
+      await pve.sendAccepted('POST', `${scratch}/config`, { name: 'soon', background_delay: 5 }),
       null,
     );
   });
 
   it('add, resize, detach and delete disks', async () => {
-    await pve.accepted('PUT', `${scratch}/config`, { scsi1: 'local-zfs:10,discard=on' });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { scsi1: 'local-zfs:10,discard=on' });
     assert.equal((await pve.row(`${scratch}/config`)).scsi1, 'local-zfs:vm-150-disk-1,discard=on,size=10G');
     const room = async (): Promise<number> =>
       Number((await pve.row('/nodes/pve1/storage/local-zfs/status')).avail);
@@ -81,19 +84,19 @@ describe('changes to simulated guests', () => {
       await pve.runTask('PUT', `${scratch}/resize`, { disk: 'scsi1', size: '8G' }),
       'shrinking disks is not supported',
     );
-    await pve.accepted('PUT', `${scratch}/config`, { delete: 'scsi1' });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { delete: 'scsi1' });
     assert.equal((await pve.row(`${scratch}/config`)).unused0, 'local-zfs:vm-150-disk-1');
-    await pve.accepted('PUT', `${scratch}/config`, { delete: 'unused0' });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { delete: 'unused0' });
     assert.equal((await room()) - before, 1024 ** 3);
   });
 
   it('respect protection and locks', async () => {
-    await pve.accepted('PUT', `${scratch}/config`, { protection: 1 });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { protection: 1 });
     assert.deepEqual(await pve.rejection('DELETE', scratch), [
       500,
       "can't remove VM 150 - protection mode enabled",
     ]);
-    await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 320, full: 1 });
+    await pve.sendAccepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 320, full: 1 });
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/320/config', { cores: 2 }), [
       500,
       'VM is locked (clone)',
@@ -120,11 +123,11 @@ describe('changes to simulated guests', () => {
       500,
       'CT 250 not running',
     ]);
-    const upid = String(await pve.accepted('POST', '/nodes/pve2/qemu/105/status/start'));
+    const upid = String(await pve.sendAccepted('POST', '/nodes/pve2/qemu/105/status/start'));
     assert.match(upid, /:hastart:105:/);
     assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal((await pve.guest(105))?.status, 'stopped', 'HA follows in its own time');
-    await pve.seconds(60);
+    await pve.advanceSeconds(60);
     assert.deepEqual(
       [(await pve.guest(105))?.status, (await pve.guest(105))?.hastate],
       ['running', 'started'],
@@ -132,9 +135,11 @@ describe('changes to simulated guests', () => {
   });
 
   it('leave nothing behind when their task is stopped', async () => {
-    const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 330, full: 1 }));
+    const upid = String(
+      await pve.sendAccepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 330, full: 1 }),
+    );
     const { avail } = await pve.row('/nodes/pve1/storage/nas/status');
-    await pve.accepted('DELETE', `/nodes/pve1/tasks/${encodeURIComponent(upid)}`);
+    await pve.sendAccepted('DELETE', `/nodes/pve1/tasks/${encodeURIComponent(upid)}`);
     assert.equal((await pve.taskStatus(upid)).exitstatus, 'received interrupt');
     assert.equal(await pve.guest(330), undefined);
     assert.ok(Number((await pve.row('/nodes/pve1/storage/nas/status')).avail) > Number(avail));
@@ -142,13 +147,13 @@ describe('changes to simulated guests', () => {
 
   it('remove a deleted device from the boot order and keep a root disk', async () => {
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0;net0');
-    await pve.accepted('PUT', `${scratch}/config`, { delete: 'net0' });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { delete: 'net0' });
     assert.equal((await pve.row(`${scratch}/config`)).boot, 'order=scsi0');
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { delete: 'rootfs' }), [
       500,
       "unable to delete required option 'rootfs'",
     ]);
-    await pve.accepted('PUT', '/nodes/pve3/lxc/250/config', { protection: 1 });
+    await pve.sendAccepted('PUT', '/nodes/pve3/lxc/250/config', { protection: 1 });
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve3/lxc/250/config', { mp0: 'nas:1,mp=/data' }), [
       500,
       "can't update CT 250 drive 'mp0' - protection mode enabled",
@@ -163,13 +168,13 @@ describe('changes to simulated guests', () => {
       { skiplock: 'Only root may use this option.' },
     ]);
     pve.headers = await pve.ticketHeaders();
-    await pve.accepted('PUT', `${scratch}/config`, { cores: 1, skiplock: 1 });
-    await pve.accepted('PUT', `${scratch}/config`, { delete: 'lock', skiplock: 1 });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { cores: 1, skiplock: 1 });
+    await pve.sendAccepted('PUT', `${scratch}/config`, { delete: 'lock', skiplock: 1 });
     assert.equal((await pve.guest(150))?.lock, undefined);
   });
 
   it('record the user and token of a task separately, and require Sys.Audit for others to see it', async () => {
-    const upid = String(await pve.accepted('POST', `${scratch}/config`, { cores: 1 }));
+    const upid = String(await pve.sendAccepted('POST', `${scratch}/config`, { cores: 1 }));
     await pve.taskResult(upid);
     const { user, tokenid } = await pve.taskStatus(upid);
     assert.deepEqual([user, tokenid], ['root@pam', 'console']);
@@ -183,7 +188,7 @@ describe('changes to simulated guests', () => {
       403,
       'Permission check failed (/nodes/pve1, Sys.Audit)',
     ]);
-    const own = String(await pve.accepted('POST', `${scratch}/config`, { name: 'mine' }));
+    const own = String(await pve.sendAccepted('POST', `${scratch}/config`, { name: 'mine' }));
     assert.equal(await pve.taskResult(own), 'OK');
     assert.deepEqual(
       (await pve.rows('/nodes/pve1/tasks')).map((task) => task.upid),
@@ -197,7 +202,7 @@ describe('changes to simulated guests', () => {
       (await pve.rows(`/nodes/${node}/storage/local-zfs/content?vmid=110`)).length;
     assert.deepEqual([await onNode('pve2'), await onNode('pve1')], [1, 0]);
     await pve.admin('/guests/110/migrate', { target: 'pve1' });
-    await pve.seconds(40);
+    await pve.advanceSeconds(40);
     assert.deepEqual([await onNode('pve2'), await onNode('pve1')], [0, 1]);
   });
 
@@ -205,7 +210,7 @@ describe('changes to simulated guests', () => {
     await pve.close();
     pve = await WritingClient.start('lab', { listenersPerCluster: 3 });
     await pve.admin('/nodes/pve3/partition', { isolated: true });
-    await pve.seconds(10);
+    await pve.advanceSeconds(10);
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu', { vmid: 340 }), 'OK');
     const seen = async (endpoint: number): Promise<boolean> =>
       (await pve.send('GET', '/cluster/resources?type=vm', {}, endpoint))
@@ -221,7 +226,7 @@ describe('pending changes of a simulated VM that is stopped', () => {
     try {
       const guest = pve.simulator.world.cluster('lab').world.guests.get(150);
       guest?.pending.set('cores', '7').set('memory', '640');
-      await pve.accepted('PUT', `/nodes/${(await pve.guest(150))?.node}/qemu/150/config`, {
+      await pve.sendAccepted('PUT', `/nodes/${(await pve.guest(150))?.node}/qemu/150/config`, {
         revert: 'cores',
       });
       assert.notEqual(guest?.config.get('cores'), '7');

@@ -10,7 +10,7 @@ describe('lifecycle of simulated guests', () => {
 
   it('a VM is created by a task and is locked until the task ends', async () => {
     const upid = String(
-      await pve.accepted('POST', '/nodes/pve1/qemu', {
+      await pve.sendAccepted('POST', '/nodes/pve1/qemu', {
         vmid: 300,
         name: 'fresh',
         cores: 4,
@@ -72,7 +72,7 @@ describe('lifecycle of simulated guests', () => {
 
   it('a template is cloned fully, with progress and new identifiers, or as a linked clone', async () => {
     const upid = String(
-      await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', {
+      await pve.sendAccepted('POST', '/nodes/pve1/qemu/900/clone', {
         newid: 310,
         name: 'copy',
         full: 1,
@@ -81,7 +81,7 @@ describe('lifecycle of simulated guests', () => {
       }),
     );
     assert.match(upid, /:qmclone:900:/);
-    await pve.seconds(12);
+    await pve.advanceSeconds(12);
     assert.equal((await pve.guest(310))?.lock, 'clone');
     assert.ok((await pve.taskLog(upid)).some((line) => /transferred .*\(\d+\.\d\d%\)/.test(line)));
     assert.equal(await pve.taskResult(upid), 'OK');
@@ -106,7 +106,7 @@ describe('lifecycle of simulated guests', () => {
       500,
       'unable to remove VM 105 - used in HA resources and purge parameter not set.',
     ]);
-    const upid = String(await pve.accepted('DELETE', '/nodes/pve2/qemu/105', { purge: 1 }));
+    const upid = String(await pve.sendAccepted('DELETE', '/nodes/pve2/qemu/105', { purge: 1 }));
     assert.equal(await pve.taskResult(upid), 'OK');
     assert.equal(await pve.guest(105), undefined);
     const ha = await pve.rows('/cluster/ha/resources');
@@ -138,7 +138,9 @@ describe('lifecycle of simulated guests', () => {
   });
 
   it('task logs are paginated', async () => {
-    const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 312, full: 1 }));
+    const upid = String(
+      await pve.sendAccepted('POST', '/nodes/pve1/qemu/900/clone', { newid: 312, full: 1 }),
+    );
     await pve.taskResult(upid);
     const all = await pve.taskLog(upid);
     const page = (await pve.send('GET', `${taskPath(upid)}/log?start=2&limit=3`)).json();
@@ -152,7 +154,7 @@ describe('lifecycle of simulated guests', () => {
 
   it('a clone of a snapshot has the configuration of that snapshot and no snapshots', async () => {
     const path = '/nodes/pve1/qemu/103';
-    await pve.accepted('PUT', `${path}/config`, { tags: 'later' });
+    await pve.sendAccepted('PUT', `${path}/config`, { tags: 'later' });
     const request = { newid: 351, full: 1, snapname: 'before-upgrade' };
     assert.equal(await pve.runTask('POST', `${path}/clone`, request), 'OK');
     const copy = await pve.row('/nodes/pve1/qemu/351/config');
@@ -172,7 +174,7 @@ describe('lifecycle of simulated guests', () => {
     ]);
     assert.equal(await pve.runTask('POST', '/nodes/pve3/lxc/250/status/shutdown'), 'OK');
     const upid = String(
-      await pve.accepted('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, hostname: 'twin', full: 1 }),
+      await pve.sendAccepted('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, hostname: 'twin', full: 1 }),
     );
     assert.match(upid, /:vzclone:250:/);
     assert.deepEqual([(await pve.guest(250))?.lock, (await pve.guest(350))?.lock], ['disk', 'create']);
@@ -186,7 +188,7 @@ describe('lifecycle of simulated guests', () => {
   });
 
   it('unreferenced volumes are deleted only on request', async () => {
-    await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { scsi1: 'nas:1' });
+    await pve.sendAccepted('PUT', '/nodes/pve1/qemu/150/config', { scsi1: 'nas:1' });
     const { volumes, guests } = pve.simulator.world.cluster('lab').world;
     guests.get(150)?.config.delete('scsi1');
     const left = async (): Promise<number> =>
@@ -205,7 +207,7 @@ describe('lifecycle of simulated guests', () => {
 
   it('a clone gets its own cloud-init drive, and a new VM gets one on request', async () => {
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/900/clone', { newid: 360, full: 0 }), 'OK');
-    await pve.accepted('PUT', '/nodes/pve1/qemu/360/config', {
+    await pve.sendAccepted('PUT', '/nodes/pve1/qemu/360/config', {
       ciuser: 'ops',
       sshkeys: encodeURIComponent('ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ ops@desk'),
       ipconfig0: 'ip=192.0.2.80/24,gw=192.0.2.1',

@@ -37,24 +37,24 @@ describe('simulated calls for HA-managed guests', () => {
   });
 
   it('accept a shutdown while HA is frozen but never perform it', async () => {
-    await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' });
-    await pve.seconds(40);
+    await pve.sendAccepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' });
+    await pve.advanceSeconds(40);
     assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
-    await pve.seconds(40);
-    await pve.accepted('POST', '/cluster/ha/status/arm-ha');
-    await pve.seconds(60);
+    await pve.advanceSeconds(40);
+    await pve.sendAccepted('POST', '/cluster/ha/status/arm-ha');
+    await pve.advanceSeconds(60);
     assert.equal((await service())?.request_state, 'started');
     assert.equal((await pve.row(`${guest}/status/current`)).status, 'running');
   });
 
   it('fail once the resource is in the error state after failed starts', async () => {
-    await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { max_restart: 1, max_relocate: 0 });
+    await pve.sendAccepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { max_restart: 1, max_relocate: 0 });
     assert.equal(await pve.runTask('POST', `${guest}/status/shutdown`), 'OK');
-    await pve.seconds(50);
+    await pve.advanceSeconds(50);
     const error = "volume 'local:iso/missing.iso' does not exist";
     await pve.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid, error });
     assert.equal(await pve.runTask('POST', `${guest}/status/start`), 'OK');
-    await pve.seconds(120);
+    await pve.advanceSeconds(120);
     assert.equal((await service())?.state, 'error');
     const starts = await pve.rows(`/nodes/${node}/tasks?vmid=${vmid}&typefilter=qmstart&errors=1`);
     assert.deepEqual(
@@ -73,15 +73,15 @@ describe('simulated calls for HA-managed guests', () => {
       JSON.stringify((await pve.row('/cluster/ha/status/manager_status')).manager_status).includes(
         `"vm:${vmid}"`,
       );
-    await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { state: 'ignored' });
+    await pve.sendAccepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { state: 'ignored' });
     assert.deepEqual([(await service())?.state, await isInManager()], ['ignored', true]);
-    await pve.seconds(11);
+    await pve.advanceSeconds(11);
     assert.deepEqual([(await service())?.state, await isInManager()], ['ignored', false]);
   });
 
   it("trim a rule's comment and replace its Latin-1 letters", async () => {
     const rule = { type: 'node-affinity', resources: `vm:${vmid}`, nodes: node, comment: ' Zähler ' };
-    await pve.accepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
+    await pve.sendAccepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
     assert.equal((await pve.row('/cluster/ha/rules/pin')).comment, 'Z\ufffdhler');
     assert.equal((await pve.rejection('PUT', '/cluster/ha/rules/pin', { ...rule, comment: '5 €' }))[0], 500);
   });
@@ -92,7 +92,7 @@ describe('simulated calls for HA-managed guests', () => {
       [' Zähler ', 'Zähler'],
       ['Zähler €', 'Z\u00c3\u00a4hler \u00e2\u0082\u00ac'],
     ] as const) {
-      await pve.accepted('PUT', path, { comment });
+      await pve.sendAccepted('PUT', path, { comment });
       assert.equal((await pve.row(path)).comment, stored);
     }
   });

@@ -15,7 +15,7 @@ describe('simulated HA over time', () => {
 
   describe('when a node loses power', () => {
     beforeEach(async () => {
-      await probe.seconds(15);
+      await probe.advanceSeconds(15);
       power('prod', 'px-05', false);
     });
 
@@ -24,7 +24,7 @@ describe('simulated HA over time', () => {
     it('it leaves the membership within seconds, and the next manager cycle marks it unknown', async () => {
       const offline = await since(() => probe.resource('prod', 'px-01', 'node/px-05').status === 'offline');
       assert.ok(offline >= 8 && offline <= 9, `offline after ${offline} s`);
-      await probe.seconds(11);
+      await probe.advanceSeconds(11);
       assert.equal(probe.nodeStatus('prod')['px-05'], 'unknown');
       assert.equal(probe.resource('prod', 'px-01', 'node/px-05').hastate, 'unknown');
     });
@@ -51,16 +51,16 @@ describe('simulated HA over time', () => {
       assert.notEqual(row.node, 'px-05');
       assert.equal(row.state, 'starting');
       assert.equal(probe.nodeStatus('prod')['px-05'], 'unknown');
-      await probe.seconds(20);
+      await probe.advanceSeconds(20);
       assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1031').state, 'started');
       assert.equal(probe.resource('prod', 'px-01', 'qemu/1031').status, 'running');
     });
 
     it('a resource with a strict rule and no other node stays in recovery until its node is back', async () => {
-      await probe.seconds(200);
+      await probe.advanceSeconds(200);
       assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1040').state, 'recovery');
       power('prod', 'px-05', true);
-      await probe.seconds(90);
+      await probe.advanceSeconds(90);
       const row = probe.haRow('prod', 'px-01', 'service:vm:1040');
       assert.equal(row.state, 'started');
       assert.equal(row.node, 'px-05');
@@ -68,17 +68,17 @@ describe('simulated HA over time', () => {
 
     it('resources with anti-affinity never share a node', async () => {
       power('prod', 'px-03', false);
-      await probe.seconds(200);
+      await probe.advanceSeconds(200);
       const nodes = [1001, 1002, 1003].map((vmid) => probe.haRow('prod', 'px-01', `service:vm:${vmid}`).node);
       assert.equal(new Set(nodes).size, 3, nodes.join());
     });
 
     it('its non-HA guests keep their last status for five minutes, then become unknown without a name or metrics', async () => {
-      await probe.seconds(280);
+      await probe.advanceSeconds(280);
       const before = probe.resource('prod', 'px-01', 'qemu/1061');
       assert.equal(before.status, 'running');
       assert.equal(before.name, 'ci-runner-2');
-      await probe.seconds(30);
+      await probe.advanceSeconds(30);
       assert.deepEqual(probe.resource('prod', 'px-01', 'qemu/1061'), {
         id: 'qemu/1061',
         vmid: 1061,
@@ -98,9 +98,9 @@ describe('simulated HA over time', () => {
     });
 
     it('its non-HA guests start again when it is back', async () => {
-      await probe.seconds(30);
+      await probe.advanceSeconds(30);
       power('prod', 'px-05', true);
-      await probe.seconds(60);
+      await probe.advanceSeconds(60);
       const guest = probe.resource('prod', 'px-01', 'qemu/1061');
       assert.equal(guest.status, 'running');
       assert.ok(Number(guest.uptime) < 60);
@@ -108,7 +108,7 @@ describe('simulated HA over time', () => {
   });
 
   it('it is fenced normally even right after the simulation starts', async () => {
-    await probe.seconds(1);
+    await probe.advanceSeconds(1);
     power('prod', 'px-05', false);
     const view = (): unknown => probe.nodeStatus('prod')['px-05'];
     await probe.secondsUntil(90, () => view() === 'fence');
@@ -117,7 +117,7 @@ describe('simulated HA over time', () => {
   });
 
   it('a failed master is replaced after two minutes, and the new one waits a minute before fencing', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     power('lab', 'pve2', false);
     const master = (): unknown => probe.haRow('lab', 'pve1', 'master').node;
     const replaced = await probe.secondsUntil(200, () => master() !== 'pve2');
@@ -129,25 +129,25 @@ describe('simulated HA over time', () => {
   });
 
   it('a resource fails back to its preferred node unless nofailback is set', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     power('lab', 'pve1', false);
-    await probe.seconds(200);
+    await probe.advanceSeconds(200);
     assert.equal(probe.haRow('lab', 'pve2', 'service:vm:101').node, 'pve2');
     assert.equal(probe.haRow('lab', 'pve2', 'service:vm:103').node, 'pve2');
     power('lab', 'pve1', true);
-    await probe.seconds(150);
+    await probe.advanceSeconds(150);
     assert.equal(probe.haRow('lab', 'pve2', 'service:vm:101').node, 'pve1');
     assert.equal(probe.haRow('lab', 'pve2', 'service:vm:103').node, 'pve2');
   });
 
   describe('when a node is isolated', () => {
     beforeEach(async () => {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       isolate('lab', 'pve1', true);
     });
 
     it('it reports its last known state without quorum while the others continue', async () => {
-      await probe.seconds(45);
+      await probe.advanceSeconds(45);
       const minority = probe.rows('lab', 'pve1', '/cluster/ha/status/current');
       assert.deepEqual(minority[0], {
         id: 'quorum',
@@ -171,33 +171,33 @@ describe('simulated HA over time', () => {
     });
 
     it('its watchdog resets it after a minute, and its rows do not change until it is back', async () => {
-      await probe.seconds(65);
+      await probe.advanceSeconds(65);
       assert.equal(probe.world.cluster('lab').world.nodes.get('pve1')?.power, 'booting');
-      await probe.seconds(200);
+      await probe.advanceSeconds(200);
       assert.equal(probe.haRow('lab', 'pve1', 'service:vm:101').node, 'pve1');
       assert.equal(probe.haRow('lab', 'pve2', 'service:vm:101').node, 'pve2');
       isolate('lab', 'pve1', false);
-      await probe.seconds(3);
+      await probe.advanceSeconds(3);
       assert.equal(probe.haRow('lab', 'pve1', 'quorum').quorate, 1);
       assert.equal(probe.haRow('lab', 'pve1', 'service:vm:101').node, 'pve2');
     });
   });
 
   it('HA stops acting without a majority and resumes when the majority is back', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     power('lab', 'pve2', false);
     power('lab', 'pve3', false);
-    await probe.seconds(50);
+    await probe.advanceSeconds(50);
     assert.equal(probe.haRow('lab', 'pve1', 'quorum').quorate, 0);
     assert.equal(
       probe.rows('lab', 'pve1', '/cluster/status').find((row) => row.type === 'cluster')?.quorate,
       0,
     );
     assert.match(String(probe.haRow('lab', 'pve1', 'lrm:pve1').status), /old timestamp - dead\?/);
-    await probe.seconds(300);
+    await probe.advanceSeconds(300);
     assert.equal(probe.haRow('lab', 'pve1', 'service:ct:201').state, 'started');
     power('lab', 'pve2', true);
-    await probe.seconds(120);
+    await probe.advanceSeconds(120);
     assert.equal(probe.haRow('lab', 'pve1', 'quorum').quorate, 1);
     assert.match(String(probe.haRow('lab', 'pve1', 'lrm:pve2').status), /^pve2 \(active, /);
   });
@@ -206,17 +206,17 @@ describe('simulated HA over time', () => {
     const prod = (run: () => void): void => run();
     prod(() => probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('connected', nowMs)));
     for (const node of ['px-02', 'px-03', 'px-04', 'px-05']) power('prod', node, false);
-    await probe.seconds(10);
+    await probe.advanceSeconds(10);
     assert.equal(probe.haRow('prod', 'px-01', 'quorum').quorate, 1);
     probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('disconnected', nowMs));
-    await probe.seconds(2);
+    await probe.advanceSeconds(2);
     assert.equal(probe.haRow('prod', 'px-01', 'quorum').quorate, 0);
   });
 
   it('maintenance moves started guests away and brings them back', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', true, nowMs));
-    await probe.seconds(120);
+    await probe.advanceSeconds(120);
     assert.equal(probe.nodeStatus('prod')['px-04'], 'maintenance');
     assert.match(
       String(probe.haRow('prod', 'px-01', 'lrm:px-04').status),
@@ -228,7 +228,7 @@ describe('simulated HA over time', () => {
     assert.equal(probe.haRow('prod', 'px-01', 'service:ct:2010').node, service.node, 'kept together');
     assert.notEqual(probe.haRow('prod', 'px-01', 'service:vm:1021').node, 'px-04');
     probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-04', false, nowMs));
-    await probe.seconds(120);
+    await probe.advanceSeconds(120);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1021').node, 'px-04');
     // Two resources with positive affinity cannot move separately, so they do not return.
     for (const sid of ['vm:1020', 'ct:2010'])
@@ -236,50 +236,50 @@ describe('simulated HA over time', () => {
   });
 
   it('disarming freezes services, releases every watchdog and prevents fencing', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     probe.world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs));
-    await probe.seconds(8);
+    await probe.advanceSeconds(8);
     assert.equal(probe.haRow('prod', 'px-01', 'fencing')['armed-state'], 'disarming');
-    await probe.seconds(20);
+    await probe.advanceSeconds(20);
     const fencing = probe.haRow('prod', 'px-01', 'fencing');
     assert.equal(fencing['armed-state'], 'disarmed');
     assert.equal(fencing.resource_mode, 'freeze');
     assert.equal(fencing.status, 'disarmed, resource mode: freeze (CRM watchdog released)');
     power('prod', 'px-05', false);
-    await probe.seconds(200);
+    await probe.advanceSeconds(200);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1031').crm_state, 'freeze');
     power('prod', 'px-05', true);
-    await probe.seconds(60);
+    await probe.advanceSeconds(60);
     probe.world.command('prod', (behavior, nowMs) => behavior.arm(nowMs));
-    await probe.seconds(60);
+    await probe.advanceSeconds(60);
     assert.equal(probe.haRow('prod', 'px-01', 'fencing')['armed-state'], 'armed');
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1031').state, 'started');
   });
 
   it('disarming with mode ignore changes only the verbose state', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     probe.world.command('prod', (behavior, nowMs) => behavior.disarm('ignore', nowMs));
-    await probe.seconds(30);
+    await probe.advanceSeconds(30);
     const row = probe.haRow('prod', 'px-01', 'service:vm:1031');
     assert.equal(row.state, 'ignore');
     assert.equal(row.crm_state, 'started');
   });
 
   it('the error state can be left only by requesting disabled', async () => {
-    await probe.seconds(5);
+    await probe.advanceSeconds(5);
     const set = (change: Parameters<ReturnType<typeof behaviourOf>['setHaResource']>[1]): void =>
       probe.world.command('prod', (behavior, nowMs) => behavior.setHaResource('vm:1030', change, nowMs));
     const behaviourOf = () => probe.world.cluster('prod').behavior;
     set({ crmState: 'error' });
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1030').state, 'error');
     set({ state: 'stopped' });
-    await probe.seconds(30);
+    await probe.advanceSeconds(30);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1030').state, 'error');
     set({ state: 'disabled' });
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1030').state, 'clearing error flag');
-    await probe.seconds(15);
+    await probe.advanceSeconds(15);
     assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1030').state, 'disabled');
-    await probe.seconds(15);
+    await probe.advanceSeconds(15);
     assert.equal(probe.resource('prod', 'px-01', 'qemu/1030').status, 'stopped');
   });
 
@@ -288,13 +288,13 @@ describe('simulated HA over time', () => {
       probe.world.command('prod', (behavior, nowMs) => behavior.migrateGuest(vmid, target, nowMs));
 
     it('of an HA-managed VM goes from started through migrate to started without stopping the VM', async () => {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       migrate(1021, 'px-05');
       const path = '/cluster/ha/status/current';
       const seen: string[] = [];
       let flippedBefore = false;
       for (let second = 0; second < 70; second += 1) {
-        await probe.seconds(1);
+        await probe.advanceSeconds(1);
         const service = probe.rows('prod', 'px-01', path).find((row) => row.sid === 'vm:1021');
         const text = `${service?.crm_state}@${service?.node}`;
         if (seen.at(-1) !== text) seen.push(text);
@@ -319,21 +319,21 @@ describe('simulated HA over time', () => {
     });
 
     it('of a managed container is a relocation with stop and start', async () => {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       migrate(2011, 'px-03');
-      await probe.seconds(21);
+      await probe.advanceSeconds(21);
       assert.equal(probe.haRow('prod', 'px-01', 'service:ct:2011').crm_state, 'relocate');
       assert.equal(probe.resource('prod', 'px-01', 'lxc/2011').status, 'stopped');
-      await probe.seconds(60);
+      await probe.advanceSeconds(60);
       assert.equal(probe.haRow('prod', 'px-01', 'service:ct:2011').state, 'started');
       assert.equal(probe.resource('prod', 'px-01', 'lxc/2011').node, 'px-03');
       assert.equal(probe.resource('prod', 'px-01', 'lxc/2011').status, 'running');
     });
 
     it('takes 15 to 30 seconds and is listed as running meanwhile', async () => {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       migrate(1060, 'px-01');
-      await probe.seconds(2);
+      await probe.advanceSeconds(2);
       const active = probe.rows('prod', 'px-01', '/nodes/px-04/tasks?source=active');
       assert.deepEqual(
         active.map((task) => [task.type, task.id, task.status]),
@@ -356,17 +356,17 @@ describe('simulated HA over time', () => {
     });
 
     it('to the node of a keep-apart partner is dropped by the manager', async () => {
-      await probe.seconds(5);
+      await probe.advanceSeconds(5);
       migrate(1001, 'px-02');
-      await probe.seconds(60);
+      await probe.advanceSeconds(60);
       assert.equal(probe.haRow('prod', 'px-01', 'service:vm:1001').node, 'px-01');
     });
   });
 
   it('load varies over time, and a metrics series ends near the current value', async () => {
-    await probe.seconds(10);
+    await probe.advanceSeconds(10);
     const first = Number(probe.resource('prod', 'px-01', 'qemu/1010').cpu);
-    await probe.seconds(300);
+    await probe.advanceSeconds(300);
     const status = probe.get('prod', 'px-01', '/nodes/px-01/qemu/1010/status/current') as {
       cpu: number;
       mem: number;
@@ -380,8 +380,8 @@ describe('simulated HA over time', () => {
 
   it('the same seed produces the same events', async () => {
     const other = new WorldProbe();
-    await probe.seconds(40);
-    await other.seconds(40);
+    await probe.advanceSeconds(40);
+    await other.advanceSeconds(40);
     const path = '/cluster/resources';
     assert.deepEqual(probe.rows('prod', 'px-01', path), other.rows('prod', 'px-01', path));
     other.dispose();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { itWith, referenceData } from '../support/proxboxApiData.ts';
+import { itWith, referenceData } from '../support/referenceData.ts';
 import { WritingClient } from './support/writingClient.ts';
 
 const folder = referenceData('pve-ha/');
@@ -72,10 +72,10 @@ describe('writes to simulated HA resources', () => {
       for (const { method, path, params, error, given } of calls) {
         await pve.close();
         pve = await startRecorded(release);
-        await pve.seconds(5);
+        await pve.advanceSeconds(5);
         if (given === 'no quorum') {
           for (const node of ['pve2', 'pve3']) await pve.admin(`/nodes/${node}/power`, { on: false });
-          await pve.seconds(10);
+          await pve.advanceSeconds(10);
         }
         if (given === 'resource in error state') await pve.admin('/ha/vm:103', { crmState: 'error' });
         // The recorded groups have a different name.
@@ -94,25 +94,25 @@ describe('writes to simulated HA resources', () => {
 
   it('make the manager add and remove resources', async () => {
     pve = await startRecorded('9.2');
-    await pve.accepted('POST', '/cluster/ha/resources', { sid: 'vm:105', state: 'started' });
-    await pve.seconds(30);
+    await pve.sendAccepted('POST', '/cluster/ha/resources', { sid: 'vm:105', state: 'started' });
+    await pve.advanceSeconds(30);
     assert.equal((await pve.guest(105))?.hastate, 'started');
-    await pve.accepted('PUT', '/cluster/ha/resources/vm:105', { state: 'stopped', comment: 'for now' });
-    await pve.seconds(60);
+    await pve.sendAccepted('PUT', '/cluster/ha/resources/vm:105', { state: 'stopped', comment: 'for now' });
+    await pve.advanceSeconds(60);
     assert.deepEqual(
       [(await pve.guest(105))?.status, (await pve.guest(105))?.hastate],
       ['stopped', 'stopped'],
     );
-    await pve.accepted('DELETE', '/cluster/ha/resources/vm:105');
-    await pve.seconds(30);
+    await pve.sendAccepted('DELETE', '/cluster/ha/resources/vm:105');
+    await pve.advanceSeconds(30);
     assert.equal((await pve.guest(105))?.hastate, undefined);
   });
 
   it('remove a purged guest from its rules and delete rules that become empty', async () => {
     pve = await WritingClient.start('prod');
-    await pve.accepted('POST', '/nodes/px-04/lxc/2010/status/stop');
-    await pve.accepted('POST', '/nodes/px-03/qemu/1051/status/stop');
-    await pve.seconds(60);
+    await pve.sendAccepted('POST', '/nodes/px-04/lxc/2010/status/stop');
+    await pve.sendAccepted('POST', '/nodes/px-03/qemu/1051/status/stop');
+    await pve.advanceSeconds(60);
     assert.equal(await pve.runTask('DELETE', '/nodes/px-04/lxc/2010', { purge: 1 }), 'OK');
     assert.equal(await pve.runTask('DELETE', '/nodes/px-03/qemu/1051', { purge: 1 }), 'OK');
     const rules = await pve.rows('/cluster/ha/rules');

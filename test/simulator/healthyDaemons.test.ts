@@ -20,7 +20,7 @@ describe('the HA daemons of a healthy cluster', () => {
 
     it(`are alive after the process has stalled at speed ${speed}`, async () => {
       probe = new WorldProbe(speed);
-      await probe.seconds(2);
+      await probe.advanceSeconds(2);
       probe.clock.sleep(60_000);
       assertAlive();
     });

@@ -17,12 +17,12 @@ describe('power operations on simulated nodes', () => {
       'Parameter verification failed.',
       { command: "value 'sleep' does not have a value in the enumeration 'reboot, shutdown'" },
     ]);
-    assert.equal(await pve.accepted('POST', '/nodes/px-04/status', { command: 'shutdown' }), null);
+    assert.equal(await pve.sendAccepted('POST', '/nodes/px-04/status', { command: 'shutdown' }), null);
     assert.equal(await stateOf('px-04'), 'online', 'its guests and HA daemons end first');
-    await pve.seconds(120);
+    await pve.advanceSeconds(120);
     assert.equal(await stateOf('px-04'), 'offline');
-    assert.match(String(await pve.accepted('POST', '/nodes/px-04/wakeonlan')), /^BC:24:12(:\d\d){3}$/);
-    await pve.seconds(60);
+    assert.match(String(await pve.sendAccepted('POST', '/nodes/px-04/wakeonlan')), /^BC:24:12(:\d\d){3}$/);
+    await pve.advanceSeconds(60);
     assert.equal(await stateOf('px-04'), 'online');
   });
 
@@ -41,29 +41,32 @@ describe('power operations on simulated nodes', () => {
   it('guest operations bypass HA while it is disarmed', async () => {
     const armed = async (): Promise<unknown> =>
       (await pve.rows('/cluster/ha/status/current')).find(({ id }) => id === 'fencing')?.['armed-state'];
-    await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'ignore' });
-    await pve.seconds(30);
+    await pve.sendAccepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'ignore' });
+    await pve.advanceSeconds(30);
     assert.equal(await armed(), 'disarmed');
-    assert.match(String(await pve.accepted('POST', '/nodes/px-01/qemu/1001/status/stop')), /:qmstop:/);
+    assert.match(String(await pve.sendAccepted('POST', '/nodes/px-01/qemu/1001/status/stop')), /:qmstop:/);
     assert.deepEqual(
       await pve.rejection('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-04' }),
       [500, "resource 'vm:1001' is not HA managed"],
     );
-    await pve.accepted('POST', '/cluster/ha/status/arm-ha');
-    await pve.seconds(30);
+    await pve.sendAccepted('POST', '/cluster/ha/status/arm-ha');
+    await pve.advanceSeconds(30);
     assert.equal(await armed(), 'armed');
   });
 
   it('a migrated resource takes its affinity partners along and respects anti-affinity', async () => {
-    assert.deepEqual(await pve.accepted('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-02' }), {
-      sid: 'vm:1001',
-      'requested-node': 'px-02',
-      'blocking-resources': [{ sid: 'vm:1002', cause: 'resource-affinity' }],
-    });
+    assert.deepEqual(
+      await pve.sendAccepted('POST', '/cluster/ha/resources/vm:1001/migrate', { node: 'px-02' }),
+      {
+        sid: 'vm:1001',
+        'requested-node': 'px-02',
+        'blocking-resources': [{ sid: 'vm:1002', cause: 'resource-affinity' }],
+      },
+    );
     const path = `/cluster/ha/resources/vm:1020/migrate`;
-    const answer = (await pve.accepted('POST', path, { node: 'px-05' })) as Record<string, unknown>;
+    const answer = (await pve.sendAccepted('POST', path, { node: 'px-05' })) as Record<string, unknown>;
     assert.deepEqual(answer['comigrated-resources'], ['ct:2010']);
-    await pve.seconds(120);
+    await pve.advanceSeconds(120);
     assert.deepEqual([(await pve.guest(1020))?.node, (await pve.guest(2010))?.node], ['px-05', 'px-05']);
   });
 });

@@ -12,7 +12,7 @@ describe('the calls of guest operations', () => {
       const declared: GuestOperationDeclaration = guestOperations[verb];
       const { path, method = 'POST', isDelete, parameters = [] } = declared.call;
       const routes = kinds
-        .filter((kind) => kind === 'qemu' || declared.containerRejection === undefined)
+        .filter((kind) => kind === 'qemu' || declared.containerUnsupportedReason === undefined)
         .map((kind) => {
           const filled = (typeof path === 'string' ? path : path[kind])
             .replace('{guest}', `/nodes/pve1/${kind}/105`)

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { advanceUntilSettled } from './support/advanceUntilSettled.ts';
 import { type CallOptions, type CallResult, call } from './support/call.ts';
 import { knownDifferences } from './support/knownDifferences.ts';
-import { passTime } from './support/passTime.ts';
 import { shapeDifferences, shapeOf } from './support/shape.ts';
 import { standaloneNode, testlab } from './support/testlab.ts';
 
@@ -91,7 +91,7 @@ describe('simulated responses compared with recordings', () => {
       ...(body === undefined ? {} : { body: new URLSearchParams(body).toString() }),
       ...options,
     });
-    return (await passTime(clock, asked)).result;
+    return (await advanceUntilSettled(clock, asked)).result;
   }
 
   /** Calls that were not made with a valid token and a form body. */

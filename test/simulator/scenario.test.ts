@@ -31,7 +31,7 @@ describe('scripted scenarios', () => {
   afterEach(() => probe.dispose());
 
   const play = async (id: ScenarioId, limitSeconds: number): Promise<string[]> => {
-    await probe.seconds(15);
+    await probe.advanceSeconds(15);
     runner.start(id);
     await probe.secondsUntil(limitSeconds, () => runner.state?.isFinished === true);
     return (runner.state?.messages ?? []).map(({ text }) => text);
@@ -97,14 +97,14 @@ describe('scripted scenarios', () => {
           false,
           sid,
         );
-    await probe.seconds(120);
+    await probe.advanceSeconds(120);
     isAtRest();
   });
 
   it('conflicting rules: the API reports errors for both, and no resource is moved', async () => {
-    await probe.seconds(15);
+    await probe.advanceSeconds(15);
     runner.start('rule-conflict');
-    await probe.seconds(30);
+    await probe.advanceSeconds(30);
     const rules = probe.rows('prod', 'px-01', '/cluster/ha/rules');
     assert.deepEqual(
       rules.filter((row) => row.errors !== undefined).map((row) => row.rule),
@@ -118,9 +118,9 @@ describe('scripted scenarios', () => {
   });
 
   it('group migration: groups are served until they have been migrated to rules', async () => {
-    await probe.seconds(15);
+    await probe.advanceSeconds(15);
     runner.start('group-migration');
-    await probe.seconds(1);
+    await probe.advanceSeconds(1);
     assert.equal(probe.rows('prod', 'px-01', '/cluster/ha/groups').length, 1);
     const listed = () =>
       probe.rows('prod', 'px-01', '/cluster/ha/rules').find((row) => row.rule === 'ha-group-scenario-group');
@@ -151,7 +151,7 @@ describe('scripted scenarios', () => {
 
   it('Ceph monitor failure: the status times out, but the monitors are still listed', async () => {
     runner.start('ceph-monitor-failure');
-    await probe.seconds(150);
+    await probe.advanceSeconds(150);
     assert.throws(() => probe.rows('prod', 'px-01', '/cluster/ceph/status'), /got timeout/);
     assert.equal(probe.rows('prod', 'px-01', '/nodes/px-01/ceph/mon').length, 5);
   });
@@ -159,10 +159,10 @@ describe('scripted scenarios', () => {
   it('undoes its changes when stopped early', async () => {
     for (const { id } of scenarios) {
       runner.start(id);
-      await probe.seconds(75);
+      await probe.advanceSeconds(75);
       runner.stop();
       assert.equal(runner.state?.isFinished, true);
-      await probe.seconds(600);
+      await probe.advanceSeconds(600);
       isAtRest();
       assert.deepEqual(
         [...cluster().store.rules.keys(), ...cluster().store.groups.keys()].filter((name) =>

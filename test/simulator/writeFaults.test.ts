@@ -17,7 +17,7 @@ describe('injected faults of simulated writes', () => {
       error: 'clone failed: copy failed',
       times: 1,
     });
-    const upid = String(await pve.accepted('POST', clone, { newid: 300, full: 1 }));
+    const upid = String(await pve.sendAccepted('POST', clone, { newid: 300, full: 1 }));
     assert.equal(await pve.taskResult(upid), 'clone failed: copy failed');
     assert.equal((await pve.taskLog(upid)).at(-1), 'TASK ERROR: clone failed: copy failed');
     assert.equal(await pve.guest(300), undefined);
@@ -39,10 +39,10 @@ describe('injected faults of simulated writes', () => {
 
   it('a slow task is delayed by the requested amount', async () => {
     await pve.admin('/tasks/fault', { kind: 'slow', factor: 100 });
-    const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu', { vmid: 301 }));
-    await pve.seconds(250);
+    const upid = String(await pve.sendAccepted('POST', '/nodes/pve1/qemu', { vmid: 301 }));
+    await pve.advanceSeconds(250);
     assert.equal((await pve.taskStatus(upid)).status, 'running');
-    await pve.seconds(60);
+    await pve.advanceSeconds(60);
     assert.equal((await pve.taskStatus(upid)).exitstatus, 'OK');
     await pve.admin('/tasks/faults/clear', {});
     assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/301'), 'OK');
@@ -50,7 +50,7 @@ describe('injected faults of simulated writes', () => {
 
   it('a task can end with warnings', async () => {
     await pve.admin('/tasks/fault', { kind: 'warn', error: 'disk is nearly full', times: 1 });
-    const upid = String(await pve.accepted('POST', '/nodes/pve1/qemu', { vmid: 305 }));
+    const upid = String(await pve.sendAccepted('POST', '/nodes/pve1/qemu', { vmid: 305 }));
     assert.equal(await pve.taskResult(upid), 'WARNINGS: 1');
     assert.deepEqual((await pve.taskLog(upid)).slice(-2), ['WARN: disk is nearly full', 'TASK WARNINGS: 1']);
     assert.equal((await pve.guest(305))?.lock, undefined);
@@ -59,7 +59,7 @@ describe('injected faults of simulated writes', () => {
   it('a call returns an error while its task continues, and the task is listed only after it ends', async () => {
     await pve.admin('/tasks/fault', { kind: 'unlisted', type: 'qmdestroy', times: 1 });
     const rejected = pve.rejection('DELETE', '/nodes/pve1/qemu/150');
-    while (pve.simulator.requests.get('lab')?.counts.total !== 1) await pve.seconds(0);
+    while (pve.simulator.requests.get('lab')?.counts.total !== 1) await pve.advanceSeconds(0);
     const listed = (source: string) =>
       pve.rows(`/nodes/pve1/tasks?vmid=150&typefilter=qmdestroy&source=${source}`);
     assert.deepEqual(await listed('all'), []);
@@ -67,7 +67,7 @@ describe('injected faults of simulated writes', () => {
     const upid = /^starting task (UPID:pve1:.*:qmdestroy:150:.*)$/.exec(String(row?.msg))?.[1] ?? '';
     assert.equal((await pve.taskStatus(upid)).status, 'running');
     assert.equal(await pve.taskResult(upid), 'OK');
-    await pve.seconds(10);
+    await pve.advanceSeconds(10);
     assert.deepEqual((await rejected).slice(0, 2), [
       500,
       "can't lock file '/var/log/pve/tasks/.active.lock' - got timeout",
@@ -157,9 +157,9 @@ describe('injected faults of simulated writes', () => {
   });
 
   it('a node failure ends its tasks', async () => {
-    const upid = String(await pve.accepted('POST', '/nodes/pve3/qemu', { vmid: 304 }));
+    const upid = String(await pve.sendAccepted('POST', '/nodes/pve3/qemu', { vmid: 304 }));
     await pve.admin('/nodes/pve3/power', { on: false });
-    await pve.seconds(3);
+    await pve.advanceSeconds(3);
     const listed = (await pve.rows('/cluster/tasks')).find((row) => row.upid === upid);
     assert.equal(listed?.status, 'unexpected status');
     assert.equal((await pve.guest(304))?.lock, 'create');

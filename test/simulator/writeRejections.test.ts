@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { passTime } from './support/passTime.ts';
+import { advanceUntilSettled } from './support/advanceUntilSettled.ts';
 import { WritingClient } from './support/writingClient.ts';
 
 describe('rejections of simulated writes', () => {
@@ -189,10 +189,10 @@ describe('rejections of simulated writes', () => {
       403,
       'Permission check failed (/sdn/zones/localnetwork/vmbr0, SDN.Use)',
     ]);
-    assert.equal(await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { name: 'x1' }), null);
-    assert.match(String(await pve.accepted('POST', create, { vmid: 400 })), /:root@pam!narrow:$/);
+    assert.equal(await pve.sendAccepted('PUT', '/nodes/pve1/qemu/150/config', { name: 'x1' }), null);
+    assert.match(String(await pve.sendAccepted('POST', create, { vmid: 400 })), /:root@pam!narrow:$/);
     pve.headers = null;
-    await pve.seconds(5);
+    await pve.advanceSeconds(5);
     assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/400'), 'OK');
   });
 
@@ -204,7 +204,7 @@ describe('rejections of simulated writes', () => {
       'Authentication failed!',
     ]);
     pve.headers = { cookie, CSRFPreventionToken };
-    assert.equal(await pve.accepted('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), null);
+    assert.equal(await pve.sendAccepted('PUT', '/nodes/pve1/qemu/150/config', { name: 'y1' }), null);
   });
 
   it('a locked guest cannot be changed', async () => {
@@ -226,16 +226,16 @@ describe('rejections of simulated writes', () => {
 
   it("a second task on a guest waits ten seconds for the guest's lock", async () => {
     await pve.admin('/tasks/fault', { kind: 'slow', type: 'qmconfig', factor: 30, times: 1 });
-    const first = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z1' }));
+    const first = String(await pve.sendAccepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z1' }));
     const timeout = "can't lock file '/var/lock/qemu-server/lock-150.conf' - got timeout";
     assert.deepEqual(await pve.rejection('PUT', '/nodes/pve1/qemu/150/config', { cores: 1 }), [500, timeout]);
-    const upid = String(await pve.accepted('DELETE', '/nodes/pve1/qemu/150'));
+    const upid = String(await pve.sendAccepted('DELETE', '/nodes/pve1/qemu/150'));
     assert.equal((await pve.taskStatus(upid)).status, 'running');
     assert.equal(await pve.taskResult(upid), timeout, 'what locks in its task fails there');
     assert.equal(await pve.taskResult(first), 'OK');
     assert.equal((await pve.refreshedGuest(150))?.name, 'z1');
-    await pve.accepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z2' });
-    const waiting = String(await pve.accepted('POST', '/nodes/pve1/qemu/150/status/start'));
+    await pve.sendAccepted('POST', '/nodes/pve1/qemu/150/config', { name: 'z2' });
+    const waiting = String(await pve.sendAccepted('POST', '/nodes/pve1/qemu/150/status/start'));
     assert.equal(await pve.taskResult(waiting), 'OK');
     assert.deepEqual((await pve.taskLog(waiting)).slice(0, 2), ['trying to acquire lock...', ' OK']);
     assert.equal(await pve.runTask('POST', '/nodes/pve1/qemu/150/status/stop'), 'OK');
@@ -254,7 +254,7 @@ describe('rejections of simulated writes', () => {
   it('without quorum, each write fails with its own error but stopping works', async () => {
     await pve.admin('/nodes/pve2/power', { on: false });
     await pve.admin('/nodes/pve3/power', { on: false });
-    await pve.seconds(10);
+    await pve.advanceSeconds(10);
     const notReady = 'cluster not ready - no quorum?';
     const denied = /^unable to open file '.*\/150\.conf\.tmp\.\d+' - Permission denied$/;
     for (const [method, path, fields, reason] of [
@@ -274,12 +274,15 @@ describe('rejections of simulated writes', () => {
     assert.match(await pve.runTask('POST', '/nodes/pve1/qemu/150/config', { cores: 1 }), denied);
     assert.match(await pve.runTask('DELETE', '/nodes/pve1/qemu/150'), denied);
     assert.equal(await pve.runTask('POST', '/nodes/pve1/lxc/251/status/stop'), 'OK');
-    const { result, durationMs } = await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'));
+    const { result, durationMs } = await advanceUntilSettled(
+      pve.clock,
+      pve.rejection('DELETE', '/nodes/pve2/qemu/110'),
+    );
     assert.deepEqual(result, [595, 'Connection timed out']);
     assert.ok(durationMs >= 30_000, 'the first call waits for a connection');
-    assert.deepEqual((await passTime(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'))).result, [
-      595,
-      'No route to host',
-    ]);
+    assert.deepEqual(
+      (await advanceUntilSettled(pve.clock, pve.rejection('DELETE', '/nodes/pve2/qemu/110'))).result,
+      [595, 'No route to host'],
+    );
   });
 });

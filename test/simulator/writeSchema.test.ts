@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { matchWrite } from '../../src/simulator/writes/writeRoutes.ts';
-import { itWith, referenceData } from '../support/proxboxApiData.ts';
+import { itWith, referenceData } from '../support/referenceData.ts';
 
 const folder = referenceData('pve-ha/');
 

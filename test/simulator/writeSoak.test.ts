@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { disksOf, unusedVolumes } from '../../src/simulator/world/guestDisks.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
-import { passTime } from './support/passTime.ts';
+import { advanceUntilSettled } from './support/advanceUntilSettled.ts';
 import { type Row, WritingClient } from './support/writingClient.ts';
 
 const lists = [
@@ -54,7 +54,7 @@ describe('any mix of simulated writes', () => {
       let done = 0;
       // Calls to an offline node are slow to fail.
       const send = async (...call: Parameters<WritingClient['send']>) =>
-        (await passTime(pve.clock, pve.send(...call), 1_000)).result;
+        (await advanceUntilSettled(pve.clock, pve.send(...call), 1_000)).result;
 
       const write = async (guest: Row | undefined): Promise<void> => {
         const node = random.pick(nodes);
@@ -99,7 +99,7 @@ describe('any mix of simulated writes', () => {
         if (round % 25 === 0) await pve.admin('/tasks/fault', { kind: 'fail', times: 1 });
         const guests = await pve.rows('/cluster/resources?type=vm');
         await write(random.pick(guests));
-        await pve.seconds(random.between(0, 8));
+        await pve.advanceSeconds(random.between(0, 8));
         checkInvariants(world);
         for (const path of lists) {
           const result = await send('GET', path);

@@ -18,14 +18,14 @@ describeOnEngines('an alarm acknowledgement', (stores) => {
     for (const { opened } of servers) await opened.dispose();
   });
 
-  const ask: WriteServer['ask'] = (...call) => {
+  const ask: WriteServer['request'] = (...call) => {
     const [first] = servers;
     assert.ok(first);
-    return first.ask(...call);
+    return first.request(...call);
   };
   /** Returns what the clients of both aggregators see once those have read the store. */
   const seen = async () => {
-    for (const server of servers) await server.ask(viewerKey, 'GET', route);
+    for (const server of servers) await server.request(viewerKey, 'GET', route);
     return servers.map(({ opened }) =>
       opened.collector.snapshot().clusters[0]?.acknowledgements.map(({ by, guests }) => [by, guests]),
     );

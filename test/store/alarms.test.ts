@@ -81,13 +81,13 @@ describeOnEngines('stored alarms', (stores) => {
     await stop(first);
 
     changeResource(proxmox, 'qemu/101', { status: 'unknown' });
-    proxmox.dead = failure('connectionRefused');
+    proxmox.forcedError = failure('connectionRefused');
     await pass(300);
     const second = await start();
     await pass(90);
     assert.deepEqual(await ends('nodeLost'), [false]);
 
-    proxmox.dead = null;
+    proxmox.forcedError = null;
     await pass(15);
     assert.equal(second.find('nodeLost')?.sinceMs, before?.sinceMs);
     assert.deepEqual(second.find('nodeLost')?.guests, before?.guests);
@@ -191,7 +191,7 @@ describeOnEngines('stored alarms', (stores) => {
 
   it('stay open while one aggregator reports them, and end after it has gone', async () => {
     const isolated = new FakeProxmox();
-    isolated.dead = failure('connectionRefused');
+    isolated.forcedError = failure('connectionRefused');
     const first = await start(isolated);
     await start();
     await pass(120);

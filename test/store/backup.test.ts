@@ -60,7 +60,7 @@ describeOnEngines('the backup command', (stores) => {
   it('copies a store that is in use, and the manual restores the state of that moment', async () => {
     const server = await startWriteServer(store, stores.clock);
     const createKey = (actor: string) =>
-      server.ask(miraKey, 'POST', '/auth/keys', { actor, permissions: ['view'] });
+      server.request(miraKey, 'POST', '/auth/keys', { actor, permissions: ['view'] });
     const key = String((await createKey('anna')).body.raw_key);
     const { code, stdout, stderr } = await backUp(backups);
     await createKey('late');
@@ -71,7 +71,7 @@ describeOnEngines('the backup command', (stores) => {
 
     const restored = await startWriteServer(await restore(stdout.trim()), stores.clock);
     try {
-      const { keys } = (await restored.ask(miraKey, 'GET', '/auth/keys')).body as {
+      const { keys } = (await restored.request(miraKey, 'GET', '/auth/keys')).body as {
         keys: { actor: string }[];
       };
       assert.deepEqual(
@@ -79,10 +79,10 @@ describeOnEngines('the backup command', (stores) => {
         ['anna'],
       );
       assert.equal(
-        (await restored.ask(miraKey, 'POST', '/auth/keys', { actor: 'b', permissions: ['view'] })).status,
+        (await restored.request(miraKey, 'POST', '/auth/keys', { actor: 'b', permissions: ['view'] })).status,
         201,
       );
-      assert.equal((await restored.ask(key, 'GET', '/audit/verify')).body.intact, true);
+      assert.equal((await restored.request(key, 'GET', '/audit/verify')).body.intact, true);
     } finally {
       await restored.opened.dispose();
     }

@@ -31,14 +31,14 @@ describeOnEngines('text with control characters', (stores) => {
   ];
   for (const [method, url, body, place] of refused)
     it(`is rejected with its location: ${method} ${url} ${JSON.stringify(body ?? {}).replace(bidi, '(bidi)')}`, async () => {
-      const reply = await server.ask(miraKey, method, url, body);
+      const reply = await server.request(miraKey, method, url, body);
       assert.equal(reply.status, 422, reply.text);
       assert.ok(reply.text.includes(place), reply.text);
-      assert.equal(((await server.ask(miraKey, 'GET', '/audit')).body.entries as unknown[]).length, 0);
+      assert.equal(((await server.request(miraKey, 'GET', '/audit')).body.entries as unknown[]).length, 0);
     });
 
   it('is not the only invalid input: canceling a run rejects unknown fields', async () => {
-    const cancel = (body?: object) => server.ask(miraKey, 'POST', '/intent/runs/r-1/cancel', body);
+    const cancel = (body?: object) => server.request(miraKey, 'POST', '/intent/runs/r-1/cancel', body);
     const unknown = await cancel({ force: true });
     assert.equal(unknown.status, 422, unknown.text);
     assert.match(unknown.text, /force/);
@@ -47,7 +47,7 @@ describeOnEngines('text with control characters', (stores) => {
 
   it('is checked without overflowing the stack in a deeply nested body', async () => {
     const payload = `{"cluster":"lab","diffs":${'['.repeat(200_000)}${']'.repeat(200_000)}}`;
-    const reply = await server.ask(miraKey, 'POST', '/intent/plan', undefined, { payload });
+    const reply = await server.request(miraKey, 'POST', '/intent/plan', undefined, { payload });
     assert.equal(reply.status, 422);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { permissions } from '../../src/contract/intent/permissions.ts';
+import { emptyResumeColumns } from './support/emptyResumeColumns.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { notContinued } from './support/notContinued.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
 const annKey = 'ann-key-of-at-least-thirty-two-characters';
@@ -29,7 +29,7 @@ describeOnEngines('canceling a run', (stores) => {
         overall: null,
         cancel_requested: 0,
         is_paused: 0,
-        ...notContinued,
+        ...emptyResumeColumns,
         created_at_ms: clock.now(),
         ended_at_ms: null,
         lease_owner: 'another process',
@@ -43,7 +43,7 @@ describeOnEngines('canceling a run', (stores) => {
   afterEach(() => server.opened.dispose());
 
   it('is allowed for its actor and for administrators, and is journaled', async () => {
-    const cancel = (key: string) => server.ask(key, 'POST', '/intent/runs/r-1/cancel');
+    const cancel = (key: string) => server.request(key, 'POST', '/intent/runs/r-1/cancel');
     for (const key of [viewerKey, annKey]) {
       const refused = await cancel(key);
       assert.deepEqual([refused.status, refused.body.reason], [403, 'permission_missing']);
@@ -52,7 +52,7 @@ describeOnEngines('canceling a run', (stores) => {
     assert.equal((await runs.find('r-1'))?.run.cancel_requested, 0);
     for (const key of [miraKey, tomKey]) assert.equal((await cancel(key)).status, 200);
     assert.equal((await runs.find('r-1'))?.run.cancel_requested, 1);
-    const { entries } = (await server.ask(viewerKey, 'GET', '/audit?action=intent_run_cancel')).body as {
+    const { entries } = (await server.request(viewerKey, 'GET', '/audit?action=intent_run_cancel')).body as {
       entries: { actor: string; result: string }[];
     };
     assert.deepEqual(

@@ -27,7 +27,7 @@ describeOnEngines('GET /health and /ready', (stores) => {
   const ready = [200, { status: 'ready', init_ok: true, store: 'ok' }];
   const unwritable = [200, { status: 'degraded', init_ok: false, store: 'unwritable' }];
   const get = async (route: string) => {
-    const { status, body } = await server.ask(null, 'GET', route);
+    const { status, body } = await server.request(null, 'GET', route);
     return [status, body];
   };
   const health = () => get('/health');
@@ -64,7 +64,7 @@ describeOnEngines('GET /health and /ready', (stores) => {
       await sql`pragma max_page_count = 1`.execute(store.db);
       let status = 201;
       for (let count = 0; status === 201 && count < 200; count += 1)
-        ({ status } = await server.ask(miraKey, 'POST', '/auth/keys', {
+        ({ status } = await server.request(miraKey, 'POST', '/auth/keys', {
           actor: 'tom',
           permissions: ['view'],
         }));

@@ -33,7 +33,7 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('comes from the API key, not from request headers', async () => {
-    const { ask } = await start(await stores.next());
+    const { request: ask } = await start(await stores.next());
     const { body } = await ask(tomKey, 'GET', '/me', undefined, {
       headers: { 'x-proxbox-actor': 'mira' },
     });
@@ -47,7 +47,7 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('of an approver cannot be overridden by headers, body or query', async () => {
-    const { ask, opened } = await start(await stores.next());
+    const { request: ask, opened } = await start(await stores.next());
     await ask(miraKey, 'PATCH', '/intent/settings', {
       netbox_to_proxmox_enabled: true,
       netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
@@ -71,7 +71,7 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('lets only an administrator list, create, rotate and revoke keys', async () => {
-    const { ask } = await start(await stores.next());
+    const { request: ask } = await start(await stores.next());
     const id = '0123456789ab';
     for (const [method, url] of [
       ['GET', '/auth/keys'],
@@ -88,34 +88,38 @@ describeOnEngines('identity', (stores) => {
   it('is valid from creation until revocation, across all processes', async () => {
     const location = await stores.next();
     const [one, two] = [await start(location), await start(location)];
-    const created = await one.ask(miraKey, 'POST', '/auth/keys', {
+    const created = await one.request(miraKey, 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'intent_create_vm'],
       label: 'laptop',
     });
     assert.equal(created.status, 201);
     const { raw_key: key, id } = created.body as { raw_key: string; id: string };
-    for (const { ask } of [one, two]) assert.equal((await ask(key, 'GET', '/me')).body.actor, 'anna');
-    const listed = await one.ask(miraKey, 'GET', '/auth/keys');
+    for (const { request: ask } of [one, two])
+      assert.equal((await ask(key, 'GET', '/me')).body.actor, 'anna');
+    const listed = await one.request(miraKey, 'GET', '/auth/keys');
     assert.equal(listed.text.includes(key), false);
     assert.equal((listed.body.keys as { id: string }[])[0]?.id, id);
 
-    const rotated = (await one.ask(miraKey, 'POST', `/auth/keys/${id}/rotate`)).body.raw_key as string;
-    assert.equal((await one.ask(key, 'GET', '/me')).status, 401);
-    assert.equal((await two.ask(rotated, 'GET', '/me')).body.actor, 'anna');
+    const rotated = (await one.request(miraKey, 'POST', `/auth/keys/${id}/rotate`)).body.raw_key as string;
+    assert.equal((await one.request(key, 'GET', '/me')).status, 401);
+    assert.equal((await two.request(rotated, 'GET', '/me')).body.actor, 'anna');
 
-    assert.equal((await one.ask(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 204);
-    assert.equal((await one.ask(rotated, 'GET', '/me')).status, 401);
+    assert.equal((await one.request(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 204);
+    assert.equal((await one.request(rotated, 'GET', '/me')).status, 401);
     // The other process has not reloaded its keys yet, but it still rejects writes.
-    assert.equal((await two.ask(rotated, 'POST', '/intent/plan', { cluster: 'lab', diffs: [] })).status, 401);
-    while ((await two.ask(rotated, 'GET', '/me')).status !== 401) await stores.clock.advance(2_000);
-    assert.equal((await one.ask(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 409);
-    assert.equal((await one.ask(miraKey, 'DELETE', '/auth/keys/ffffffffffff')).status, 404);
-    assert.equal((await one.ask(miraKey, 'DELETE', '/auth/keys/..%2f')).status, 422);
+    assert.equal(
+      (await two.request(rotated, 'POST', '/intent/plan', { cluster: 'lab', diffs: [] })).status,
+      401,
+    );
+    while ((await two.request(rotated, 'GET', '/me')).status !== 401) await stores.clock.advance(2_000);
+    assert.equal((await one.request(miraKey, 'DELETE', `/auth/keys/${id}`)).status, 409);
+    assert.equal((await one.request(miraKey, 'DELETE', '/auth/keys/ffffffffffff')).status, 404);
+    assert.equal((await one.request(miraKey, 'DELETE', '/auth/keys/..%2f')).status, 422);
   });
 
   it('records who issued or last rotated a key', async () => {
-    const { ask, opened } = await start(await stores.next());
+    const { request: ask, opened } = await start(await stores.next());
     const created = await ask(miraKey, 'POST', '/auth/keys', { actor: 'anna', permissions: ['view'] });
     const { raw_key: first, id } = created.body as { raw_key: string; id: string };
     const ring = opened.writeServices?.keyRing;
@@ -136,14 +140,14 @@ describeOnEngines('identity', (stores) => {
       await stores.clock.advance(1_000);
       await keys.rotate(zed.id, as(by));
     }
-    stores.clock.set(-3_600_000);
+    stores.clock.shiftWallClock(-3_600_000);
     const bob = await make('bob', 'zed');
-    stores.clock.set(3_600_000);
+    stores.clock.shiftWallClock(3_600_000);
     assert.deepEqual(traceIssuers(bob, await keys.list()), ['zed', 'max']);
   });
 
   it('expires with its key', async () => {
-    const { ask } = await start(await stores.next());
+    const { request: ask } = await start(await stores.next());
     const created = await ask(miraKey, 'POST', '/auth/keys', {
       actor: 'guest',
       permissions: ['view'],
@@ -156,7 +160,7 @@ describeOnEngines('identity', (stores) => {
   });
 
   it('rejects keys with an invalid actor, invalid permissions or unknown fields', async () => {
-    const { ask } = await start(await stores.next());
+    const { request: ask } = await start(await stores.next());
     for (const body of [
       { actor: '', permissions: ['view'] },
       { actor: 'a\nb', permissions: ['view'] },
@@ -176,13 +180,13 @@ describeOnEngines('identity', (stores) => {
     const location = await stores.next();
     const both = [await start(location, { apiKeys: [] }), await start(location, { apiKeys: [] })];
     const [one] = both;
-    assert.deepEqual((await one!.ask(null, 'GET', '/auth/bootstrap-status')).body, {
+    assert.deepEqual((await one!.request(null, 'GET', '/auth/bootstrap-status')).body, {
       needs_bootstrap: true,
       has_db_keys: false,
     });
     const attempts = await Promise.all(
       Array.from({ length: 6 }, (_, index) =>
-        both[index % 2]!.ask(null, 'POST', '/auth/register-key', {
+        both[index % 2]!.request(null, 'POST', '/auth/register-key', {
           bootstrap_secret: secretOf(both[index % 2]!),
           api_key: `a-key-that-somebody-chose-number-${index}`,
           label: `client ${index}`,
@@ -192,17 +196,17 @@ describeOnEngines('identity', (stores) => {
     const won = attempts.findIndex(({ status }) => status === 201);
     assert.deepEqual(attempts.map(({ status }) => status).sort(), [201, 409, 409, 409, 409, 409]);
     const key = `a-key-that-somebody-chose-number-${won}`;
-    const me = await one!.ask(key, 'GET', '/me');
+    const me = await one!.request(key, 'GET', '/me');
     assert.deepEqual(me.body.permissions, ['view', 'admin']);
-    const { id } = ((await one!.ask(key, 'GET', '/auth/keys')).body.keys as { id: string }[])[0]!;
-    const last = await one!.ask(key, 'DELETE', `/auth/keys/${id}`);
+    const { id } = ((await one!.request(key, 'GET', '/auth/keys')).body.keys as { id: string }[])[0]!;
+    const last = await one!.request(key, 'DELETE', `/auth/keys/${id}`);
     assert.equal(last.status, 409);
     assert.equal((last.body.detail as { code: string }).code, 'last_active_api_key_required');
-    assert.equal((await one!.ask(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, false);
+    assert.equal((await one!.request(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, false);
   });
 
   it('is not bootstrapped once any key is configured', async () => {
-    const { ask, opened } = await start(await stores.next());
+    const { request: ask, opened } = await start(await stores.next());
     assert.equal(opened.writeServices?.bootstrapSecret, null);
     for (const secret of [{}, { bootstrap_secret: '' }, { bootstrap_secret: 'guessed' }]) {
       const reply = await ask(null, 'POST', '/auth/register-key', {
@@ -240,19 +244,19 @@ describeOnEngines('identity', (stores) => {
     assert.equal(statSync(path.dirname(file)).mode & 0o077, 0);
     const api_key = 'a-key-that-any-program-here-may-choose';
     for (const secret of [{}, { bootstrap_secret: '' }, { bootstrap_secret: 'guessed' }]) {
-      const reply = await server.ask(null, 'POST', '/auth/register-key', { api_key, ...secret });
+      const reply = await server.request(null, 'POST', '/auth/register-key', { api_key, ...secret });
       assert.equal(reply.status, 403);
       assert.match(String(reply.body.detail), messagePattern(apiKeyMessages.bootstrapSecretRequired));
     }
-    assert.equal((await server.ask(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, true);
+    assert.equal((await server.request(null, 'GET', '/auth/bootstrap-status')).body.needs_bootstrap, true);
     const body = { api_key, bootstrap_secret: secretOf(server) };
-    assert.equal((await server.ask(null, 'POST', '/auth/register-key', body)).status, 201);
+    assert.equal((await server.request(null, 'POST', '/auth/register-key', body)).status, 201);
     assert.equal(existsSync(file), false);
-    assert.equal((await server.ask(null, 'POST', '/auth/register-key', body)).status, 409);
+    assert.equal((await server.request(null, 'POST', '/auth/register-key', body)).status, 409);
   });
 
   it('is not bootstrapped from the network', async () => {
-    const { ask } = await start(await stores.next(), { apiKeys: [], isOpenToAll: true });
+    const { request: ask } = await start(await stores.next(), { apiKeys: [], allowsAnyHost: true });
     const reply = await ask(null, 'POST', '/auth/register-key', {
       api_key: 'a-key-that-somebody-chose-far-away',
     });

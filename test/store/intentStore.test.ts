@@ -4,8 +4,8 @@ import type { ApprovalRequestRecord } from '../../src/aggregator/store/approvalR
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
+import { emptyResumeColumns } from './support/emptyResumeColumns.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { notContinued } from './support/notContinued.ts';
 import { undoMigrations } from './support/undoMigrations.ts';
 
 const day = 24 * 3600_000;
@@ -21,7 +21,7 @@ function run(fields: Partial<RunRecord> = {}): RunRecord {
     overall: null,
     cancel_requested: 0,
     is_paused: 0,
-    ...notContinued,
+    ...emptyResumeColumns,
     created_at_ms: 1_000,
     ended_at_ms: null,
     lease_owner: 'one',

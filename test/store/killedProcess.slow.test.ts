@@ -139,7 +139,7 @@ describe('an aggregator that is killed', () => {
       // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
       await service.opened[0]!.writeServices!.intent.cleanup.waitUntilSettled();
       const isDestroyed = service.guest(105) === undefined;
-      assert.equal(service.destroys(), isDestroyed ? 1 : 0);
+      assert.equal(service.deleteRequestCount(), isDestroyed ? 1 : 0);
       assert.equal(ended.state === 'succeeded', isDestroyed, `${ended.state}: ${ended.error}`);
       const { body } = await service.request('tom', 'GET', '/audit/verify');
       assert.equal(body.intact, true);

@@ -18,7 +18,7 @@ describe('the OpenAPI document of an aggregator with a store', () => {
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-openapi-'));
     server = await startWriteServer({ kind: 'sqlite', file: path.join(folder, 'store.db') }, new FakeClock());
-    paths = (await server.ask(viewerKey, 'GET', '/openapi.json')).body.paths as typeof paths;
+    paths = (await server.request(viewerKey, 'GET', '/openapi.json')).body.paths as typeof paths;
   });
   after(async () => {
     await server.opened.dispose();
@@ -33,9 +33,12 @@ describe('the OpenAPI document of an aggregator with a store', () => {
       .filter((status) => status < 300);
 
   it('lists the status codes that the routes return', async () => {
-    const created = await server.ask(miraKey, 'POST', '/auth/keys', { actor: 'tom', permissions: ['view'] });
+    const created = await server.request(miraKey, 'POST', '/auth/keys', {
+      actor: 'tom',
+      permissions: ['view'],
+    });
     assert.deepEqual(successes('post', '/auth/keys'), [created.status]);
-    const revoked = await server.ask(miraKey, 'DELETE', `/auth/keys/${created.body.id}`);
+    const revoked = await server.request(miraKey, 'DELETE', `/auth/keys/${created.body.id}`);
     assert.deepEqual(successes('delete', '/auth/keys/{id}'), [revoked.status]);
     for (const route of ['/operate', '/intent/apply']) assert.deepEqual(successes('post', route), [200, 202]);
   });

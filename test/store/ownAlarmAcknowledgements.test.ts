@@ -23,18 +23,18 @@ describeOnEngines('the acknowledgement of an alarm about the aggregator', (store
   async function start(): Promise<WriteServer> {
     const apiKeys = [...(namedKeys ?? []), { key: limitedKey, clusters: ['lab'] }];
     const server = await startWriteServer(store, stores.clock, { apiKeys });
-    server.opened.alarms.setOwnAlarms('test', [failing]);
+    server.opened.alarms.setServerAlarms('test', [failing]);
     servers.push(server);
     return server;
   }
   /** Returns the acknowledgement that a server reports once it has read the store. */
-  async function seenBy({ ask, opened }: WriteServer) {
+  async function seenBy({ request: ask, opened }: WriteServer) {
     await ask(viewerKey, 'GET', route);
     return opened.alarms.all().find(({ id }) => id === alarm)?.acknowledgement;
   }
   /** Returns the server's time, which is the database's with PostgreSQL. */
   async function serverTimeMs(): Promise<number> {
-    return Number((await first.ask(viewerKey, 'GET', '/fleet')).body.serverTimeMs);
+    return Number((await first.request(viewerKey, 'GET', '/fleet')).body.serverTimeMs);
   }
 
   beforeEach(async () => {
@@ -49,34 +49,36 @@ describeOnEngines('the acknowledgement of an alarm about the aggregator', (store
   it('is shared by all aggregators until it is removed, and is journaled', async () => {
     const second = await start();
     const note = { comment: 'Chat is being moved', expiresAtMs: (await serverTimeMs()) + 3_600_000 };
-    assert.equal((await first.ask(viewerKey, 'POST', route, { alarm, ...note })).status, 200);
+    assert.equal((await first.request(viewerKey, 'POST', route, { alarm, ...note })).status, 200);
     assert.partialDeepStrictEqual(await seenBy(second), { by: 'vera', ...note });
-    assert.deepEqual((await second.ask(miraKey, 'POST', `${route}/end`, { alarm })).body, { ended: true });
+    assert.deepEqual((await second.request(miraKey, 'POST', `${route}/end`, { alarm })).body, {
+      ended: true,
+    });
     assert.equal(await seenBy(first), null);
-    const { text } = await first.ask(miraKey, 'GET', '/audit');
+    const { text } = await first.request(miraKey, 'GET', '/audit');
     for (const action of ['alarm_acknowledge', 'alarm_acknowledgement_end'])
       assert.ok(text.includes(`"${action}"`), action);
   });
 
   it('does not cover the next failure', async () => {
-    await first.ask(viewerKey, 'POST', route, { alarm });
-    first.opened.alarms.setOwnAlarms('test', []);
-    first.opened.alarms.setOwnAlarms('test', [failing]);
+    await first.request(viewerKey, 'POST', route, { alarm });
+    first.opened.alarms.setServerAlarms('test', []);
+    first.opened.alarms.setServerAlarms('test', [failing]);
     assert.equal(await seenBy(first), null);
   });
 
   it('survives a restart', async () => {
     // Closing the channels clears the alarms of this component.
-    first.opened.alarms.setOwnAlarms('test', []);
-    first.opened.alarms.setOwnAlarms('notifications', [failing]);
-    await first.ask(viewerKey, 'POST', route, { alarm });
+    first.opened.alarms.setServerAlarms('test', []);
+    first.opened.alarms.setServerAlarms('notifications', [failing]);
+    await first.request(viewerKey, 'POST', route, { alarm });
     await servers.pop()?.opened.dispose();
     assert.equal((await seenBy(await start()))?.by, 'vera');
   });
 
   it('requires a current alarm and a key for all clusters', async () => {
     const rejection = async (key: string, url: string, id: string) => {
-      const { status, body } = await first.ask(key, 'POST', url, { alarm: id, guests: [] });
+      const { status, body } = await first.request(key, 'POST', url, { alarm: id, guests: [] });
       return [status, body.reason];
     };
     assert.deepEqual(await rejection(viewerKey, route, channelAlarmId('mail')), [404, 'unknown_alarm']);

@@ -24,7 +24,7 @@ describe('several aggregators with one PostgreSQL database', () => {
   });
   beforeEach(async () => {
     store = { kind: 'postgres', url: await createPostgresDatabase() };
-    service = await startIntentService({ store, processes: 2, aheadMs });
+    service = await startIntentService({ store, processes: 2, clockOffsetsMs: aheadMs });
     await enableWrites(service);
   });
   afterEach(() => service.stop());
@@ -58,7 +58,7 @@ describe('several aggregators with one PostgreSQL database', () => {
     assert.ok(answers.every(({ status }) => status === 200 || status === 409));
     const ended = await eventually(() => read(id), isOver);
     assert.equal(ended.state, 'succeeded', String(ended.error));
-    assert.equal(service.destroys(), 1);
+    assert.equal(service.deleteRequestCount(), 1);
     assert.equal((await service.request('mira', 'GET', '/audit/verify', undefined, 1)).body.intact, true);
   });
 

@@ -29,12 +29,13 @@ describeOnEngines('silences and marks', (stores) => {
   it('are shared between aggregators and journaled, until they are removed', async () => {
     const expiresAtMs = inAnHour();
     const comment = 'Rack move 木\n$(zap)';
-    const limited = (await first.ask(miraKey, 'POST', silences, { node: 'pve3', comment, expiresAtMs })).body;
-    const open = (await first.ask(miraKey, 'POST', silences, { vmid: 101, kind: 'guestStopped' })).body;
-    const mark = (await first.ask(miraKey, 'POST', marks, { type: 'node', name: 'pve3' })).body;
+    const limited = (await first.request(miraKey, 'POST', silences, { node: 'pve3', comment, expiresAtMs }))
+      .body;
+    const open = (await first.request(miraKey, 'POST', silences, { vmid: 101, kind: 'guestStopped' })).body;
+    const mark = (await first.request(miraKey, 'POST', marks, { type: 'node', name: 'pve3' })).body;
     assert.partialDeepStrictEqual(limited, { by: 'mira', comment, expiresAtMs });
     const listed = async (route: string) =>
-      new Set(Object.values((await second.ask(viewerKey, 'GET', route)).body).flat());
+      new Set(Object.values((await second.request(viewerKey, 'GET', route)).body).flat());
     const configured = {
       type: 'storage',
       name: 'pbs',
@@ -47,7 +48,7 @@ describeOnEngines('silences and marks', (stores) => {
     assert.deepEqual(await listed(marks), new Set([configured, mark]));
 
     const end = async (route: string, body: object) =>
-      (await second.ask(tomKey, 'POST', `${route}/end`, body)).body.ended;
+      (await second.request(tomKey, 'POST', `${route}/end`, body)).body.ended;
     assert.deepEqual(
       [await end(silences, { id: open.id }), await end(silences, { id: open.id })],
       [true, false],
@@ -56,7 +57,10 @@ describeOnEngines('silences and marks', (stores) => {
     assert.deepEqual(await listed(marks), new Set([configured]));
     assert.deepEqual(await listed(silences), new Set([limited]));
 
-    const entries = (await first.ask(viewerKey, 'GET', '/audit')).body.entries as Record<string, unknown>[];
+    const entries = (await first.request(viewerKey, 'GET', '/audit')).body.entries as Record<
+      string,
+      unknown
+    >[];
     assert.deepEqual(entries.map(({ action, actor, target }) => [action, actor, target]).reverse(), [
       ['alarm_silence', 'mira', 'node:pve3'],
       ['alarm_silence', 'mira', 'vmid:101 kind:guestStopped'],
@@ -82,7 +86,7 @@ describeOnEngines('silences and marks', (stores) => {
       [miraKey, `${marks}/end`, { type: 'storage', name: 'pbs' }, 409],
     ];
     for (const [key, route, body, status] of requests)
-      assert.equal((await first.ask(key, 'POST', route, body)).status, status, JSON.stringify(body));
-    assert.deepEqual((await first.ask(viewerKey, 'GET', silences)).body, { silences: [] });
+      assert.equal((await first.request(key, 'POST', route, body)).status, status, JSON.stringify(body));
+    assert.deepEqual((await first.request(viewerKey, 'GET', silences)).body, { silences: [] });
   });
 });

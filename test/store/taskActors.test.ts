@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { queuedItem } from '../../src/aggregator/changes/runs/queuedItem.ts';
 import { progressEvent } from '../../src/aggregator/changes/runs/runView.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
+import { emptyResumeColumns } from './support/emptyResumeColumns.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { notContinued } from './support/notContinued.ts';
 
 const upidOf = (type: string): string => `UPID:pve1:00000001:00000002:00000003:${type}:105:ops@pve!box:`;
 
@@ -18,7 +18,7 @@ describeOnEngines('task actors', (stores) => {
     await runs.create(
       {
         ...{ run_uuid: 'r-1', request_hash: 'x', cluster: 'prod', actor: 'anna', plan_hash: null },
-        ...{ state: 'done', overall: 'succeeded', cancel_requested: 0, is_paused: 0, ...notContinued },
+        ...{ state: 'done', overall: 'succeeded', cancel_requested: 0, is_paused: 0, ...emptyResumeColumns },
         ...{ created_at_ms: nowMs, ended_at_ms: nowMs, lease_owner: 'one', lease_expires_at_ms: null },
         audit_entry_id: null,
       },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ClusterTask, StateChange } from '../../src/aggregator/history/historyStore.ts';
 import { buildNode, buildOfflineNode } from '../support/fleetBuilders.ts';
-import { brief, fleetWith, RecordedFleet } from '../unit/aggregator/history/harness.ts';
+import { fleetWith, formatEvent, RecordedFleet } from '../unit/aggregator/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const baseMs = Date.UTC(2026, 0, 1);
@@ -48,18 +48,18 @@ describeOnEngines('timeline', (stores) => {
     const location = await stores.next();
     const first = await stores.open(location);
     const fleet = new RecordedFleet(first.history, stores.clock);
-    await fleet.see(withPve3(true));
-    await fleet.see(withPve3(false));
+    await fleet.simulatePoll(withPve3(true));
+    await fleet.simulatePoll(withPve3(false));
     await fleet.recorder.dispose();
-    const reported = await fleet.reported();
+    const reported = await fleet.eventSummaries();
     assert.deepEqual(reported, ['node node:pve3 online@pve3>offline@pve3']);
 
     const second = await stores.open(location);
     const again = new RecordedFleet(second.history, stores.clock);
-    await again.see(withPve3(false));
-    assert.deepEqual(await again.reported(), reported);
-    await again.see(withPve3(true));
-    assert.deepEqual((await again.reported()).slice(1), ['node node:pve3 offline@pve3>online@pve3']);
+    await again.simulatePoll(withPve3(false));
+    assert.deepEqual(await again.eventSummaries(), reported);
+    await again.simulatePoll(withPve3(true));
+    assert.deepEqual((await again.eventSummaries()).slice(1), ['node node:pve3 offline@pve3>online@pve3']);
     assert.deepEqual(await second.history.listRecordedSince(), [
       { cluster: 'prod', sinceMs: baseMs + 5_000 },
     ]);
@@ -105,7 +105,7 @@ describeOnEngines('timeline', (stores) => {
     ]);
     const [subject] = await history.apply('prod', [change('quorum', 'notQuorate', baseMs + 15)]);
     assert.deepEqual([subject?.state, subject?.atMs], ['quorate', baseMs + 20]);
-    assert.deepEqual((await history.page({}, null, 10)).events.map(brief), [
+    assert.deepEqual((await history.page({}, null, 10)).events.map(formatEvent), [
       'node quorum notQuorate>quorate',
       'node quorum quorate>notQuorate',
     ]);

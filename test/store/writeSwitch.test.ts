@@ -13,7 +13,7 @@ describeOnEngines('write access', (stores) => {
   afterEach(() => server.opened.dispose());
 
   it('is disabled until it is enabled globally and per cluster', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     const { body } = await ask(viewerKey, 'GET', '/intent/settings');
     assert.equal(body.netbox_to_proxmox_enabled, false);
     assert.deepEqual(
@@ -34,7 +34,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('ends as soon as it is disabled for a cluster', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     const reasonWhen = async (isOn: boolean): Promise<unknown> => {
       await ask(miraKey, 'PATCH', '/intent/settings', {
         netbox_to_proxmox_enabled: true,
@@ -49,7 +49,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('requires the exact confirmation phrase', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     for (const typed of [undefined, '', 'yes', ` ${enableWritesPhrase}`, enableWritesPhrase.toUpperCase()]) {
       const reply = await ask(miraKey, 'PATCH', '/intent/settings', {
         netbox_to_proxmox_enabled: true,
@@ -82,7 +82,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('rejects unknown settings and clusters by name', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     const unknown = await ask(miraKey, 'PATCH', '/intent/settings', { allow_everything: true });
     assert.equal(unknown.status, 422);
     assert.match(unknown.text, /allow_everything/);
@@ -101,7 +101,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('offers neither a raw proxy nor a direct way to delete in Proxmox', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     for (const url of [
       '/proxmox/nodes/pve1/qemu/105',
       '/proxmox/qemu/105',
@@ -116,7 +116,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('changes nothing if the journal cannot be written', async () => {
-    const { ask, opened } = server;
+    const { request: ask, opened } = server;
     const { db, dialect } = opened.writeServices!.store;
     await db.schema.alterTable('audit').renameTo('audit_gone').execute();
     const reply = await ask(miraKey, 'PATCH', '/intent/settings', { intent_deletion_request_ttl_days: 3 });
@@ -126,7 +126,7 @@ describeOnEngines('write access', (stores) => {
   });
 
   it('exports the journal as JSON and CSV', async () => {
-    const { ask } = server;
+    const { request: ask } = server;
     await ask(miraKey, 'PATCH', '/intent/settings', { intent_deletion_request_ttl_days: 3 });
     const json = await ask(viewerKey, 'GET', '/audit/export?format=json');
     const rows = JSON.parse(json.text) as { action: string; phase: string; hash: string }[];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
+import { emptyResumeColumns } from './support/emptyResumeColumns.ts';
 import { describeOnEngines } from './support/engines.ts';
-import { notContinued } from './support/notContinued.ts';
 
 const dayMs = 24 * 3_600_000;
 
@@ -21,7 +21,7 @@ describeOnEngines('the lease of a process that died before the clock was set bac
           overall: null,
           cancel_requested: 0,
           is_paused: 0,
-          ...notContinued,
+          ...emptyResumeColumns,
           created_at_ms: nowMs,
           ended_at_ms: null,
           lease_owner: 'dead',

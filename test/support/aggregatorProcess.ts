@@ -12,11 +12,11 @@ import { nullLogger } from '../../src/base/logger.ts';
  */
 
 const [file = '', factor = 1, since = 0] = process.argv.slice(2);
-const [times, sinceMs] = [Number(factor), Number(since)];
+const [speedFactor, sinceMs] = [Number(factor), Number(since)];
 const clock: Clock = {
-  now: () => Math.round(sinceMs + (systemClock.now() - sinceMs) * times),
-  monotonicMs: () => systemClock.monotonicMs() * times,
-  setTimeout: (callback, delayMs) => systemClock.setTimeout(callback, delayMs / times),
+  now: () => Math.round(sinceMs + (systemClock.now() - sinceMs) * speedFactor),
+  monotonicMs: () => systemClock.monotonicMs() * speedFactor,
+  setTimeout: (callback, delayMs) => systemClock.setTimeout(callback, delayMs / speedFactor),
 };
 
 const config = resolveConfig(parseConfig(JSON.parse(readFileSync(file, 'utf8'))), {});
@@ -26,6 +26,6 @@ const { app } = await openAggregator({
   logger: nullLogger,
   random: Math.random,
   allowedHosts: loopbackHosts,
-  taskPollIntervalMs: 20 * times,
+  taskPollIntervalMs: 20 * speedFactor,
 });
 process.stdout.write(`${await app.listen({ host: '127.0.0.1', port: 0 })}\n`);

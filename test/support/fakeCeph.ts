@@ -68,12 +68,12 @@ export function responsesOf(layout: FakeLayout): Record<string, unknown> {
   });
   const buckets = (type: 'rack' | 'host', members: typeof rows): unknown[] =>
     [...new Set(members.map((row) => row[type]))].map((name) => {
-      const own = members.filter((row) => row[type] === name);
+      const bucketRows = members.filter((row) => row[type] === name);
       return {
         id: -1,
         type,
         name,
-        children: type === 'rack' ? buckets('host', own) : own.map(({ osd }) => osd),
+        children: type === 'rack' ? buckets('host', bucketRows) : bucketRows.map(({ osd }) => osd),
       };
     });
   const rules = { replicated_rule: 'take default; chooseleaf firstn 0 type host; emit', ...layout.rules };

@@ -15,14 +15,14 @@ export class FakeClock implements Clock {
   #nowMs: number;
   #order = 0;
   readonly #timers = new Set<Timer>();
-  #setByMs = 0;
+  #wallClockOffsetMs = 0;
 
   constructor(nowMs = Date.UTC(2026, 0, 1)) {
     this.#nowMs = nowMs;
   }
 
   now(): number {
-    return this.#nowMs + this.#setByMs;
+    return this.#nowMs + this.#wallClockOffsetMs;
   }
 
   monotonicMs(): number {
@@ -30,13 +30,13 @@ export class FakeClock implements Clock {
   }
 
   /** Shifts the wall clock forward or back, without any time passing. */
-  set(byMs: number): void {
-    this.#setByMs += byMs;
+  shiftWallClock(deltaMs: number): void {
+    this.#wallClockOffsetMs += deltaMs;
   }
 
   /** Advances time without firing timers, as if the machine were suspended. */
-  sleep(forMs: number): void {
-    this.#nowMs += forMs;
+  sleep(durationMs: number): void {
+    this.#nowMs += durationMs;
   }
 
   setTimeout(callback: () => void, delayMs: number): Disposable {
@@ -50,10 +50,10 @@ export class FakeClock implements Clock {
   }
 
   /** Moves time forward, firing due timers and letting promise callbacks run after each of them. */
-  async advance(byMs: number): Promise<void> {
+  async advance(deltaMs: number): Promise<void> {
     // Pending promise callbacks may be about to set a timer.
     await settle();
-    const target = this.#nowMs + byMs;
+    const target = this.#nowMs + deltaMs;
     for (;;) {
       const next = [...this.#timers]
         .filter((timer) => timer.at <= target)

@@ -15,7 +15,7 @@ export class FakeNode {
 
   constructor(name: string) {
     this.#name = name;
-    this.#server = http.createServer((request, reply) => this.#answer(request.url ?? '', reply));
+    this.#server = http.createServer((request, reply) => this.#respond(request.url ?? '', reply));
   }
 
   async start(): Promise<string> {
@@ -29,7 +29,7 @@ export class FakeNode {
     this.#server.closeAllConnections();
   }
 
-  #answer(url: string, reply: http.ServerResponse): void {
+  #respond(url: string, reply: http.ServerResponse): void {
     const path = url.replace('/api2/json', '').replace(/\?.*/, '');
     const outcome = this.failureMode?.(path) ?? 'usual';
     if (outcome === 'silent') return;

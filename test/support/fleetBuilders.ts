@@ -532,11 +532,11 @@ export class FakeConnection implements FleetConnection {
   #seq = 1;
 
   constructor(records: Partial<FleetRecords> | null = null) {
-    if (records !== null) this.show(records);
+    if (records !== null) this.setRecords(records);
   }
 
   /** Replaces all records, like a snapshot at `nowMs` from a server with the same clock. */
-  show(records: Partial<FleetRecords>, nowMs = builtAtMs): void {
+  setRecords(records: Partial<FleetRecords>, nowMs = builtAtMs): void {
     this.#seq += 1;
     this.store.applySnapshot(buildSnapshot(records, { seq: this.#seq, serverTimeMs: nowMs }), nowMs);
   }

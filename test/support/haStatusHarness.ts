@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { HostToPageMessage } from '../../src/contract/page.ts';
-import type { Banner, TableModel, TablePatch } from '../../src/contract/panels.ts';
+import type { Banner, TableModel, TablePatch } from '../../src/contract/pageElements.ts';
 import type { StateView } from '../../src/contract/stateView.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { openClusterPage } from '../../src/ui/cluster/clusterPage.ts';
@@ -36,11 +36,11 @@ export interface HaStatusChange {
 export class HaStatusHarness {
   readonly page: PageController;
   readonly #model: FleetModel;
-  readonly #changes = new PageDiffer();
+  readonly #differ = new PageDiffer();
 
-  constructor(model: FleetModel, selected: string) {
+  constructor(model: FleetModel, pageKey: string) {
     this.#model = model;
-    const page = openClusterPage(selected, {
+    const page = openClusterPage(pageKey, {
       model,
       clock: new FakeClock(0),
       run: async () => undefined,
@@ -51,35 +51,37 @@ export class HaStatusHarness {
   }
 
   /** Returns the content for a page that has just been opened. */
-  whole(nowMs: number): FullHaStatus {
-    this.#changes.reset();
-    const sent = this.send(nowMs);
-    assert.ok(sent);
-    const tables = sent.blocks.flatMap((block) => (block.kind === 'table' ? [[block.id, block.table]] : []));
+  fullContent(nowMs: number): FullHaStatus {
+    this.#differ.reset();
+    const message = this.send(nowMs);
+    assert.ok(message);
+    const tables = message.blocks.flatMap((block) =>
+      block.kind === 'table' ? [[block.id, block.table]] : [],
+    );
     return {
       header: this.#header(nowMs),
       tables: Object.fromEntries(tables) as Record<TableId, TableModel>,
-      more: sent.hasMore,
+      more: message.hasMore,
     };
   }
 
   /** Returns the next update; `null` if the page is up to date. */
   next(nowMs: number): HaStatusChange | null {
-    const sent = this.send(nowMs);
-    if (sent === null) return null;
-    const tables = sent.blocks.flatMap((block) =>
+    const message = this.send(nowMs);
+    if (message === null) return null;
+    const tables = message.blocks.flatMap((block) =>
       block.kind === 'tableChange' ? [[block.id, block.patch]] : [],
     );
-    return { tables: Object.fromEntries(tables) as HaStatusChange['tables'], more: sent.hasMore };
+    return { tables: Object.fromEntries(tables) as HaStatusChange['tables'], more: message.hasMore };
   }
 
   /** Returns the next raw message. */
   send(nowMs: number): HostToPageMessage | null {
-    return this.#changes.computeUpdate(this.page.pageKey, this.page.build(nowMs), nowMs);
+    return this.#differ.computeUpdate(this.page.pageKey, this.page.build(nowMs), nowMs);
   }
 
   /** Returns the updates that the page receives until it has all rows. */
-  rest(nowMs: number): HaStatusChange[] {
+  remainingUpdates(nowMs: number): HaStatusChange[] {
     const parts: HaStatusChange[] = [];
     for (let part = this.next(nowMs); part !== null; part = part.more ? this.next(nowMs) : null)
       parts.push(part);

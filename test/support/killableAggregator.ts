@@ -29,9 +29,13 @@ export async function bundleAggregator(folder: string): Promise<void> {
  * Starts the result of {@link bundleAggregator} with the `config.json` in the same folder. From `sinceMs` on, its
  * clock is accelerated by the given factor.
  */
-export async function startKillable(folder: string, times = 1, sinceMs = 0): Promise<KillableAggregator> {
+export async function startKillable(
+  folder: string,
+  speedFactor = 1,
+  sinceMs = 0,
+): Promise<KillableAggregator> {
   const args = [path.join(folder, 'aggregator.mjs'), path.join(folder, 'config.json')];
-  const child = spawn(process.execPath, [...args, String(times), String(sinceMs)], {
+  const child = spawn(process.execPath, [...args, String(speedFactor), String(sinceMs)], {
     env: { ...process.env, NODE_COMPILE_CACHE: path.join(folder, 'compiled') },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

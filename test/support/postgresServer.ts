@@ -13,7 +13,7 @@ export interface PostgresServer {
   /** Creates an empty database and returns its connection string. */
   createDatabase(): Promise<string>;
   /** Stops the server and closes its connections: `fast` like a package update, `immediate` like a crash. */
-  down(how: 'fast' | 'immediate'): Promise<void>;
+  down(mode: 'fast' | 'immediate'): Promise<void>;
   /** Restarts the server and waits until it accepts connections. */
   up(): Promise<void>;
   stop(): Promise<void>;
@@ -78,7 +78,7 @@ export async function startPostgres(): Promise<PostgresServer> {
     await server.stop();
     rmSync(folder, { recursive: true, force: true });
   };
-  const answers = async (): Promise<void> => {
+  const waitUntilReady = async (): Promise<void> => {
     await waitUntil(
       'PostgreSQL to answer',
       async () => {
@@ -90,7 +90,7 @@ export async function startPostgres(): Promise<PostgresServer> {
     if (hasEnded()) throw new Error(`PostgreSQL did not start.\n${server.output()}`);
   };
   try {
-    await answers();
+    await waitUntilReady();
   } catch (error) {
     await stop();
     throw error;
@@ -102,14 +102,14 @@ export async function startPostgres(): Promise<PostgresServer> {
       await run(`create database ${name}`);
       return urlOf(name);
     },
-    async down(how) {
-      server.child.kill(how === 'fast' ? 'SIGINT' : 'SIGQUIT');
+    async down(mode) {
+      server.child.kill(mode === 'fast' ? 'SIGINT' : 'SIGQUIT');
       await server.exited;
       await server.stop();
     },
     async up() {
       server = launch();
-      await answers();
+      await waitUntilReady();
     },
     stop,
   };

@@ -3,7 +3,7 @@ import { publicKey } from './publicKey.ts';
 /** Generates random guests for tests of intent documents. */
 
 /** Returns a seeded random number generator (mulberry32), so that failures are reproducible. */
-export function seeded(seed: number): () => number {
+export function createSeededRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -45,10 +45,10 @@ export class RandomGuests {
     this.#known = known;
   }
 
-  /** @param free an unused VMID. */
-  next(free: number): Fields {
+  /** @param freeVmid an unused VMID. */
+  next(freeVmid: number): Fields {
     const chance = this.#random();
-    return chance < 0.55 ? this.#create(free) : chance < 0.96 ? this.#update() : this.#delete();
+    return chance < 0.55 ? this.#create(freeVmid) : chance < 0.96 ? this.#update() : this.#delete();
   }
 
   #pick<T>(list: readonly T[]): T {
@@ -65,7 +65,7 @@ export class RandomGuests {
   }
 
   /** Includes each field with its probability. */
-  #some(fields: Readonly<Record<string, readonly [chance: number, make: () => unknown]>>): Fields {
+  #randomFields(fields: Readonly<Record<string, readonly [chance: number, make: () => unknown]>>): Fields {
     return Object.fromEntries(
       Object.entries(fields).flatMap(([name, [chance, make]]) =>
         this.#maybe(chance) ? [[name, make()]] : [],
@@ -90,7 +90,7 @@ export class RandomGuests {
       name: this.#value([`n${vmid}`, `n${vmid}.example.org`], [`n_${vmid}`, `n ${vmid}`, '-n', '']),
       ...this.#common(kind, []),
       ...(isClone
-        ? this.#some({
+        ? this.#randomFields({
             template_vmid: [1, () => this.#value([template.vmid], [101, 9999])],
             full_clone: [0.4, () => this.#maybe(0.5)],
             storage: [0.3, () => this.#storage()],
@@ -98,7 +98,7 @@ export class RandomGuests {
             swap: [kind === 'lxc' ? 0.2 : 0, () => this.#value([0, 512])],
           })
         : kind === 'lxc'
-          ? this.#some({
+          ? this.#randomFields({
               ostemplate: [0.97, () => this.#value(images, ['local:vztmpl/gone.tar.zst', 'debian'])],
               storage: [0.9, () => this.#storage()],
               disk_gb: [0.9, () => this.#value([1, 8, 32], [0, 8_589_934_592])],
@@ -106,7 +106,7 @@ export class RandomGuests {
               unprivileged: [0.3, () => this.#maybe(0.7)],
               nesting: [0.3, () => this.#maybe(0.7)],
             })
-          : this.#some({
+          : this.#randomFields({
               iso: [0.3, () => this.#value(images, ['local:iso/gone.iso', 'debian.iso'])],
               cpu_type: [0.3, () => this.#value(['host', 'x86-64-v2-AES'], ['two words'])],
               os_type: [0.3, () => this.#value(['l26', 'win11', 'other'], ['linux'])],
@@ -126,7 +126,7 @@ export class RandomGuests {
       op: 'update',
       kind: this.#value([kind], [kind === 'lxc' ? 'qemu' : 'lxc']),
       vmid: this.#value([vmid], [9999]),
-      ...this.#some({
+      ...this.#randomFields({
         node: [0.1, () => this.#pick(this.#known.nodes)],
         name: [0.1, () => this.#value([`r${vmid}`], [`r_${vmid}`, 'ümläut'])],
         swap: [kind === 'lxc' ? 0.2 : 0.01, () => this.#value([0, 512])],
@@ -150,7 +150,7 @@ export class RandomGuests {
 
   /** @param disks the keys of the guest's existing disks. */
   #common(kind: 'qemu' | 'lxc', disks: readonly string[]): Fields {
-    return this.#some({
+    return this.#randomFields({
       description: [0.2, () => this.#value(['notes', 'two\nlines', 'ümläut: 100 %', ''], ['x'.repeat(8193)])],
       cores: [0.3, () => this.#value([1, 2, 8, 64], [0, 2.5, '2', 10_000])],
       memory_mib: [0.3, () => this.#value([16, 512, 2048, 65_536], [4, 4_294_967_296, '2G'])],
@@ -171,7 +171,7 @@ export class RandomGuests {
 
   #nic(kind: 'qemu' | 'lxc'): Fields {
     const macs = ['BC:24:11:00:00:01', 'bc:24:11:aa:bb:cc'];
-    const noMacs = ['BC:24:11:00:01', 'BC-24-11-00-00-01', '01:00:5E:00:00:01', 'auto'];
+    const invalidMacs = ['BC:24:11:00:01', 'BC-24-11-00-00-01', '01:00:5E:00:00:01', 'auto'];
     if (this.#maybe(0.1))
       return {
         value: this.#value(
@@ -185,7 +185,7 @@ export class RandomGuests {
           ['bridge=vmbr0,,', 'fast,bridge=vmbr0', 'virtio,brigde=vmbr0', 'virtio, bridge=vmbr0'],
         ),
       };
-    return this.#some({
+    return this.#randomFields({
       key: [0.2, () => this.#value(['net0', 'net1', 'net31'], ['net32', 'eth0'])],
       bridge: [0.97, () => this.#value(['vmbr0', 'vmbr0', 'vmbr1'], ['vmbr9', 'vm br'])],
       tag: [0.3, () => this.#value([1, 42, 4094], [0, 4095, 5000, 'ten'])],
@@ -200,12 +200,12 @@ export class RandomGuests {
               0.5,
               () => this.#value(['virtio', 'e1000', 'e1000-82545em', 'rtl8139'], ['fast', 'Virtio']),
             ],
-            macaddr: [0.2, () => this.#value(macs, noMacs)],
+            macaddr: [0.2, () => this.#value(macs, invalidMacs)],
             queues: [0.1, () => this.#value([0, 4], [65])],
           }
         : {
             name: [0.5, () => this.#value(['eth0', 'eth1', 'lan'], ['eth 0', 'a-name-that-is-too-long'])],
-            hwaddr: [0.2, () => this.#value(macs, noMacs)],
+            hwaddr: [0.2, () => this.#value(macs, invalidMacs)],
             ip: [
               0.5,
               () => this.#value(['dhcp', 'manual', '10.0.0.5/24'], ['10.0.0.5', '10.0.0.5/33', 'auto']),
@@ -221,7 +221,7 @@ export class RandomGuests {
     if (existing.length > 0 && this.#maybe(0.5))
       return {
         key: this.#pick(existing),
-        ...this.#some({
+        ...this.#randomFields({
           size_gib: [0.8, () => this.#value([33, 64, 500, 1], [34_359_738_368])],
           backup: [0.2, () => this.#maybe(0.5)],
           discard: [kind === 'qemu' ? 0.1 : 0, () => this.#value(['on'], ['yes'])],
@@ -249,19 +249,19 @@ export class RandomGuests {
           ]
         : [`mp${3 + index}`];
     return {
-      ...this.#some({
+      ...this.#randomFields({
         key: [0.8, () => this.#value(keys, ['scsi31', 'disk0', 'unused0', 'rootfs'])],
         storage: [0.97, () => this.#storage()],
       }),
       size_gib: size(),
       ...(kind === 'lxc'
-        ? this.#some({
+        ? this.#randomFields({
             mp: [0.95, () => this.#value(['/srv', '/var/lib/data'], ['/srv/../etc'])],
             acl: [0.1, () => true],
             quota: [0.05, () => false],
             mountoptions: [0.1, () => this.#value(['noatime', 'noatime;nodev'], ['fast'])],
           })
-        : this.#some({
+        : this.#randomFields({
             ssd: [0.2, () => true],
             iothread: [0.2, () => true],
             discard: [0.2, () => this.#value(['on', 'ignore'], ['off', true])],
@@ -278,7 +278,7 @@ export class RandomGuests {
     const keys = () =>
       this.#value([[publicKey], []], [[publicKey.slice(0, 50)], ['mira'], [`${publicKey}\n`]]);
     if (kind === 'lxc') return { ssh_keys: keys() };
-    return this.#some({
+    return this.#randomFields({
       user: [0.7, () => this.#value(['deploy'], ['', 'de\nploy'])],
       ssh_keys: [0.5, keys],
       user_data: [
@@ -302,7 +302,7 @@ export class RandomGuests {
           ['ip=10.0.0.5', '10.0.0.5/24', 'ip=dhcp,gw=10.0.0.1'],
         ),
       };
-    return this.#some({
+    return this.#randomFields({
       ip: [0.95, () => this.#value(['10.0.0.5/24', 'dhcp', '10.0.0.5', '2001:db8::5/64'], ['10.0.0.500/24'])],
       cidr: [0.3, () => this.#value([24, '/24'], [200, 'wide', 3])],
       gw: [0.2, () => this.#value(['10.0.0.1', '2001:db8::1'], ['router'])],

@@ -33,7 +33,7 @@ const stepKinds = [
   'return_guests',
 ];
 const steps = stepKinds.map((kind) => ({ kind, is_manual: kind === 'update' }));
-const live = (vmid: number, name: string, target: string) => ({
+const liveMigration = (vmid: number, name: string, target: string) => ({
   vmid,
   name,
   target,
@@ -42,9 +42,12 @@ const live = (vmid: number, name: string, target: string) => ({
   downtime: 'none',
 });
 const guestsByNode = {
-  pve2: [live(101, 'web-1', 'pve1'), { ...live(200, 'dns', 'pve3'), kind: 'lxc', downtime: 'restart' }],
+  pve2: [
+    liveMigration(101, 'web-1', 'pve1'),
+    { ...liveMigration(200, 'dns', 'pve3'), kind: 'lxc', downtime: 'restart' },
+  ],
   pve3: [
-    live(102, '<b>db</b>', 'pve2'),
+    liveMigration(102, '<b>db</b>', 'pve2'),
     {
       vmid: 103,
       name: 'render',

@@ -92,7 +92,7 @@ export async function showRollingPage(
     preview: (request) => reply(server.preview, 'preview', request),
     get: () => reply(server.run),
     control: (_id, action) => reply(server.run, action),
-    endStep: (_id, action, step) => reply(server.run, action, step),
+    completeStep: (_id, action, step) => reply(server.run, action, step),
   };
   const connection = {
     id: 'api',
@@ -101,13 +101,13 @@ export async function showRollingPage(
     clusterNameOf: String,
     intent: { rolling } as IntentClient,
   };
-  const port: RollingUpdateHost = {
+  const host: RollingUpdateHost = {
     poller: { snapshot: () => undefined, connection: () => connection, refresh: async () => undefined },
     start: async (_clusterId, { preview_id: id }) =>
       server.isConfirmed ? reply(server.run, 'start', id) : null,
     confirm: async () => server.isConfirmed,
     openShell: (request) => reply(undefined, 'shell', request),
   };
-  const page = openRollingUpdatePage(JSON.stringify(address), services, port) ?? assert.fail();
+  const page = openRollingUpdatePage(JSON.stringify(address), services, host) ?? assert.fail();
   return { ...(await show(page)), clock: fixture.clock, server, calls };
 }

@@ -58,7 +58,7 @@ async function render(responses: Responses, ...others: readonly FakeProxmox[]) {
       const { label = '', description = '' } = tree.row(child) ?? {};
       return [`${label} | ${description}`, ...rowTexts(child)];
     });
-  const page = new HaStatusHarness(model, id).whole(clock.now());
+  const page = new HaStatusHarness(model, id).fullContent(clock.now());
   return {
     model,
     rows: rowTexts(null),
@@ -279,7 +279,7 @@ describe('an unavailable fallback address', () => {
         proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
       }),
       fallback((proxmox) => {
-        proxmox.dead = failure('connectionRefused');
+        proxmox.forcedError = failure('connectionRefused');
       }),
       new FakeProxmox(buildResponses(() => undefined)),
     );
@@ -307,7 +307,7 @@ describe('an unavailable fallback address', () => {
         Object.assign(offlineNode ?? {}, { online: 0, ip: 'h2' });
       }),
       fallback((proxmox) => {
-        proxmox.dead = failure('timeout');
+        proxmox.forcedError = failure('timeout');
       }),
     );
     assert.doesNotMatch(banners.join('\n'), messagePattern(bannerMessages.fallbackUnavailable));
@@ -319,7 +319,7 @@ describe('an isolated node when the certificates of the other nodes have changed
   it('reports that the nodes that cannot be queried may still have quorum', async () => {
     const others = ['tlsFingerprintMismatch', 'tlsUntrusted'].map((code) => {
       const proxmox = new FakeProxmox();
-      proxmox.dead = failure(code as 'tlsUntrusted');
+      proxmox.forcedError = failure(code as 'tlsUntrusted');
       return proxmox;
     });
     const { banners, model } = await render(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { openClusterPage } from '../../src/ui/cluster/clusterPage.ts';
 import { type ClusterTab, clusterPageKey } from '../../src/ui/cluster/clusterPageKey.ts';
+import { buildDegradedFleet } from '../support/degradedCluster.ts';
 import { buildNode, buildOfflineNode, builtAtMs } from '../support/fleetBuilders.ts';
-import { buildTroubledFleet } from '../support/troubledCluster.ts';
 import { openModel } from '../unit/ui/support.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName } from './support/pageHarness.ts';
@@ -24,7 +24,7 @@ describe('the cluster page in a browser', () => {
       buildNode('pve1'),
     ];
     const { model, clock } = openModel({
-      demo: { ...buildTroubledFleet({ name: longName }, longName), nodes },
+      demo: { ...buildDegradedFleet({ name: longName }, longName), nodes },
     });
     const services = { model, clock, run: async () => undefined, copy: async () => undefined };
     const page = openClusterPage(clusterPageKey({ clusterId: 'cluster:demo.prod', tab }), services);

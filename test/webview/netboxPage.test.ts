@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
-import { differenceOfAllKinds, openFixture, type PageFixture } from '../unit/ui/netbox/pageFixture.ts';
+import { openFixture, type PageFixture, reportWithAllDifferences } from '../unit/ui/netbox/pageFixture.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -13,7 +13,7 @@ describe('NetBox differences page in a browser', () => {
   before(async () => {
     shown = await openPage();
     fixture = await openFixture(() => ({
-      ...differenceOfAllKinds,
+      ...reportWithAllDifferences,
       notes: [hostile],
       failed: [{ object: hostile, cluster: null, reason: hostile }],
     }));

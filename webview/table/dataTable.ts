@@ -1,6 +1,6 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/panels.ts';
+import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/pageElements.ts';
 import { ColumnWidths } from './columnWidths.ts';
 import { RowSlots } from './rowSlots.ts';
 import { RowWindow, virtualizationThreshold } from './rowWindow.ts';

@@ -1,4 +1,4 @@
-import type { Cell, TableRow } from '../../src/contract/panels.ts';
+import type { Cell, TableRow } from '../../src/contract/pageElements.ts';
 import { toneRank } from '../../src/contract/stateView.ts';
 
 /** Sorts, filters and groups the rows of a table. */

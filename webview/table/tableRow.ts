@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
+import type { Cell, TableModel, TableRow } from '../../src/contract/pageElements.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
 import { sendAction } from '../host.ts';
 import { actionLink } from '../links.ts';

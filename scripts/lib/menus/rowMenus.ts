@@ -32,7 +32,7 @@ const item = (id: string, group: string, selection: Rows, when?: string): MenuIt
 const writes = 'proxbox.writesOffered';
 const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
-const located = 'cluster|node|guest|ha';
+const linkableKinds = 'cluster|node|guest|ha';
 const notTemplate = guests(without('template'), 'snapshot');
 const onlineNode = rows('node', without('lost'), 'reboot_node');
 const managed: Rows = {
@@ -233,7 +233,7 @@ export const submenus: Readonly<
     label: 'Go To',
     items: [
       item('showGuests', '1_pages@1', rows('cluster|node')),
-      item('cluster.timeline', '1_pages@2', rows(located)),
+      item('cluster.timeline', '1_pages@2', rows(linkableKinds)),
       item('cluster.failedTasks', '1_pages@3', rows('cluster|node')),
       item('cluster.capacity', '1_pages@4', rows('cluster|storage')),
       item('cluster.openHaStatus', '1_pages@5', rows('group|rule|ha')),
@@ -241,8 +241,8 @@ export const submenus: Readonly<
       item('guest.explainPlacement', '1_pages@6', managed),
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),
       item('row.revealNode', '2_tree@2', { ...guests(), page: `${rows('guest|ha').page} && hasNode` }),
-      item('row.openInProxmox', '3_external@1', real(rows(located))),
-      item('row.openInNetBox', '3_external@2', rows(located), 'proxbox.netboxKept'),
+      item('row.openInProxmox', '3_external@1', real(rows(linkableKinds))),
+      item('row.openInNetBox', '3_external@2', rows(linkableKinds), 'proxbox.netboxKept'),
     ],
   },
   copy: {

@@ -8,7 +8,7 @@ import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { hasRuleInputs } from '../../domain/alarms/alarmInputs.ts';
-import { withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
+import { stripConnectionId } from '../../domain/alarms/fleetAlarms.ts';
 import { type ClusterEntry, FleetModel, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../domain/prediction/findingsMonitor.ts';
 import { PredictionMonitor } from '../../domain/prediction/predictionMonitor.ts';
@@ -82,7 +82,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.model = disposables.add(new FleetModel(clock, backgroundBudget));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
-    this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(withoutConnection(id, ownConnectionId)));
+    this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(stripConnectionId(id, ownConnectionId)));
     disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
     disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
     disposables.add(
@@ -129,13 +129,13 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#clusters.get(cluster)?.isIncomplete === true;
   }
 
-  setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
+  setServerAlarms(component: string, alarms: readonly FleetAlarm[]): void {
     this.#serverAlarms.alarmsByComponent.set(component, alarms);
     this.#evaluateServerAlarms();
   }
 
   /** Replaces the acknowledgements of the alarms about the aggregator. */
-  setOwnAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
+  setServerAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
     this.#serverAlarms.acknowledgements = acknowledgements;
     this.#evaluateServerAlarms();
   }
@@ -180,8 +180,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
       this.model.flushChanges();
       const computations = selected().flatMap(({ id }) => [
-        this.#findings.ensure(id),
-        this.#predictions.ensure(id),
+        this.#findings.ensureChecked(id),
+        this.#predictions.ensureEvaluated(id),
       ]);
       await waitWithTimeout(Promise.all(computations), clock, predictionTimeoutMs);
     }

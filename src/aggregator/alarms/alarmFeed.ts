@@ -25,7 +25,7 @@ export interface AlarmFeed {
   /** Returns whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
   isIncomplete(cluster: string): boolean;
   /** Replaces the alarms that a component of the aggregator raises about itself. */
-  setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void;
+  setServerAlarms(component: string, alarms: readonly FleetAlarm[]): void;
   /** Fires when an alarm starts, changes or ends, and when `canConfirmEnd` may have changed. */
   readonly onDidChange: Event<void>;
 }

@@ -5,7 +5,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { toAlarmDisplay, toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
+import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../domain/alarms/fleetAlarms.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../domain/prediction/predictionMonitor.ts';
 import { internalCephStorages } from '../../domain/states/cephStates.ts';
@@ -74,7 +74,7 @@ export class ClusterAlarmState {
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
     const rows = ruleAlarms.map((alarm) => {
-      const id = withoutConnection(alarm.id, alarm.connectionId);
+      const id = stripConnectionId(alarm.id, alarm.connectionId);
       // The system clock may have been set back, so no start is later than now.
       const firstSeenMs = Math.min(
         this.#openAlarms.get(id)?.sinceMs ?? nowMs,

@@ -67,7 +67,7 @@ async function read(cluster: IntentCluster, upid: string, path: string, clock: C
     ...state,
     read_at: clock.now() / 1000,
     lines: tail.map((line) => plainText(line, maxLineLength)),
-    left_out: isComplete ? (tail.length < redactedLines.length ? 'beginning' : 'none') : 'end',
+    omittedPart: isComplete ? (tail.length < redactedLines.length ? 'beginning' : 'none') : 'end',
   };
 }
 

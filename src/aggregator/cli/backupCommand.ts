@@ -28,7 +28,7 @@ export async function runBackupCommand(args: readonly string[]): Promise<number>
   if (options.output === undefined) throw new UsageError(backupMessages.outputRequired());
   const config = loadStoreConfig(options.config);
   if (config.store === null) throw new CommandError(cliMessages.storeRequired());
-  const file = targetOf(options.output, config.store);
+  const file = resolveOutputPath(options.output, config.store);
   const secrets = secretsOf(config);
   const partialFile = `${file}.${randomBytes(4).toString('hex')}.partial`;
   requireAbsent(file);
@@ -53,7 +53,7 @@ export async function runBackupCommand(args: readonly string[]): Promise<number>
 }
 
 /** Returns the path of the backup file. If `output` is a directory, the file is named after the current time. */
-function targetOf(output: string, { kind }: ResolvedStore): string {
+function resolveOutputPath(output: string, { kind }: ResolvedStore): string {
   const isDirectory = /[/\\]$/.test(output) || (existsSync(output) && statSync(output).isDirectory());
   if (!isDirectory) return path.resolve(output);
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');

@@ -83,10 +83,10 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
   if (values.config === undefined) throw new UsageError(cliMessages.configRequired());
   if (values.clusters !== undefined && action !== 'create')
     throw new UsageError(cliMessages.clustersOnlyOnCreate());
-  return { config: values.config, clusters: clustersOf(values), run: actionOf(action, values) };
+  return { config: values.config, clusters: parseClustersOption(values), run: parseAction(action, values) };
 }
 
-function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
+function parseAction(action: string, values: KeysOptions): KeysCommand['run'] {
   const auditActor = commandLineActor();
   const id = (): string => {
     if (values.id === undefined) throw new UsageError(cliMessages.idRequired());
@@ -101,13 +101,17 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
           : rows.map((key) => `${formatKey(key, nowMs)}\n`).join('');
       };
     case 'bootstrap': {
-      const newKey = { ...ownerOf(values), permissions: permissionsOf(values, 'view,admin') };
+      const newKey = { ...parseOwner(values), permissions: parsePermissionsOption(values, 'view,admin') };
       return ({ keys }) =>
         keyOutput(() => keys.bootstrap(null, { ...newKey, expiresAtMs: null }, auditActor));
     }
     case 'create': {
-      const newKey = { ...ownerOf(values), permissions: permissionsOf(values), clusters: clustersOf(values) };
-      const days = expiryDaysOf(values);
+      const newKey = {
+        ...parseOwner(values),
+        permissions: parsePermissionsOption(values),
+        clusters: parseClustersOption(values),
+      };
+      const days = parseExpiryDays(values);
       return async ({ keys }, nowMs, warn) => {
         const expiresAtMs = days === null ? null : nowMs + days * dayMs;
         const key = await keyOutput(() => keys.create({ ...newKey, expiresAtMs }, auditActor));
@@ -132,14 +136,14 @@ function actionOf(action: string, values: KeysOptions): KeysCommand['run'] {
   }
 }
 
-function ownerOf(values: KeysOptions): { readonly actor: string; readonly label: string | null } {
+function parseOwner(values: KeysOptions): { readonly actor: string; readonly label: string | null } {
   const actor = actorSchema.safeParse(values.actor);
   if (!actor.success) throw new UsageError(cliMessages.actorRequired());
   if ((values.label ?? '').length > 80) throw new UsageError(cliMessages.labelTooLong());
   return { actor: actor.data, label: values.label ?? null };
 }
 
-function permissionsOf(values: KeysOptions, fallback?: string) {
+function parsePermissionsOption(values: KeysOptions, fallback?: string) {
   const text = values.permissions ?? fallback;
   const list = permissionListSchema.safeParse(text?.split(',').map((part) => part.trim()));
   if (!list.success)
@@ -147,7 +151,7 @@ function permissionsOf(values: KeysOptions, fallback?: string) {
   return list.data;
 }
 
-function clustersOf({ clusters }: KeysOptions): string[] | null {
+function parseClustersOption({ clusters }: KeysOptions): string[] | null {
   if (clusters === undefined) return null;
   const list = clusterListSchema.safeParse(
     clusters.flatMap((text) => text.split(',')).map((name) => name.trim()),
@@ -156,7 +160,7 @@ function clustersOf({ clusters }: KeysOptions): string[] | null {
   return list.data;
 }
 
-function expiryDaysOf(values: KeysOptions): number | null {
+function parseExpiryDays(values: KeysOptions): number | null {
   const text = values.expiresInDays;
   if (text === undefined) return null;
   const days = /^\d{1,4}$/.test(text) ? Number(text) : 0;

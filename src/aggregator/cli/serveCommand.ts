@@ -2,7 +2,7 @@ import { type AddressInfo, isIPv4 } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type AggregatorConfig, siteConfigSchema } from '../../contract/aggregatorConfig.ts';
+import { type AggregatorConfig, hostConfigSchema } from '../../contract/aggregatorConfig.ts';
 import { type ResolvedConfig, secretsOf } from '../config.ts';
 import { openAggregator } from '../openAggregator.ts';
 import { createHostPolicy, type HostPolicy } from '../serve/access/sameSite.ts';
@@ -37,7 +37,7 @@ const activeRunsTimeoutMs = 30 * 60_000;
 export async function serve(args: readonly string[]): Promise<void> {
   const flags = readServeArguments(args);
   if (flags === null) return;
-  const startOptions = flags.embedded === true ? await optionsFromInput(flags) : optionsFromFile(flags);
+  const startOptions = flags.embedded === true ? await optionsFromStdin(flags) : optionsFromFile(flags);
   await run(startOptions, flags.embedded === true);
 }
 
@@ -64,7 +64,7 @@ function withHostNames(config: AggregatorConfig, flags: ServeOptions): Aggregato
     publicUrl: flags.publicUrl ?? config.publicUrl,
     allowedHosts: [...config.allowedHosts, ...(flags.allowedHost ?? [])],
   };
-  const parsed = siteConfigSchema.safeParse(hostNames);
+  const parsed = hostConfigSchema.safeParse(hostNames);
   if (parsed.success) return { ...config, ...parsed.data };
   const [issue] = parsed.error.issues;
   throw new UsageError(
@@ -72,7 +72,7 @@ function withHostNames(config: AggregatorConfig, flags: ServeOptions): Aggregato
   );
 }
 
-async function optionsFromInput(flags: ServeOptions): Promise<StartOptions> {
+async function optionsFromStdin(flags: ServeOptions): Promise<StartOptions> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined)
     throw new UsageError(cliMessages.embeddedConflict());
   return {

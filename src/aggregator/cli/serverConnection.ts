@@ -14,7 +14,7 @@ import { serverConnectionMessages as messages } from './serverConnectionMessages
 
 /** The connection of a command to a running aggregator. */
 
-const keyVariable = 'PROXBOX_API_KEY';
+const apiKeyEnvVariable = 'PROXBOX_API_KEY';
 
 /** The maximum response size. The snapshot of 100,000 guests is about 100 MiB. */
 const maxBodyBytes = 400 * 1024 * 1024;
@@ -38,7 +38,7 @@ export class ServerUnreachableError extends CommandError {}
 export function addServerOptions(command: Command): Command {
   return command
     .option('--url <URL>', messages.urlOption())
-    .option('--key-file <FILE>', messages.keyFileOption({ variable: keyVariable }))
+    .option('--key-file <FILE>', messages.keyFileOption({ variable: apiKeyEnvVariable }))
     .option('--ca-file <FILE>', messages.caFileOption());
 }
 
@@ -53,8 +53,10 @@ export class ServerConnection implements Disposable {
   /** @throws UsageError if the URL or the key is missing or invalid. */
   constructor({ url = '', keyFile, caFile }: ServerOptions) {
     if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new UsageError(messages.invalidUrl());
-    this.#key = keyFile === undefined ? (process.env[keyVariable]?.trim() ?? '') : readSecretFile(keyFile);
-    if (!/^[ -~]+$/.test(this.#key)) throw new UsageError(messages.keyRequired({ variable: keyVariable }));
+    this.#key =
+      keyFile === undefined ? (process.env[apiKeyEnvVariable]?.trim() ?? '') : readSecretFile(keyFile);
+    if (!/^[ -~]+$/.test(this.#key))
+      throw new UsageError(messages.keyRequired({ variable: apiKeyEnvVariable }));
     this.#url = new URL(url);
     this.origin = this.#url.origin;
     this.#caFile = caFile;

@@ -176,7 +176,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Records a quorum state that was read from this address during a round. */
   recordView(quorate: boolean | null, node: string | null): void {
-    this.#view = this.#viewOf(node ?? this.#view?.node ?? null, quorate, this.#error);
+    this.#view = this.#createQuorumView(node ?? this.#view?.node ?? null, quorate, this.#error);
   }
 
   /** Records that a path failed here but works at another address. */
@@ -226,9 +226,9 @@ export class ClusterAddress<Reader extends PveReader> {
       const failingPath = this.#failingPath;
       if (failingPath !== null && (await this.#hasRecovered(failingPath))) this.activate();
       const quorate = rows.find((row) => row.type === 'cluster')?.quorate ?? null;
-      this.#view = this.#viewOf(localNodeName(rows), quorate, this.#error);
+      this.#view = this.#createQuorumView(localNodeName(rows), quorate, this.#error);
     } catch {
-      this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
+      this.#view = this.#createQuorumView(this.#view?.node ?? null, null, this.#error);
     }
   }
 
@@ -254,7 +254,7 @@ export class ClusterAddress<Reader extends PveReader> {
     const failure = toFleetError(error, this.#clock.now(), this.config.reader.endpoint);
     this.#error = this.#error?.code === failure.code ? { ...failure, sinceMs: this.#error.sinceMs } : failure;
     // Discard the old view. A stale "quorate" next to a new "not quorate" would look like a split.
-    this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
+    this.#view = this.#createQuorumView(this.#view?.node ?? null, null, this.#error);
     // Requests that fail together count as one failure.
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#nextProbeMs) return;
@@ -262,7 +262,7 @@ export class ClusterAddress<Reader extends PveReader> {
     this.#nextProbeMs = nowMs + probeBackoffMs(this.#failures);
   }
 
-  #viewOf(node: string | null, quorate: boolean | null, error: FleetError | null): QuorumView {
+  #createQuorumView(node: string | null, quorate: boolean | null, error: FleetError | null): QuorumView {
     return { endpoint: this.config.reader.endpoint, node, quorate, atMs: this.#clock.now(), error };
   }
 }

@@ -40,7 +40,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     ),
   ]);
   const certificates = certificateResponses.map(parseNodeCertificates);
-  const authority = readCertificate(certificates.find((entry) => entry.authority?.pem)?.authority?.pem ?? '');
+  const authority = readCertificate(certificates.find((entry) => entry.ca?.pem)?.ca?.pem ?? '');
   const joinNodes = parsePveRows(
     pveJoinNode,
     isJsonObject(join) && Array.isArray(join.nodelist) ? join.nodelist : [],

@@ -24,7 +24,7 @@ export function createCaFingerprintPoller(
     intervalMs: () => Number.POSITIVE_INFINITY,
     read: async () => {
       const info = await reader.get(`/nodes/${encodeURIComponent(node() ?? 'localhost')}/certificates/info`);
-      return parseNodeCertificates(info).authority?.fingerprint ?? null;
+      return parseNodeCertificates(info).ca?.fingerprint ?? null;
     },
   });
 }

@@ -245,17 +245,18 @@ export class ClusterCollector {
   async ensureLocalResources(
     vmids: Iterable<number>,
     timeoutMs: number,
-    lostNodes: readonly string[] = [],
+    failedNodes: readonly string[] = [],
   ): Promise<void> {
     const needed = new Set(vmids);
     // The caller may have selected its guests before their list arrived.
     if (this.#isReadable && (await this.#rounds.waitForFirstLists(timeoutMs)))
-      for (const { vmid, node } of this.#records.guests) if (lostNodes.includes(node ?? '')) needed.add(vmid);
+      for (const { vmid, node } of this.#records.guests)
+        if (failedNodes.includes(node ?? '')) needed.add(vmid);
     const readCeph = async (): Promise<void> => {
       await this.ceph.pollForPrediction();
       const { record } = this.ceph;
       const offline = this.#records.nodes.filter(({ online }) => online === false).map(({ name }) => name);
-      if (record === null || !cephIoOf(record).dependsOnNodes([...lostNodes, ...offline])) return;
+      if (record === null || !cephIoOf(record).dependsOnNodes([...failedNodes, ...offline])) return;
       this.localResources.trackRunningGuests(this.#records);
       const vmidsToLoad = this.#records.guests
         .filter(({ localResources }) => localResources === null)

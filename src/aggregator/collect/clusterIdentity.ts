@@ -73,9 +73,11 @@ export class ClusterIdentity<Address> {
     }
     if (previous === undefined) return null;
     const consecutiveMatches = previous.consecutiveMatches + 1;
-    if (consecutiveMatches >= matchesToTrust) this.#mismatches.delete(address);
+    if (consecutiveMatches >= requiredConsecutiveMatches) this.#mismatches.delete(address);
     else this.#mismatches.set(address, { ...previous, isMismatching: false, consecutiveMatches });
-    return previous.count > 1 && consecutiveMatches < matchesToTrust ? previous.otherCluster : null;
+    return previous.count > 1 && consecutiveMatches < requiredConsecutiveMatches
+      ? previous.otherCluster
+      : null;
   }
 }
 
@@ -87,7 +89,7 @@ interface MismatchHistory {
 }
 
 /** How many consecutive matches restore trust in an address. */
-const matchesToTrust = 30;
+const requiredConsecutiveMatches = 30;
 
 /** Returns `null` if rows may be missing, because a partial status can look like another cluster. */
 function identityOf({ rows, dropped }: PveRows<PveClusterStatusRow>): Identity | null {

@@ -24,7 +24,7 @@ const privilegesIntervalMs = 3 * 60_000;
  */
 const certificatesIntervalMs = 30 * 60_000;
 const expiringIntervalMs = 60_000;
-const expiringWithinMs = 14 * 24 * 3_600_000;
+const expiryThresholdMs = 14 * 24 * 3_600_000;
 
 interface Privileges {
   readonly permissions: PvePermissions;
@@ -74,7 +74,7 @@ export class ClusterMetadata {
     this.#certificates = new SlowPoller({
       clock,
       intervalMs: ({ earliestExpiryMs }) =>
-        earliestExpiryMs !== null && earliestExpiryMs - clock.now() < expiringWithinMs
+        earliestExpiryMs !== null && earliestExpiryMs - clock.now() < expiryThresholdMs
           ? expiringIntervalMs
           : certificatesIntervalMs,
       read: async () => {
@@ -92,7 +92,7 @@ export class ClusterMetadata {
         });
         const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
         return {
-          authority: known.find(({ authority }) => authority !== null)?.authority?.fingerprint ?? null,
+          authority: known.find(({ ca: authority }) => authority !== null)?.ca?.fingerprint ?? null,
           byNode: fingerprintsByNode(nodes),
           earliestExpiryMs: first?.endMs ?? null,
           earliestExpiryNode: first?.node ?? null,

@@ -36,7 +36,7 @@ const fullRoundInterval = 6;
 const publishDelayMs = 250;
 
 /** How much longer the round waits for the other lists before it ends without them. */
-const lateAfterMs = 1_000;
+const lateListTimeoutMs = 1_000;
 
 /** A list counts as failed once it has been in flight for this long and for twice its typical duration. */
 const overdueMs = 15_000;
@@ -189,7 +189,7 @@ export class ClusterRounds {
     if (reads.pending.size > 0) {
       this.#applyResults(reads);
       this.#delegate.publish();
-      await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
+      await waitWithTimeout(reads.all, this.#clock, lateListTimeoutMs);
     }
     this.#round += 1;
     for (const name of reads.pending) this.#lateSections.add(name);

@@ -61,7 +61,7 @@ const firstGraceMs = 1_000;
 const graceMs = 400;
 
 /** How late a scheduled round may be before a request triggers one immediately. */
-const slackMs = 1_000;
+const roundToleranceMs = 1_000;
 /** How long a refresh waits for privileges and certificates before it continues without them. */
 const metadataTimeoutMs = 1_000;
 
@@ -74,7 +74,7 @@ const maxGuestsForImmediateLoad = 500;
  */
 const largeFleetSize = 11;
 
-interface Member {
+interface ClusterEntry {
   readonly collector: ClusterCollector;
   /** Serves requests for individual lists. */
   readonly cachedReader: CachedReader;
@@ -120,7 +120,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   let seq = 0;
   let disposed = false;
 
-  const isLargeFleet = (): boolean => members.length >= largeFleetSize;
+  const isLargeFleet = (): boolean => entries.length >= largeFleetSize;
   const pollInterval = new AdaptivePollInterval({
     clock,
     intervalMs: options.pollIntervalMs,
@@ -138,38 +138,38 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   };
 
   /** Emits the changes of a cluster since it was last published. */
-  const publish = (member: Member): void => {
-    const before = member.publishedRecords;
-    const { records } = member.collector;
-    if (disposed || before === records || !members.includes(member)) return;
-    member.publishedRecords = records;
+  const publish = (entry: ClusterEntry): void => {
+    const before = entry.publishedRecords;
+    const { records } = entry.collector;
+    if (disposed || before === records || !entries.includes(entry)) return;
+    entry.publishedRecords = records;
     emitDelta(before, records);
   };
 
   /** Marks duplicate clusters and publishes the changes. The caller publishes the given cluster itself. */
-  const markDuplicates = (polledMember: Member | null): void => {
+  const markDuplicates = (polledEntry: ClusterEntry | null): void => {
     const duplicates = findDuplicates(
-      members.flatMap(({ collector }) => fingerprintCluster(collector.records) ?? []),
+      entries.flatMap(({ collector }) => fingerprintCluster(collector.records) ?? []),
     );
-    for (const member of members) {
-      const { collector } = member;
+    for (const entry of entries) {
+      const { collector } = entry;
       collector.setDuplicateOf(duplicates.get(collector.reader.key) ?? null);
-      if (member !== polledMember) publish(member);
+      if (entry !== polledEntry) publish(entry);
     }
   };
 
-  const recheckDuplicates = (polledMember: Member): void => {
-    const duplicateKey = duplicateCheckKey(polledMember.collector.records);
-    if (duplicateKey === polledMember.duplicateKey) return;
-    polledMember.duplicateKey = duplicateKey;
-    markDuplicates(polledMember);
+  const recheckDuplicates = (polledEntry: ClusterEntry): void => {
+    const duplicateKey = duplicateCheckKey(polledEntry.collector.records);
+    if (duplicateKey === polledEntry.duplicateKey) return;
+    polledEntry.duplicateKey = duplicateKey;
+    markDuplicates(polledEntry);
   };
 
   /** The maximum age of a response while the cluster is polled on schedule. */
-  const expectedAgeMs = ({ durationMs }: Member['lastRound']): number =>
-    pollInterval.intervalMs + durationMs + slackMs;
+  const expectedAgeMs = ({ durationMs }: ClusterEntry['lastRound']): number =>
+    pollInterval.intervalMs + durationMs + roundToleranceMs;
 
-  const createMember = (reader: PveClusterReader, delayMs: number): Member => {
+  const createEntry = (reader: PveClusterReader, delayMs: number): ClusterEntry => {
     const lastRound = { durationMs: 0 };
     const logInternalError = (error: unknown): void =>
       logger.error('internal error in a polling round', { cluster: reader.key, error });
@@ -178,7 +178,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       clock,
       // The time between two updates is the poll interval plus the duration of the round.
       () => pollInterval.intervalMs + Math.floor(lastRound.durationMs / 1_000) * 1_000,
-      { changed: () => publish(member), internalError: logInternalError },
+      { changed: () => publish(entry), internalError: logInternalError },
       options.random,
       guestThrottle,
       isLargeFleet,
@@ -205,14 +205,14 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
         const startedMs = clock.monotonicMs();
         const { outcome } = await collector.round();
         lastRound.durationMs = clock.monotonicMs() - startedMs;
-        recheckDuplicates(member);
-        publish(member);
+        recheckDuplicates(entry);
+        publish(entry);
         pollInterval.update();
         return outcome;
       },
     });
     const { records } = collector;
-    const member: Member = {
+    const entry: ClusterEntry = {
       collector,
       cachedReader: new CachedReader(reader, clock, {
         intervalMs: () => pollInterval.intervalMs,
@@ -229,37 +229,37 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       },
       duplicateKey: '',
     };
-    return member;
+    return entry;
   };
-  const members: Member[] = options.readers.map((reader, index) =>
-    createMember(
+  const entries: ClusterEntry[] = options.readers.map((reader, index) =>
+    createEntry(
       reader,
       Math.max(0, index + 1 - initialBatchSize) *
         Math.min(staggerMs, options.pollIntervalMs / options.readers.length),
     ),
   );
-  const readers = members.map(({ cachedReader }) => cachedReader);
+  const readers = entries.map(({ cachedReader }) => cachedReader);
 
-  const memberOf = (key: string): Member | undefined =>
-    members.find(({ collector }) => collector.reader.key === key);
+  const findEntry = (key: string): ClusterEntry | undefined =>
+    entries.find(({ collector }) => collector.reader.key === key);
 
   /** Returns the cluster with this key, or all clusters if no key is given. */
-  const selectMembers = (key: string | undefined): readonly Member[] =>
-    members.filter(({ collector }) => key === undefined || collector.reader.key === key);
+  const selectEntries = (key: string | undefined): readonly ClusterEntry[] =>
+    entries.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
   const active = { loops: false, guestConfigs: false };
   const pollingChanged = new Emitter<boolean>();
   const loops = new DelayedRefCount(clock, (isActive) => {
     if (active.loops === isActive) return;
     active.loops = isActive;
-    for (const { loop } of members) loop.setEnabled(isActive);
+    for (const { loop } of entries) loop.setEnabled(isActive);
     pollingChanged.fire(isActive);
   });
   const guestConfigs = new DelayedRefCount(clock, (isActive) => {
     active.guestConfigs = isActive;
-    for (const { collector } of members) collector.setBackgroundReadsEnabled(isActive);
+    for (const { collector } of entries) collector.setBackgroundReadsEnabled(isActive);
   });
-  const disposeMember = ({ collector, loop, cachedReader }: Member): void => {
+  const disposeEntry = ({ collector, loop, cachedReader }: ClusterEntry): void => {
     loop.dispose();
     cachedReader.dispose();
     collector.dispose();
@@ -267,7 +267,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
 
   const snapshot = (): FleetSnapshot => {
     const records = emptyRecords();
-    for (const { collector } of members) appendRecords(records, collector.records);
+    for (const { collector } of entries) appendRecords(records, collector.records);
     return {
       schemaVersion: fleetSchemaVersion,
       epoch,
@@ -280,29 +280,29 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
 
   return {
     readers,
-    add(reader, position = members.length) {
-      const member = createMember(reader, 0);
-      members.splice(position, 0, member);
-      readers.splice(position, 0, member.cachedReader);
-      member.publishedRecords = emptyRecords();
-      publish(member);
-      if (active.loops) member.loop.setEnabled(true);
-      if (active.guestConfigs) member.collector.setBackgroundReadsEnabled(true);
+    add(reader, position = entries.length) {
+      const entry = createEntry(reader, 0);
+      entries.splice(position, 0, entry);
+      readers.splice(position, 0, entry.cachedReader);
+      entry.publishedRecords = emptyRecords();
+      publish(entry);
+      if (active.loops) entry.loop.setEnabled(true);
+      if (active.guestConfigs) entry.collector.setBackgroundReadsEnabled(true);
     },
     remove(clusterKey) {
-      const member = memberOf(clusterKey);
-      if (member === undefined) return;
-      members.splice(members.indexOf(member), 1);
-      readers.splice(readers.indexOf(member.cachedReader), 1);
-      disposeMember(member);
-      emitDelta(member.publishedRecords, emptyRecords());
+      const entry = findEntry(clusterKey);
+      if (entry === undefined) return;
+      entries.splice(entries.indexOf(entry), 1);
+      readers.splice(readers.indexOf(entry.cachedReader), 1);
+      disposeEntry(entry);
+      emitDelta(entry.publishedRecords, emptyRecords());
       markDuplicates(null);
     },
     setThresholds(next) {
       thresholds = next;
-      for (const member of members) {
-        member.collector.setThresholds(thresholdsOf(next, member.collector.reader.key));
-        publish(member);
+      for (const entry of entries) {
+        entry.collector.setThresholds(thresholdsOf(next, entry.collector.reader.key));
+        publish(entry);
       }
     },
     get isPolling() {
@@ -310,7 +310,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     },
     onDidChangePolling: pollingChanged.event,
     snapshot,
-    records: (clusterKey) => memberOf(clusterKey)?.collector.records ?? null,
+    records: (clusterKey) => findEntry(clusterKey)?.collector.records ?? null,
     onDidChange: changed.event,
     watch(watchOptions) {
       const handles = [
@@ -322,103 +322,103 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       });
     },
     async refresh(clusterKey, includesStorageHealth = false) {
-      const selected = selectMembers(clusterKey);
-      const hasResponded = ({ collector }: Member): boolean =>
+      const selected = selectEntries(clusterKey);
+      const hasResponded = ({ collector }: ClusterEntry): boolean =>
         collector.records.clusters[0]?.freshness.error === null;
       await Promise.all(
-        selected.map(async (member) => {
-          const hasRequestInFlight = member.collector.reader.isBusy;
-          member.collector.localResources.capabilities.invalidate();
+        selected.map(async (entry) => {
+          const hasRequestInFlight = entry.collector.reader.isBusy;
+          entry.collector.localResources.capabilities.invalidate();
           // The user may have just changed privileges, which affect what this round reads.
-          await waitWithTimeout(member.collector.metadata.readNow(), clock, metadataTimeoutMs);
-          if (includesStorageHealth) member.collector.invalidateStorageHealth();
-          await member.loop.runNow();
-          await waitWithTimeout(member.collector.ceph.poll(), clock, metadataTimeoutMs);
+          await waitWithTimeout(entry.collector.metadata.readNow(), clock, metadataTimeoutMs);
+          if (includesStorageHealth) entry.collector.invalidateStorageHealth();
+          await entry.loop.runNow();
+          await waitWithTimeout(entry.collector.ceph.poll(), clock, metadataTimeoutMs);
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
-          await member.collector.waitUntilSettled();
-          if (hasFailedSection(member)) await member.loop.runNow();
+          await entry.collector.waitUntilSettled();
+          if (hasFailedSection(entry)) await entry.loop.runNow();
         }),
       );
       return selected.filter(hasResponded).map(({ collector }) => collector.reader.key);
     },
     async ensureFresh(maxAgeMs, waitMs, clusterKey) {
       // A cluster that is polled on schedule does not need an extra round shortly before its next one.
-      const isFresh = ({ collector, loop, lastRound }: Member): boolean =>
+      const isFresh = ({ collector, loop, lastRound }: ClusterEntry): boolean =>
         collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs(lastRound) : 0);
-      const due = selectMembers(clusterKey).filter((member) => !isFresh(member));
-      const rounds = due.flatMap((member) => {
-        const { collector, loop } = member;
+      const due = selectEntries(clusterKey).filter((entry) => !isFresh(entry));
+      const rounds = due.flatMap((entry) => {
+        const { collector, loop } = entry;
         const isFailing = collector.records.clusters[0]?.freshness.error !== null;
         // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
         // caller.
         const remainingMs = waitMs - (loop.inFlightMs ?? 0);
         const run = loop.runIfDue();
-        return isFailing || remainingMs <= 0 ? [] : [{ member, run, remainingMs }];
+        return isFailing || remainingMs <= 0 ? [] : [{ entry, run, remainingMs }];
       });
       if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
     },
-    async ensureLocalResources(clusterKey, vmids, waitMs, lostNodes) {
-      const member = memberOf(clusterKey);
-      if (member === undefined || disposed) return;
-      await member.collector.ensureLocalResources(vmids, waitMs, lostNodes);
-      publish(member);
+    async ensureLocalResources(clusterKey, vmids, waitMs, failedNodes) {
+      const entry = findEntry(clusterKey);
+      if (entry === undefined || disposed) return;
+      await entry.collector.ensureLocalResources(vmids, waitMs, failedNodes);
+      publish(entry);
     },
-    saveGuestState: (clusterKey) => memberOf(clusterKey)?.collector.saveGuestState() ?? null,
+    saveGuestState: (clusterKey) => findEntry(clusterKey)?.collector.saveGuestState() ?? null,
     restoreGuestState: (clusterKey, state, savedAtMs) =>
-      memberOf(clusterKey)?.collector.restoreGuestState(state, savedAtMs),
+      findEntry(clusterKey)?.collector.restoreGuestState(state, savedAtMs),
     async loadBackgroundData(clusterKey, waitMs) {
-      const member = memberOf(clusterKey);
-      if (member === undefined || disposed) return;
-      const guestCount = members.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
-      await member.collector.loadBackgroundData(guestCount <= maxGuestsForImmediateLoad, waitMs);
-      publish(member);
+      const entry = findEntry(clusterKey);
+      if (entry === undefined || disposed) return;
+      const guestCount = entries.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
+      await entry.collector.loadBackgroundData(guestCount <= maxGuestsForImmediateLoad, waitMs);
+      publish(entry);
     },
     recordTasks(clusterKey, result) {
-      const member = memberOf(clusterKey);
-      if (member === undefined || result.state !== 'read') return;
-      member.collector.localResources.invalidate(member.configChanges.detect(result.rows));
-      member.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
+      const entry = findEntry(clusterKey);
+      if (entry === undefined || result.state !== 'read') return;
+      entry.collector.localResources.invalidate(entry.configChanges.detect(result.rows));
+      entry.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
     },
     setSuppressions(clusterKey, suppressions) {
-      const member = memberOf(clusterKey);
-      if (member === undefined) return;
-      member.collector.setSuppressions(suppressions);
-      publish(member);
+      const entry = findEntry(clusterKey);
+      if (entry === undefined) return;
+      entry.collector.setSuppressions(suppressions);
+      publish(entry);
     },
     setBlockedRollingUpdate(clusterKey, run) {
-      const member = memberOf(clusterKey);
-      if (member?.collector.setBlockedRollingUpdate(run) === true) publish(member);
+      const entry = findEntry(clusterKey);
+      if (entry?.collector.setBlockedRollingUpdate(run) === true) publish(entry);
     },
     async guestDetail(clusterKey, vmid, timeframe) {
-      const member = memberOf(clusterKey);
-      return member === undefined ? null : readGuestDetail(member.collector, vmid, timeframe, clock);
+      const entry = findEntry(clusterKey);
+      return entry === undefined ? null : readGuestDetail(entry.collector, vmid, timeframe, clock);
     },
-    apiClient: (clusterKey) => memberOf(clusterKey)?.apiClient ?? null,
-    backups: (clusterKey) => memberOf(clusterKey)?.collector.metadata.backups ?? null,
-    guestConfigCache: (clusterKey) => memberOf(clusterKey)?.collector.guestConfigs ?? null,
+    apiClient: (clusterKey) => findEntry(clusterKey)?.apiClient ?? null,
+    backups: (clusterKey) => findEntry(clusterKey)?.collector.metadata.backups ?? null,
+    guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
-      const member = memberOf(clusterKey);
-      return member === undefined ? null : readClusterAddresses(member.collector.reader.endpoints, clock);
+      const entry = findEntry(clusterKey);
+      return entry === undefined ? null : readClusterAddresses(entry.collector.reader.endpoints, clock);
     },
     dispose() {
       disposed = true;
       loops.dispose();
       guestConfigs.dispose();
-      for (const member of members) disposeMember(member);
+      for (const entry of entries) disposeEntry(entry);
       changed.dispose();
     },
   };
 }
 
 interface PendingRound {
-  readonly member: Member;
+  readonly entry: ClusterEntry;
   readonly run: Promise<void>;
   /** The maximum time to wait for this cluster. */
   readonly remainingMs: number;
 }
 
-function hasFailedSection({ collector }: Member): boolean {
+function hasFailedSection({ collector }: ClusterEntry): boolean {
   const [cluster] = collector.records.clusters;
   return cluster !== undefined && Object.values(cluster.sections).some(({ state }) => state === 'failed');
 }
@@ -429,7 +429,7 @@ function hasFailedSection({ collector }: Member): boolean {
  */
 function waitForRounds(
   rounds: readonly PendingRound[],
-  isFresh: (member: Member) => boolean,
+  isFresh: (entry: ClusterEntry) => boolean,
   clock: Clock,
 ): Promise<void> {
   return new Promise((resolve) => {
@@ -446,11 +446,9 @@ function waitForRounds(
       void round.run.then(() => {
         if (!pending.delete(round)) return;
         if (pending.size === 0) finish();
-        else if (isFresh(round.member)) {
+        else if (isFresh(round.entry)) {
           graceTimer?.dispose();
-          const isFirst = [...pending].some(
-            ({ member }) => member.collector.freshness.lastSuccessMs === null,
-          );
+          const isFirst = [...pending].some(({ entry }) => entry.collector.freshness.lastSuccessMs === null);
           graceTimer = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
         }
       });

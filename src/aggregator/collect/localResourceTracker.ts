@@ -92,7 +92,7 @@ export class LocalResourceTracker implements Disposable {
       get: cache.get,
       clock: cache.clock,
       changed: () => this.#configs.scheduleNotification(),
-      nodesOf: (vmids) => this.#nodesOf(vmids),
+      nodesOf: (vmids) => this.#onlineNodesByVmid(vmids),
     });
   }
 
@@ -240,7 +240,7 @@ export class LocalResourceTracker implements Disposable {
     void this.#archive?.save(this.#haGuests, this.#configs.entries, this.capabilities.known.byNode);
   }
 
-  #nodesOf(vmids: ReadonlySet<number>): Map<number, string> {
+  #onlineNodesByVmid(vmids: ReadonlySet<number>): Map<number, string> {
     return new Map(
       this.#records.guests.flatMap(({ vmid, node }) =>
         vmids.has(vmid) && node !== null && this.#onlineNodes.has(node) ? [[vmid, node]] : [],

@@ -77,7 +77,7 @@ export class MissedStartDetector {
   update({ clusters, nodes, guests }: FleetRecords): void {
     const nowMs = this.#cache.clock.now();
     const before = this.#bootTimes;
-    this.#bootTimes = new Map(nodes.flatMap((node) => bootTimeOf(node, nowMs)));
+    this.#bootTimes = new Map(nodes.flatMap((node) => toBootTimeEntry(node, nowMs)));
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
     const stopped = guests.filter(
@@ -143,7 +143,7 @@ export class MissedStartDetector {
   }
 }
 
-function bootTimeOf({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {
+function toBootTimeEntry({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {
   return online === true && uptimeSeconds !== null && uptimeSeconds >= bootGraceSeconds
     ? [[name, nowMs - uptimeSeconds * 1000]]
     : [];

@@ -122,11 +122,11 @@ export class PartitionFilter {
     const allViews = [...this.#views];
     const inquorateViews = allViews.filter(([, { view }]) => view.quorate === false);
     if (inquorateViews.some(([, { view }]) => this.#offline.has(view.node))) return;
-    const lostMs = Math.min(...inquorateViews.map(([, { sinceMs }]) => sinceMs));
+    const quorumLostAtMs = Math.min(...inquorateViews.map(([, { sinceMs }]) => sinceMs));
     const confirmMs = Math.max(minConfirmMs, confirmRounds * this.#intervalMs());
-    if (this.#clock.monotonicMs() - lostMs < confirmMs) return;
+    if (this.#clock.monotonicMs() - quorumLostAtMs < confirmMs) return;
     const quorate = allViews.filter(([, { view }]) => view.quorate === true);
-    if (quorate.some(([, { seenMs }]) => seenMs >= lostMs)) return;
+    if (quorate.some(([, { seenMs }]) => seenMs >= quorumLostAtMs)) return;
     for (const [key] of quorate) this.#views.delete(key);
     // These nodes have to rejoin before quorum returns.
     this.#offline = new Set(inquorateViews.map(([, { view }]) => view.node));

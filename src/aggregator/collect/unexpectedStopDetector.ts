@@ -116,7 +116,7 @@ export class UnexpectedStopDetector {
         stopTasks.length === 0
           ? stop.sinceMs + taskListDelayMs
           : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
-      if (wasRequested || (!stop.isConfirmed && mayHaveLeftTaskList(tasks, stop)))
+      if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
         this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isConfirmed = true;
     }
@@ -203,7 +203,7 @@ export class UnexpectedStopDetector {
 }
 
 /** Whether a task from the time of the stop may have dropped out of the task list. */
-function mayHaveLeftTaskList(
+function mayBeMissingFromTaskList(
   tasks: readonly ClusterTask[],
   { node, sinceMs, afterMs }: TrackedStop,
 ): boolean {

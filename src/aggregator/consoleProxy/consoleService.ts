@@ -25,7 +25,7 @@ import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 export interface ConsoleServiceOptions {
   readonly intent: Pick<IntentService, 'resolveCluster' | 'settings'>;
   /** Returns the console API of a cluster, or `undefined` if the cluster was removed. */
-  readonly consolesOf: (clusterKey: string) => PveConsoles | undefined;
+  readonly getConsoleApi: (clusterKey: string) => PveConsoles | undefined;
   readonly journal: Pick<AuditJournal, 'begin' | 'complete' | 'event'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -138,7 +138,7 @@ export class ConsoleService {
     );
   }
 
-  endConsolesOfKey(keyId: string): void {
+  closeConsolesForKey(keyId: string): void {
     for (const session of [...this.#sessions.values()])
       if (session.actor.keyId === keyId)
         this.#end(session, consoleProxyMessages.keyRevoked(), consoleCloseCodes.keyRevoked);
@@ -166,7 +166,7 @@ export class ConsoleService {
         .then((settings) => {
           for (const session of [...this.#sessions.values()])
             if (writeBlocker(settings, session.cluster) !== null)
-              this.#end(session, consoleProxyMessages.writesDisabled(), consoleCloseCodes.writesOff);
+              this.#end(session, consoleProxyMessages.writesDisabled(), consoleCloseCodes.writesDisabled);
         })
         .catch((error: unknown) => logger.debug('could not read the write settings', { error }))
         .finally(() => {
@@ -192,7 +192,7 @@ export class ConsoleService {
 
   /** Writes the journal entry first. If that fails, the console is not opened. */
   async #openAudited(cluster: IntentCluster, target: ConsoleTarget, session: Session): Promise<PveConsole> {
-    const { journal, consolesOf, clock } = this.#options;
+    const { journal, getConsoleApi, clock } = this.#options;
     const { actor, keyId } = session.actor;
     const entry = await journal.begin({
       actor,
@@ -204,7 +204,7 @@ export class ConsoleService {
     });
     let console: PveConsole;
     try {
-      const consoles = consolesOf(cluster.key);
+      const consoles = getConsoleApi(cluster.key);
       if (consoles === undefined)
         throw new ChangeRejectedError(
           404,

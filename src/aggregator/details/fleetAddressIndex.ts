@@ -10,9 +10,9 @@ import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 /** Searches guests by IP or MAC address across all clusters. */
 
 /** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
-const clusterIntervalMs = 10;
+const guestIntervalMs = 10;
 
-const hitLimit = 200;
+const maxHits = 200;
 
 /**
  * How long a request for a cluster's addresses waits for Proxmox. Data that arrives later is included in the next
@@ -23,7 +23,7 @@ const listTimeoutMs = 1_000;
 /** The address and disk indexes of all clusters. */
 export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
-  readonly #throttle = new GuestReadThrottle(() => 0, clusterIntervalMs);
+  readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
   readonly #indexes = new Map<
     string,
     { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }
@@ -82,7 +82,7 @@ export class FleetAddressIndex implements Disposable {
     const rank = (hit: { readonly address: string }): number => (hit.address === query ? 0 : 1);
     hits.sort((a, b) => rank(a) - rank(b));
     return {
-      hits: hits.slice(0, hitLimit),
+      hits: hits.slice(0, maxHits),
       total: hits.length,
       totalGuests: guestCount,
       loadedGuests,

@@ -42,13 +42,13 @@ type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache'>;
 /** Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots. */
 export class FleetBackupReader implements Disposable {
   readonly #collector: Collector;
-  readonly #trackerOf: (clusterKey: string) => BackupTracker | null;
+  readonly #getTracker: (clusterKey: string) => BackupTracker | null;
   readonly #clock: Clock;
   readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
   readonly #readers = new Map<string, ClusterReaders>();
 
-  constructor(collector: Collector, trackerOf: (clusterKey: string) => BackupTracker | null, clock: Clock) {
-    this.#trackerOf = trackerOf;
+  constructor(collector: Collector, getTracker: (clusterKey: string) => BackupTracker | null, clock: Clock) {
+    this.#getTracker = getTracker;
     this.#collector = collector;
     this.#clock = clock;
   }
@@ -95,7 +95,7 @@ export class FleetBackupReader implements Disposable {
   }
 
   #open(key: string): ClusterReaders | null {
-    const tracker = this.#trackerOf(key);
+    const tracker = this.#getTracker(key);
     const cache = this.#collector.guestConfigCache(key);
     // A cluster that was removed and added again may be a different cluster.
     if (this.#readers.get(key)?.tracker !== tracker) this.#close(key);
@@ -127,7 +127,7 @@ export class FleetBackupReader implements Disposable {
   ): GuestCoverage {
     const { cluster, vmid, name, node } = guest;
     const { jobs, ...overall } = coverage.guest(guest);
-    const storages = storagesOf(vmid, jobs, coverage, readers);
+    const storages = guestStorages(vmid, jobs, coverage, readers);
     const details = readers.details.get(vmid);
     const snapshots = details?.snapshots;
     const nowMs = this.#clock.now();
@@ -162,7 +162,7 @@ export class FleetBackupReader implements Disposable {
 }
 
 /** Returns the storages that a guest's backup jobs and tasks use, and any others that may hold a backup of it. */
-function storagesOf(
+function guestStorages(
   vmid: number,
   jobs: readonly GuestJobState[],
   { index }: BackupCoverage,

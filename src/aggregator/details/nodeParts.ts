@@ -38,7 +38,7 @@ export interface NodePart<T> {
 
 const maxLineLength = 1_000;
 const maxSearchLength = 4 * maxLineLength;
-const maxPorts = 100;
+const maxListItems = 100;
 
 /** Shortens a text from Proxmox to one line. */
 function truncate(text: string | null | undefined): string | null {
@@ -47,10 +47,10 @@ function truncate(text: string | null | undefined): string | null {
 
 function splitWords(...texts: readonly (string | null)[]): string[] {
   const all = texts.flatMap((text) => text?.split(/\s+/) ?? []);
-  return all.slice(0, maxPorts).flatMap((word) => truncate(word) ?? []);
+  return all.slice(0, maxListItems).flatMap((word) => truncate(word) ?? []);
 }
 
-function rowsOf<Row, T>(
+function createRowsParser<Row, T>(
   schema: z.ZodType<Row>,
   convert: (row: Row) => T,
 ): (data: unknown) => ParsedPart<T[]> | null {
@@ -63,7 +63,7 @@ function rowsOf<Row, T>(
 }
 
 /** Parses one of APT's package lists. Returns `null` for a malformed response. */
-export const parsePackages = rowsOf(pvePackageRow, (row) => ({
+export const parsePackages = createRowsParser(pvePackageRow, (row) => ({
   name: truncate(row.Package) ?? '',
   title: truncate(row.Title),
   installedVersion: truncate(row.OldVersion),
@@ -96,7 +96,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
   load: {
     path: ({ timeframe }) => `/rrddata?timeframe=${timeframe}&cf=AVERAGE`,
     privilege: 'Sys.Audit',
-    parse: rowsOf(pveNodeRrdPoint, (row) => ({
+    parse: createRowsParser(pveNodeRrdPoint, (row) => ({
       timeSeconds: row.time,
       cpuRatio: row.cpu,
       ioWaitRatio: row.iowait,
@@ -109,14 +109,16 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
   disks: {
     path: () => '/disks/list',
     privilege: 'Sys.Audit',
-    parse: rowsOf(diskSchema.extend(pveDiskLayout.shape), (row) => ({
+    parse: createRowsParser(diskSchema.extend(pveDiskLayout.shape), (row) => ({
       path: truncate(row.devpath) ?? '',
       type: truncate(row.type),
       model: truncate(row.model),
       serial: truncate(row.serial),
       sizeBytes: row.size,
       usage: truncate(row.used),
-      osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])].filter((id) => id >= 0).slice(0, maxPorts),
+      osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])]
+        .filter((id) => id >= 0)
+        .slice(0, maxListItems),
       smart: smartStatus(row.health),
       smartText: truncate(row.health),
       lifeLeftPercent: row.wearout === null ? null : Math.max(0, row.wearout),
@@ -125,7 +127,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
   network: {
     path: () => '/network',
     privilege: null,
-    parse: rowsOf(pveInterfaceRow, (row) => ({
+    parse: createRowsParser(pveInterfaceRow, (row) => ({
       name: truncate(row.iface) ?? '',
       type: truncate(row.type),
       isActive: row.active,
@@ -142,7 +144,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
   services: {
     path: () => '/services',
     privilege: 'Sys.Audit',
-    parse: rowsOf(pveServiceRow, (row) => ({
+    parse: createRowsParser(pveServiceRow, (row) => ({
       name: truncate(row.name) ?? '',
       description: truncate(row.desc),
       state: truncate(row.state),
@@ -174,10 +176,10 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
 
 /** Removes the lines of private keys, which cannot be recognized one at a time. The log may start inside a key. */
 function withoutPrivateKeys(lines: readonly string[]): string[] {
-  const markerOf = (line: string) =>
+  const findKeyMarker = (line: string) =>
     /-----(BEGIN|END) [A-Z ]*PRIVATE KEY-----(?!.*-----END )/.exec(line)?.[1];
   const markers = lines.map((line) =>
-    line.includes('PRIVATE KEY') ? markerOf(line.slice(0, maxSearchLength)) : undefined,
+    line.includes('PRIVATE KEY') ? findKeyMarker(line.slice(0, maxSearchLength)) : undefined,
   );
   let isInKey = markers.find((marker) => marker !== undefined) === 'END';
   return lines.filter((line, index) => {

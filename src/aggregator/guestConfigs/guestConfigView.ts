@@ -248,7 +248,7 @@ export class GuestConfigView<T> implements Disposable {
         if (hasChanged || this.#hasUnreportedChanges) this.scheduleNotification();
       }
     } catch (error) {
-      this.#queue.recordFailure(task, failureScopeOf(error), (failures, scope) =>
+      this.#queue.recordFailure(task, classifyFailureScope(error), (failures, scope) =>
         backoffDelayMs(failures, {
           ...(scope === 'guest' ? guestBackoff : nodeBackoff),
           random: this.#options.random,
@@ -282,7 +282,7 @@ export class GuestConfigView<T> implements Disposable {
   }
 }
 
-function failureScopeOf(error: unknown): FailureScope {
+function classifyFailureScope(error: unknown): FailureScope {
   if (!(error instanceof HttpFailure)) return 'guest';
   switch (error.code) {
     case 'forbidden':

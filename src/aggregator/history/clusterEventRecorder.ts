@@ -3,7 +3,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
 import { compareCluster, type LastReported } from './compareSnapshots.ts';
-import { completenessOf } from './completeness.ts';
+import { computeCompleteness } from './completeness.ts';
 import { type HistoryStore, isSameState, type LastState, type StateChange } from './historyStore.ts';
 import { KnownStates } from './knownStates.ts';
 import { pollingEvents } from './pollingEvents.ts';
@@ -45,7 +45,7 @@ export class ClusterEventRecorder implements Disposable {
   #lastStates: KnownStates | null = null;
   #pendingLoad: Promise<void> | null = null;
   /** Whether the next comparison must cover every record. */
-  #isDirty = true;
+  #needsFullComparison = true;
   #completenessKey = '';
   readonly #lastReported: LastReported = new Map();
   #lastSuccessMs: number | null = null;
@@ -81,7 +81,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#cluster = changed.clusters[0] ?? this.#cluster;
     if (this.#cluster === null || this.#isDisposed) return;
     if (this.#lastStates === null) {
-      this.#isDirty = true;
+      this.#needsFullComparison = true;
       this.#startLoading();
       return;
     }
@@ -135,9 +135,9 @@ export class ClusterEventRecorder implements Disposable {
     const atMs = freshness.lastAttemptMs;
     if (atMs === null) return;
     const offlineNodes = this.#offlineNodes();
-    const completenessKey = JSON.stringify([completenessOf(cluster), ...offlineNodes]);
-    const isFull = this.#isDirty || completenessKey !== this.#completenessKey;
-    this.#isDirty = false;
+    const completenessKey = JSON.stringify([computeCompleteness(cluster), ...offlineNodes]);
+    const isFull = this.#needsFullComparison || completenessKey !== this.#completenessKey;
+    this.#needsFullComparison = false;
     this.#completenessKey = completenessKey;
     const changes = [
       ...pollingEvents(lastStates.pollingState, cluster, this.#lastSuccessMs),
@@ -219,7 +219,7 @@ export class ClusterEventRecorder implements Disposable {
     for (const stored of lastStates) {
       const local = this.#lastStates?.get(stored.subject);
       if (pendingSubjects.has(stored.subject)) continue;
-      if (local === undefined || !isSameState(local, stored)) this.#isDirty = true;
+      if (local === undefined || !isSameState(local, stored)) this.#needsFullComparison = true;
       this.#lastStates?.set(stored);
     }
   }
@@ -244,7 +244,7 @@ export class ClusterEventRecorder implements Disposable {
     });
     this.#pending = [];
     this.#lastStates = null;
-    this.#isDirty = true;
+    this.#needsFullComparison = true;
   }
 }
 

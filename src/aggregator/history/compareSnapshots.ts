@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { type Completeness, completenessOf, type WatchedList } from './completeness.ts';
+import { type Completeness, computeCompleteness, type WatchedList } from './completeness.ts';
 import { isSameState, type StateChange } from './historyStore.ts';
 import type { KnownStates } from './knownStates.ts';
 import {
@@ -68,7 +68,7 @@ const eventKindsByList: Readonly<Record<WatchedList, FleetEventKind>> = {
 /** Returns the state changes in a snapshot, in no particular order. */
 export function compareCluster(known: KnownStates, comparison: ComparisonInput): StateChange[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
-  const completeness = completenessOf(cluster);
+  const completeness = computeCompleteness(cluster);
   const changes: StateChange[] = [];
   const record = (observed: Observation, isFirst: boolean, listReportedMs: number | null): void => {
     const before = known.get(observed.subject);
@@ -153,11 +153,11 @@ function findRemovals(
   const existing = isFull ? new Set(observations.map(({ subject }) => subject)) : null;
   const missing =
     existing === null
-      ? removed.flatMap((id) => subjectOfRecord(id) ?? [])
-      : [...known.subjects()].filter((subject) => listOf(subject) === list && !existing.has(subject));
+      ? removed.flatMap((id) => recordIdToSubject(id) ?? [])
+      : [...known.subjects()].filter((subject) => listForSubject(subject) === list && !existing.has(subject));
   return missing.flatMap((subject): StateChange[] => {
     const before = known.get(subject);
-    if (listOf(subject) !== list || before === undefined || before.state === 'removed') return [];
+    if (listForSubject(subject) !== list || before === undefined || before.state === 'removed') return [];
     const vmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
     return [
       {
@@ -177,12 +177,12 @@ function findRemovals(
 }
 
 /** Returns the list that a subject belongs to, or `null` for cluster-wide subjects. */
-function listOf(subject: string): WatchedList | null {
+function listForSubject(subject: string): WatchedList | null {
   return listsByPrefix.get(subject.slice(0, subject.indexOf(':') + 1)) ?? null;
 }
 
 /** Record IDs have the format `kind:cluster/name`. */
-function subjectOfRecord(id: string): string | null {
+function recordIdToSubject(id: string): string | null {
   const match = /^(node|guest|rule|group|ha):[^/]+\/(.+)$/.exec(id);
   if (match?.[1] === undefined || match[2] === undefined) return null;
   return match[1] === 'ha' ? match[2] : `${match[1]}:${match[2]}`;

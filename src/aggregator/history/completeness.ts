@@ -23,7 +23,7 @@ export interface Completeness {
 export type WatchedList = Exclude<keyof Completeness, 'isQuorate'>;
 
 /** Returns the completeness of a cluster's lists. */
-export function completenessOf(cluster: Cluster): Completeness {
+export function computeCompleteness(cluster: Cluster): Completeness {
   const isQuorate = isClusterQuorate(cluster);
   const combine = (...names: readonly SectionName[]): ListCompleteness => {
     const levels = names.map((name) => sectionCompleteness(cluster, name));

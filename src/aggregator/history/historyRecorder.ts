@@ -38,7 +38,7 @@ const timeRetryMs = 300_000;
 export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
   const { collector, store, config, clock, logger } = options;
   const recorders = new Map<string, ClusterEventRecorder>();
-  const recorderOf = (key: string): ClusterEventRecorder | null => {
+  const getOrCreateRecorder = (key: string): ClusterEventRecorder | null => {
     const known = recorders.get(key);
     if (known !== undefined) return known;
     const cluster = options.clusters.find((candidate) => candidate.key === key);
@@ -65,7 +65,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
       close(key);
       parts.delete(key);
     }
-    for (const [key, part] of parts) recorderOf(key)?.update(part.records, part.removed);
+    for (const [key, part] of parts) getOrCreateRecorder(key)?.update(part.records, part.removed);
   };
   apply(collector.snapshot(), []);
   const changes = collector.onDidChange((delta) => apply(delta.upserted, delta.removed));
@@ -121,20 +121,20 @@ interface ClusterDelta {
 
 function groupByCluster(records: FleetRecords, removed: readonly string[]): Map<string, ClusterDelta> {
   const parts = new Map<string, ClusterDelta>();
-  const partOf = (key: string): ClusterDelta => {
+  const getOrCreateDelta = (key: string): ClusterDelta => {
     const part = parts.get(key) ?? { records: emptyRecords(), removed: [] };
     parts.set(key, part);
     return part;
   };
   for (const name of fleetListNames) {
     for (const record of records[name]) {
-      const list: unknown[] = partOf('key' in record ? record.key : record.cluster).records[name];
+      const list: unknown[] = getOrCreateDelta('key' in record ? record.key : record.cluster).records[name];
       list.push(record);
     }
   }
   for (const id of removed) {
     const key = /^[a-z]+:([^/]+)\//.exec(id)?.[1];
-    if (key !== undefined) partOf(key).removed.push(id);
+    if (key !== undefined) getOrCreateDelta(key).removed.push(id);
   }
   return parts;
 }

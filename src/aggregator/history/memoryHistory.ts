@@ -1,7 +1,7 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
 import {
   type ClusterTask,
   classifyChange,
@@ -35,7 +35,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
   /** Events before this time may have been dropped. */
   let droppedBeforeMs = 0;
 
-  const statesOf = (cluster: string) => {
+  const getOrCreateStates = (cluster: string) => {
     const lastStates = clusters.get(cluster) ?? new Map<string, LastState & { readonly seq: number }>();
     clusters.set(cluster, lastStates);
     return lastStates;
@@ -65,10 +65,10 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
 
   return {
     backend: 'memory',
-    lastStates: (cluster) => Promise.resolve([...statesOf(cluster).values()]),
+    lastStates: (cluster) => Promise.resolve([...getOrCreateStates(cluster).values()]),
 
     apply(cluster, changes) {
-      const lastStates = statesOf(cluster);
+      const lastStates = getOrCreateStates(cluster);
       for (const change of changes) {
         const known = lastStates.get(change.subject);
         const action = classifyChange(change, known, clock.now());
@@ -90,7 +90,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     },
 
     recordPoll(cluster, atMs) {
-      const lastStates = statesOf(cluster);
+      const lastStates = getOrCreateStates(cluster);
       const known = lastStates.get(pollingEventName);
       if (known === undefined) return Promise.resolve(null);
       if (known.state === 'read')
@@ -108,7 +108,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     listRecordedSince: () =>
       Promise.resolve(
         [...clusters].flatMap(([cluster, lastStates]) => {
-          const started = lastStates.get(recordingStartName);
+          const started = lastStates.get(recordingStartSubject);
           return started === undefined ? [] : [{ cluster, sinceMs: Math.max(started.atMs, droppedBeforeMs) }];
         }),
       ),

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
-import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
 import { wireValue } from '../../contract/wireNames.ts';
 import type { LastState, StateChange } from './historyStore.ts';
 
@@ -61,8 +61,8 @@ export function pollingEvents(
   };
   if (known === undefined)
     return [
-      { ...read, detail: recordingStartName },
-      { ...read, subject: recordingStartName, isSilent: true },
+      { ...read, detail: recordingStartSubject },
+      { ...read, subject: recordingStartSubject, isSilent: true },
     ];
   if (known.state !== 'read') return [read];
   const maxGapMs = Math.max(minGapMs, 3 * (freshness.intervalMs ?? 0));

@@ -18,7 +18,7 @@ export function toClusterTasks(rows: readonly unknown[]): readonly ClusterTask[]
 function parseTasks(rows: readonly unknown[]): ClusterTask[] {
   return parsePveRows(pveTaskRow, rows).rows.flatMap((row): ClusterTask[] => {
     if (row.starttime === null) return [];
-    const targetId = targetIdOf(row.upid);
+    const targetId = parseTargetId(row.upid);
     const isFinished = row.endtime !== null;
     return [
       {
@@ -36,7 +36,7 @@ function parseTasks(rows: readonly unknown[]): ClusterTask[] {
 }
 
 /** A UPID is `UPID:node:pid:pstart:starttime:type:id:user:`. For guest tasks, the ID is the VMID. */
-function targetIdOf(upid: string): string {
+function parseTargetId(upid: string): string {
   return upid.split(':')[6] ?? '';
 }
 

@@ -1,5 +1,5 @@
 import { normalizeActorName } from '../actorNames.ts';
-import { type KeyDisclosure, rotationsOf, type StoredKey } from './keyRepository.ts';
+import { type KeyDisclosure, listRotations, type StoredKey } from './keyRepository.ts';
 
 /** Traces who could have obtained an API key, so that one person cannot approve their own request with a second key. */
 
@@ -41,7 +41,7 @@ export function traceIssuers(key: StoredKey, all: Iterable<StoredKey>): string[]
  * new holder count, because the old secret may have authorized the rotation.
  */
 function findKeyHolders(key: StoredKey, timeMs: number): KeyDisclosure[] {
-  const disclosures = [{ to: key.createdBy, atMs: key.createdAtMs }, ...rotationsOf(key)];
+  const disclosures = [{ to: key.createdBy, atMs: key.createdAtMs }, ...listRotations(key)];
   return disclosures.filter(
     ({ atMs }, index) => atMs <= timeMs && (disclosures[index + 1]?.atMs ?? timeMs) >= timeMs,
   );

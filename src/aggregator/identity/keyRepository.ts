@@ -160,7 +160,7 @@ export class KeyRepository {
           digest: hashKey(key),
           rotated_at_ms: await this.#changeTimestamp(db),
           rotated_by: auditActor.actor,
-          earlier_rotations_json: JSON.stringify(rotationsOf(before)),
+          earlier_rotations_json: JSON.stringify(listRotations(before)),
         })
         .where('id', '=', id)
         .where('revoked_at_ms', 'is', null)
@@ -265,7 +265,7 @@ export async function hasUsableKey(db: Kysely<StoreSchema>, nowMs: number): Prom
 }
 
 /** Returns all rotations of a key, oldest first. */
-export function rotationsOf({
+export function listRotations({
   earlierRotations,
   rotatedAtMs,
   rotatedBy,

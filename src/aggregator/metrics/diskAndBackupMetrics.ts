@@ -22,7 +22,7 @@ function currentDiskHealth<Part extends 'zfsPools' | 'disks'>({ diskHealth }: Cl
 }
 
 /** The metrics of a cluster's disks, replication and backups. */
-export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
+export const diskAndBackupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_zfs_pool_healthy',
     help: 'Whether the ZFS pool is online and not degraded.',
@@ -75,13 +75,13 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
     name: 'proxbox_replication_problems',
     help: 'Number of replication jobs by problem: failed, stale, stalled, neverCompleted or unknown.',
     samples: onlyIfCurrent(
-      ({ cluster: { failedReplications: failed, delayedReplications: late, replicationError } }) =>
-        failed === null && late === null
+      ({ cluster: { failedReplications: failed, delayedReplications: delayed, replicationError } }) =>
+        failed === null && delayed === null
           ? []
           : countBy(
               'problem',
-              [...(failed ?? []).map(() => 'failed'), ...(late ?? []).map(({ problem }) => problem)],
-              failed === null || late === null || replicationError !== null
+              [...(failed ?? []).map(() => 'failed'), ...(delayed ?? []).map(({ problem }) => problem)],
+              failed === null || delayed === null || replicationError !== null
                 ? []
                 : ['failed', 'stale', 'stalled', 'neverCompleted', 'unknown'],
             ),

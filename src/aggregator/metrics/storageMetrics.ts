@@ -1,6 +1,6 @@
 import { cephMetrics } from './cephMetrics.ts';
 import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
-import { backupMetrics } from './diskAndBackupMetrics.ts';
+import { diskAndBackupMetrics } from './diskAndBackupMetrics.ts';
 import type { Metric } from './metric.ts';
 
 /** The Prometheus metrics of a cluster's storages, Ceph, replication and backups. */
@@ -12,6 +12,6 @@ export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
       list('storages').map(({ name, node, usedRatio }) => [{ storage: name, node: node ?? '' }, usedRatio]),
     ),
   },
-  ...backupMetrics,
+  ...diskAndBackupMetrics,
   ...cephMetrics,
 ];

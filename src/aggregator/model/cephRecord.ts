@@ -85,7 +85,7 @@ export function buildCeph(input: CephInput): Ceph {
   const needsMetadataServers =
     input.storages.some(({ type }) => type === 'cephfs') && failures.metadataServers?.kind !== 'unsupported';
   return {
-    state: stateOf(input),
+    state: computeCephState(input),
     error: failures.status?.error ?? null,
     storages: input.storages.map((storage) => buildStorage(storage, input)),
     status: status === undefined ? null : buildStatus(status, values),
@@ -116,7 +116,7 @@ export function buildCeph(input: CephInput): Ceph {
   };
 }
 
-function stateOf({
+function computeCephState({
   values,
   failures: { status: failure },
   isOverdue,
@@ -226,11 +226,11 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
       buckets: [...buckets],
       up: 0,
       down: 0,
-      leaving: 0,
+      draining: 0,
     };
     groups.set(key, group);
     if (isIn) group[isUp ? 'up' : 'down'] += 1;
-    else if (isUp) group.leaving += 1;
+    else if (isUp) group.draining += 1;
     if (isIn && !isUp) group.downIds = [...(group.downIds ?? []), id].sort((a, b) => a - b);
   }
   return [...groups.values()];

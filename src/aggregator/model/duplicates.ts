@@ -53,7 +53,7 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
   const byIdentifier = new Map<string, FingerprintedCluster[]>();
   const duplicates = new Map<string, string>();
   for (const cluster of clusters) {
-    const identifiers = identifiersOf(cluster);
+    const identifiers = clusterIdentifiers(cluster);
     const original = identifiers
       .flatMap((item) => byIdentifier.get(item) ?? [])
       .find((other) => isSameCluster(cluster, other));
@@ -63,7 +63,7 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
   return duplicates;
 }
 
-function identifiersOf({ urls, fingerprint: { caFingerprint, nodes } }: FingerprintedCluster): string[] {
+function clusterIdentifiers({ urls, fingerprint: { caFingerprint, nodes } }: FingerprintedCluster): string[] {
   return [
     ...urls,
     ...(caFingerprint === null ? [] : [`authority ${caFingerprint}`]),

@@ -140,10 +140,10 @@ function resolveSetting<T>(reported: readonly (T | null | undefined)[], defaultV
  */
 function createFailbackResolver({
   groups,
-  areGroupsComplete: isComplete,
+  areGroupsComplete,
 }: ResourceSources): (group: string | null, resourceFailback: boolean | null) => boolean | null {
   return (group, resourceFailback) =>
-    group === null || isComplete || groups.some(({ name }) => name === group)
+    group === null || areGroupsComplete || groups.some(({ name }) => name === group)
       ? reportedFailback({ group, failback: resourceFailback }, groups)
       : null;
 }

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import { findHiddenVmids, type MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 
 /** Infers missing privileges from guests and node metrics that Proxmox hides. */
 
@@ -7,7 +7,7 @@ import { hiddenGuests, type MissingPrivilege } from '../../contract/model/missin
 const hiddenVmidsCache = new WeakMap<FleetRecords['resources'], readonly number[]>();
 
 function hiddenVmids({ resources, guests }: FleetRecords): readonly number[] {
-  const hidden = hiddenVmidsCache.get(resources) ?? hiddenGuests(resources, guests);
+  const hidden = hiddenVmidsCache.get(resources) ?? findHiddenVmids(resources, guests);
   hiddenVmidsCache.set(resources, hidden);
   return hidden;
 }

@@ -34,7 +34,7 @@ export function computeQuorum(input: QuorumInput): Quorum {
   const device = buildQuorumDevice(input);
   const votes = countVotes(input, device);
   return {
-    state: stateOf(input),
+    state: computeQuorumState(input),
     ...votes,
     approximate: true,
     device,
@@ -54,7 +54,7 @@ export function computeQuorum(input: QuorumInput): Quorum {
   };
 }
 
-function stateOf(input: QuorumInput): Quorum['state'] {
+function computeQuorumState(input: QuorumInput): Quorum['state'] {
   if (input.mode === null) return 'unknown';
   if (input.mode === 'standalone') return 'standalone';
   const reportedFlags = new Set(

@@ -1,4 +1,4 @@
-import { type AdoptionPredicate, createNewMapping, nameOfKey } from '../../netbox/match.ts';
+import { type AdoptionPredicate, keyToName, newObjectKeyword } from '../../netbox/match.ts';
 
 /** Parses the `--adopt` option, which links guests and nodes to objects that already exist in NetBox. */
 
@@ -16,10 +16,10 @@ export function parseAdoptions(values: readonly string[]): Adoptions {
   const names = new Set(values);
   const pairs = values.flatMap((value) => {
     const [, name, target] = /^(.+)=(\d+|new)$/.exec(value) ?? [];
-    return name === undefined ? [] : [[name, target === createNewMapping ? target : Number(target)] as const];
+    return name === undefined ? [] : [[name, target === newObjectKeyword ? target : Number(target)] as const];
   });
   return {
-    shouldAdopt: (key, isPrompted) => (isPrompted && names.has('all')) || names.has(nameOfKey(key)),
+    shouldAdopt: (key, isSuggested) => (isSuggested && names.has('all')) || names.has(keyToName(key)),
     mappings: Object.fromEntries(pairs),
   };
 }

@@ -57,7 +57,7 @@ export async function listRowsByIds<Shape extends z.ZodRawShape>(
 }
 
 /** Returns the HTTP status of a failed NetBox request, or `null` when NetBox did not answer. */
-export function statusOf(error: unknown): number | null {
+export function httpStatusOf(error: unknown): number | null {
   if (error instanceof NetBoxRejectionError) return error.status;
   return error instanceof HttpFailure ? error.httpStatus : null;
 }
@@ -67,7 +67,7 @@ export async function nullIfUnavailable<T>(request: Promise<T>): Promise<T | nul
   try {
     return await request;
   } catch (error) {
-    if (statusOf(error) === 403 || statusOf(error) === 404) return null;
+    if (httpStatusOf(error) === 403 || httpStatusOf(error) === 404) return null;
     throw error;
   }
 }

@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { type ActualObject, fieldOf, sourceInfoOf, textOf } from '../../netbox/actual.ts';
 import {
   authoritativeField,
+  createOnlyField,
   type DesiredObject,
   type DesiredObjects,
   isRef,
-  onCreate,
 } from '../../netbox/desired.ts';
-import { nameOfKey } from '../../netbox/match.ts';
+import { keyToName } from '../../netbox/match.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import { listRowsByIds, nullIfUnavailable, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -61,7 +61,7 @@ export function applyPlacement(
   const device = requestedDevice(ids.get('device'), vm, { cluster, otherCluster }, context, errors);
   // The node's device cannot host a VM of another cluster.
   const host = device ?? (otherCluster === null ? matchedObject(nodeKey, context) : null);
-  const impliedSite = host === null ? siteOfCluster(cluster, context) : Number(fieldOf(host, 'site'));
+  const impliedSite = host === null ? clusterSiteId(cluster, context) : Number(fieldOf(host, 'site'));
   const site = requestedSite(ids.get('site'), impliedSite, context, errors);
   const isOtherDevice = device !== null && device !== matchedObject(nodeKey, context);
   if (otherCluster === null && !isOtherDevice) return errors;
@@ -69,17 +69,17 @@ export function applyPlacement(
   desired.setFields(vm.key, {
     ...(otherCluster === null ? {} : { cluster: authoritativeField(otherCluster.id) }),
     device: authoritativeField(device?.id ?? null),
-    site: site === null ? onCreate(impliedSite) : authoritativeField(site),
+    site: site === null ? createOnlyField(impliedSite) : authoritativeField(site),
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
     for (const { key, parent } of desired.listByKind('vmInterface'))
       if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
-    desired.addFinding(
+    desired.addNote(
       vm.cluster,
       vm.label,
-      pluginRuleMessages.deviceDiffers.message({ node: nameOfKey(nodeKey), device: textOf(device, 'name') }),
+      pluginRuleMessages.deviceDiffers.message({ node: keyToName(nodeKey), device: textOf(device, 'name') }),
     );
   return errors;
 }
@@ -138,7 +138,7 @@ function requestedSite(
   return null;
 }
 
-function siteOfCluster(cluster: ActualObject | null, { locationSites }: PlacementContext): number | null {
+function clusterSiteId(cluster: ActualObject | null, { locationSites }: PlacementContext): number | null {
   if (cluster === null) return null;
   const scopeType = fieldOf(cluster, 'scope_type');
   const scopeId = Number(fieldOf(cluster, 'scope_id'));

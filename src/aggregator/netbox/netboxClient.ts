@@ -41,7 +41,7 @@ const pageSize = 1_000;
 const maxBodyBytes = 64 * 1_048_576;
 
 /** NetBox's server (gunicorn) closes idle connections after 2 seconds, and a write must not race with that. */
-const idleMs = 1_000;
+const idleTimeoutMs = 1_000;
 
 /** Delay between the starts of writes. Connections that arrive together would all go to one NetBox worker. */
 const writeSpacingMs = 30;
@@ -74,7 +74,7 @@ export class NetBoxClient implements Disposable {
       trust: options.trust,
       maxSockets: options.maxConcurrency,
       maxBodyBytes,
-      idleTimeoutMs: idleMs,
+      idleTimeoutMs,
     });
   }
 
@@ -113,7 +113,7 @@ export class NetBoxClient implements Disposable {
         `${path}?${queryText([...query, ['ordering', 'id'], ['limit', pageSize], ...(last === 0 ? [] : [['id__gt', last] as const])])}`,
       );
       const { results, next } = this.#parsePage(page);
-      const lastId = idOf(results.at(-1));
+      const lastId = getRowId(results.at(-1));
       rows.push(...results);
       if (next === null || results.length === 0) return rows;
       if (lastId === null || lastId <= last)
@@ -235,7 +235,7 @@ function authorizationHeader(token: string): string {
   return token.startsWith('nbt_') ? `Bearer ${token}` : `Token ${token}`;
 }
 
-function idOf(row: unknown): number | null {
+function getRowId(row: unknown): number | null {
   return typeof row === 'object' && row !== null && 'id' in row && typeof row.id === 'number' ? row.id : null;
 }
 

@@ -12,7 +12,7 @@ import {
   firstDeviceNameTemplate,
   readPluginSettings,
 } from './pluginDefaults.ts';
-import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
+import { resolveSyncOptions, syncOptionFields } from './pluginSyncOptions.ts';
 import { readPluginRecordsOnce } from './readNetBox.ts';
 
 /** Reads the Proxmox endpoints of the NetBox plugin, and matches them to clusters. */
@@ -54,7 +54,7 @@ export async function readPluginEndpoints(
   const globalSettings = isRejected ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
-    deviceName: firstDeviceNameTemplate(row, globalSettings) ?? (isRejected ? null : '{node}'),
+    deviceNameTemplate: firstDeviceNameTemplate(row, globalSettings) ?? (isRejected ? null : '{node}'),
     roles: firstDefaultRoles(row, globalSettings),
     nodeRoles: new Map(
       nodes
@@ -64,7 +64,7 @@ export async function readPluginEndpoints(
     marksOrphans: globalSettings.delete_orphans === true,
     features: featuresOf(row, globalSettings),
     settingsError: isRejected ? settings.message : null,
-    ...(withSyncOptions ? { syncOptions: syncOptionsOf(row, globalSettings) } : {}),
+    ...(withSyncOptions ? { syncOptions: resolveSyncOptions(row, globalSettings) } : {}),
   }));
 }
 
@@ -109,9 +109,9 @@ export async function matchClusterEndpoints(
   };
   const endpointsWithAddress = (targets: readonly string[]): RegisteredEndpoint[] =>
     registered.filter(({ addresses }) => addresses.some((address) => targets.includes(address)));
-  const urlsOf = ({ endpoints }: (typeof clusters)[number]): string[] =>
-    endpoints.map(({ url }) => addressOf(url));
-  const byUrl = new Set(endpointsWithAddress(clusters.flatMap(urlsOf)));
+  const configuredAddresses = ({ endpoints }: (typeof clusters)[number]): string[] =>
+    endpoints.map(({ url }) => toHostAndPort(url));
+  const byUrl = new Set(endpointsWithAddress(clusters.flatMap(configuredAddresses)));
   const distinct = new Set(clusters.filter(({ duplicateOf }) => duplicateOf === null).map(({ key }) => key));
   for (const cluster of clusters) {
     const { key, name } = cluster;
@@ -122,7 +122,7 @@ export async function matchClusterEndpoints(
     const nodeAddresses = nodes
       .filter((node) => node.cluster === key && !otherClusterIps.has(node.ip))
       .map(({ ip }) => `${ip}:8006`);
-    const byConfiguredUrl = endpointsWithAddress(urlsOf(cluster));
+    const byConfiguredUrl = endpointsWithAddress(configuredAddresses(cluster));
     const candidates =
       byConfiguredUrl.length > 0
         ? byConfiguredUrl
@@ -149,7 +149,7 @@ async function listEndpoints(
   }
 }
 
-function addressOf(url: string): string {
+function toHostAndPort(url: string): string {
   const { hostname, port, protocol } = new URL(url);
   return `${hostname.replace(/^\[|\]$/g, '')}:${port || (protocol === 'https:' ? 443 : 80)}`;
 }

@@ -50,7 +50,7 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
   for (const warning of new Map(
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
-    desired.addFinding(null, pluginSettingMessages.label(), warning);
+    desired.addNote(null, pluginSettingMessages.label(), warning);
   const syncedObjects = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     syncedObjects.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
@@ -143,11 +143,13 @@ async function readPlacementContext(
   desired: DesiredObjects,
   { client, actual, matchOptions }: PluginRuleOptions,
 ): Promise<PlacementContext | null> {
-  const idsOf = (field: string): number[] => [...new Set(blocks.flatMap((ids) => ids.get(field) ?? []))];
-  if (placementFields.every((field) => idsOf(field).length === 0)) return null;
-  await readDevices(client, actual, idsOf('device'));
+  const idsForField = (field: string): number[] => [
+    ...new Set(blocks.flatMap((ids) => ids.get(field) ?? [])),
+  ];
+  if (placementFields.every((field) => idsForField(field).length === 0)) return null;
+  await readDevices(client, actual, idsForField('device'));
   const sites = await nullIfUnavailable(
-    listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsOf('site')),
+    listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsForField('site')),
   );
   const byId = (kind: 'cluster' | 'device') => new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
@@ -158,7 +160,7 @@ async function readPlacementContext(
     siteIds: new Set(sites?.map(({ id }) => id)),
     locationSites: await readLocationSites(
       client,
-      idsOf('cluster').flatMap((id) => actual.get('cluster', id) ?? []),
+      idsForField('cluster').flatMap((id) => actual.get('cluster', id) ?? []),
     ),
   };
 }

@@ -13,7 +13,7 @@ const modes = Object.keys(syncModes.shape);
 export const syncOptionFields = [...flags, ...modes];
 
 /** Returns an endpoint's effective overwrite flags and disabled sync modes. */
-export function syncOptionsOf(endpoint: Row, globalSettings: Row): PluginSyncOptions {
+export function resolveSyncOptions(endpoint: Row, globalSettings: Row): PluginSyncOptions {
   const setting = (name: string): unknown => effectiveSetting(endpoint, globalSettings, name);
   return {
     overwrite: Object.fromEntries(

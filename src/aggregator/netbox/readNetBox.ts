@@ -2,7 +2,7 @@ import { type ActualObject, ActualObjects, fieldOf, sourceInfoOf, textOf } from 
 import { hostOf } from '../../netbox/addressObjects.ts';
 import type { DesiredObject, DesiredObjects } from '../../netbox/desired.ts';
 import { shortName } from '../../netbox/hostNames.ts';
-import { type TrackedKind, trackedKinds } from '../../netbox/identities.ts';
+import { type TrackedKind, trackedKinds } from '../../netbox/identityIndex.ts';
 import { vidsToQuery } from '../../netbox/interfaceVlans.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { namesOf } from '../../netbox/likelyMatches.ts';
@@ -18,7 +18,7 @@ import {
   ownersOfUnloadedParts,
   recordKindsToQuery,
 } from '../../netbox/lookups.ts';
-import { createNewMapping, type MatchOptions } from '../../netbox/match.ts';
+import { type MatchOptions, newObjectKeyword } from '../../netbox/match.ts';
 import { collectNestedObjects, isListNeeded } from '../../netbox/nestedObjects.ts';
 import { addressesByInterface } from '../../netbox/obsoleteParts.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
@@ -174,12 +174,12 @@ export async function readClusters(client: NetBoxClient): Promise<ActualObjects>
 export async function readTagsAndCustomFields(
   client: NetBoxClient,
   actual: ActualObjects,
-  forSingleGuests: boolean,
+  isIncremental: boolean,
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
   await Promise.all([
     isSyncTagKnown(actual) ? null : reader.readAll('tag'),
-    forSingleGuests ? reader.readAll('customField') : null,
+    isIncremental ? reader.readAll('customField') : null,
   ]);
 }
 
@@ -255,9 +255,9 @@ export async function readGuests(
   options: MatchOptions,
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
-  const matchedIdsOf = (kind: TrackedKind): number[] =>
+  const matchedIdsForKind = (kind: TrackedKind): number[] =>
     matchedIds(kind, desired, tentativeMatches(desired, actual, options));
-  const clusters = matchedIdsOf('cluster');
+  const clusters = matchedIdsForKind('cluster');
   const guests = desired.listByKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
@@ -267,13 +267,13 @@ export async function readGuests(
   ]);
   if (findUntracked('vm', desired, actual).length > 0)
     await reader.readByValues('vm', 'cluster_id', clusters);
-  const vmIds = matchedIdsOf('vm');
+  const vmIds = matchedIdsForKind('vm');
   await Promise.all([
     reader.readByValues('vmInterface', 'virtual_machine_id', vmIds),
     reader.readByValues('ipAddress', 'virtual_machine_id', vmIds),
     reader.readByValues('disk', 'virtual_machine_id', vmIds),
     reader.readByValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
-    reader.readByValues('deviceInterface', 'device_id', matchedIdsOf('device')),
+    reader.readByValues('deviceInterface', 'device_id', matchedIdsForKind('device')),
   ]);
 }
 
@@ -316,7 +316,7 @@ export async function readMatchCandidates(
     reader.readByValues(
       'deviceType',
       'slug',
-      isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
+      isListNeeded('deviceType', desired, actual) ? desiredSlugs('deviceType', desired) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
       const targets = unidentified(kind).flatMap(
@@ -324,7 +324,7 @@ export async function readMatchCandidates(
       );
       const names = [
         ...unidentified(kind).flatMap(namesOf),
-        ...targets.filter((target) => typeof target === 'string' && target !== createNewMapping),
+        ...targets.filter((target) => typeof target === 'string' && target !== newObjectKeyword),
       ];
       return [
         reader.readByValues(kind, 'name__isw', [
@@ -343,7 +343,7 @@ export async function readMatchCandidates(
     reader.readIpam(desired, [...new Set(hosts)]),
     ...(needsReferenceLists(desired, actual, subjects)
       ? [
-          reader.readByValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
+          reader.readByValues('manufacturer', 'slug', desiredSlugs('manufacturer', desired)),
           reader.readAll('site'),
           reader.readAll('platform'),
           reader.readAll('clusterType'),
@@ -419,7 +419,7 @@ export async function readDeletionCascade(
   return vms.length + nics.length + addresses.length > 0;
 }
 
-function slugsOf(kind: NetBoxKind, desired: DesiredObjects): string[] {
+function desiredSlugs(kind: NetBoxKind, desired: DesiredObjects): string[] {
   return desired.listByKind(kind).map((object) => String(object.fields.slug?.value));
 }
 

@@ -73,12 +73,12 @@ function summaryLine({
 const maxLineLength = 2_000;
 
 function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boolean): string[] {
-  const { name, object, netboxId, origin, blockedCount: waiting, after, changes = [] } = possibleMatch;
+  const { name, object, netboxId, origin, blockedCount, after, changes = [] } = possibleMatch;
   return [
     joinSentences(
       `? ${syncReportMessages.possibleMatch({ object, id: netboxId, origin, name })}`,
       after == null ? null : syncReportMessages.adoptFirst({ name: after }),
-      waiting > 0 ? syncReportMessages.dependents({ count: waiting }) : null,
+      blockedCount > 0 ? syncReportMessages.dependents({ count: blockedCount }) : null,
     ),
     ...(withChanges ? changes.map((change) => `    ${changeLine(change)}`) : []),
   ];

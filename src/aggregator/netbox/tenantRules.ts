@@ -3,10 +3,10 @@ import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import {
+  createOnlyField,
   type DesiredObject,
   type DesiredObjects,
-  ifEmpty,
-  onCreate,
+  fillIfEmptyField,
   type Ref,
 } from '../../netbox/desired.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
@@ -83,7 +83,7 @@ export async function assignTenants(
       slugs.set(vm, slug);
       taggedVms.add(vm);
     } else if (features.inheritsClusterTenant && clusterTenant !== null)
-      desired.setFields(vm.key, { tenant: ifEmpty(clusterTenant) });
+      desired.setFields(vm.key, { tenant: fillIfEmptyField(clusterTenant) });
   }
   const lists = await nullIfUnavailable(
     Promise.all(
@@ -96,12 +96,12 @@ export async function assignTenants(
   let group: number | Ref | undefined;
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
-    if (id !== undefined) desired.setFields(vm.key, { tenant: ifEmpty(id) });
+    if (id !== undefined) desired.setFields(vm.key, { tenant: fillIfEmptyField(id) });
     else if (lists === null) report(vm, pluginRuleMessages.tenantsForbidden.message());
     else if (taggedVms.has(vm)) {
       group ??= await findCustomerGroup(client, desired);
       if (group === undefined) report(vm, pluginRuleMessages.tenantGroupsForbidden.message());
-      else desired.setFields(vm.key, { tenant: ifEmpty(addTenant(slug, group, desired)) });
+      else desired.setFields(vm.key, { tenant: fillIfEmptyField(addTenant(slug, group, desired)) });
     } else report(vm, pluginRuleMessages.tenantNotFound.message({ slug: plainText(slug, 100) }));
   }
 }
@@ -123,7 +123,7 @@ async function findCustomerGroup(
       key: `tenantGroup:${slug}`,
       label: name,
       isCreatedOnDemand: true,
-      fields: { name: onCreate(name), slug: onCreate(slug) },
+      fields: { name: createOnlyField(name), slug: createOnlyField(slug) },
     })
   );
 }
@@ -136,7 +136,7 @@ function addTenant(slug: string, group: number | Ref, desired: DesiredObjects): 
     key: `tenant:${slug}`,
     label: name,
     isCreatedOnDemand: true,
-    fields: { name: onCreate(name), slug: onCreate(slug), group: onCreate(group) },
+    fields: { name: createOnlyField(name), slug: createOnlyField(slug), group: createOnlyField(group) },
   });
 }
 

@@ -40,7 +40,7 @@ export interface WriteOutcome {
 }
 
 /** The fields of a change that are sent in one step. */
-interface Part {
+interface PartialChange {
   readonly change: Change;
   readonly fields: readonly FieldChange[];
 }
@@ -76,7 +76,7 @@ class PlanWriter {
   async run(): Promise<WriteOutcome> {
     const { changes, primaryIpsToClear } = this.#plan;
     for (const kind of ['device', 'vm'] as const) {
-      const matching = primaryIpsToClear.filter((release) => release.kind === kind);
+      const matching = primaryIpsToClear.filter((primaryIp) => primaryIp.kind === kind);
       await this.#batches.send(
         'PATCH',
         kindDefinitions[kind].path,
@@ -121,7 +121,7 @@ class PlanWriter {
   }
 
   /** Sends parts of one kind that are either all creations or all updates. */
-  async #write(parts: readonly Part[], isDeferred = false): Promise<void> {
+  async #write(parts: readonly PartialChange[], isDeferred = false): Promise<void> {
     const [first] = parts;
     if (first === undefined) return;
     const isCreation = !isDeferred && first.change.action === 'create';
@@ -194,7 +194,7 @@ class PlanWriter {
   }
 
   /** Returns the request body, or `null` if an object that it depends on was not written. */
-  #buildRequestBody({ change, fields }: Part, isCreation: boolean): Record<string, unknown> | null {
+  #buildRequestBody({ change, fields }: PartialChange, isCreation: boolean): Record<string, unknown> | null {
     const body: Record<string, unknown> = {};
     if (!isCreation) {
       const id = this.#ids.get(change.key) ?? change.id;
@@ -259,15 +259,15 @@ class PlanWriter {
   }
 }
 
-function immediatePart(change: Change): Part {
+function immediatePart(change: Change): PartialChange {
   return { change, fields: change.fields.filter(({ isDeferred }) => !isDeferred) };
 }
 
-function deferredPart(change: Change): Part {
+function deferredPart(change: Change): PartialChange {
   return { change, fields: change.fields.filter(({ isDeferred }) => isDeferred) };
 }
 
-function hasFields({ fields }: Part): boolean {
+function hasFields({ fields }: PartialChange): boolean {
   return fields.length > 0;
 }
 

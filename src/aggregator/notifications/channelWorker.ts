@@ -6,7 +6,7 @@ import { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
-import { isFlap, isFlappingWarning } from './flaps.ts';
+import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import { type ChannelFailure, incidentKey } from './incident.ts';
 import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isOutage } from './outages.ts';

@@ -54,7 +54,7 @@ export interface Notification {
 }
 
 /** Returns the status of a message about an event. */
-export function statusOf({ change }: IncidentEvent): Notification['status'] {
+export function notificationStatus({ change }: IncidentEvent): Notification['status'] {
   return change === 'resolved' ? 'resolved' : 'firing';
 }
 

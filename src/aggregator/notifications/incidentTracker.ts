@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
-import { isFlappingWarning } from './flaps.ts';
+import { isFlappingWarning } from './flapDetection.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
 import { escalatesOnNewGuests, hasSettled } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
@@ -107,7 +107,7 @@ export class IncidentTracker {
       const sinceMs = markPending(key, state);
       if (state === 'improved') {
         if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
-          this.#ledger.setIncident(key, { ...incident, baseline: baselineOf(alarm) });
+          this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
       } else if (this.#isDue(alarm, state, sinceMs, nowMs)) events.push(this.#announce(alarm, state));
     }
     for (const incident of open) {
@@ -179,7 +179,7 @@ export class IncidentTracker {
       id: previous?.id ?? randomUUID(),
       alarm,
       startedAtMs: previous?.startedAtMs ?? alarm.sinceMs,
-      baseline: baselineOf(alarm),
+      baseline: toBaseline(alarm),
       wasAcknowledged: false,
     };
     this.#ledger.setIncident(key, incident);
@@ -205,7 +205,7 @@ function blocksAllClear(alarm: FleetAlarm): boolean {
   return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
 }
 
-function baselineOf(alarm: FleetAlarm): Incident['baseline'] {
+function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
   return {
     severity: alarm.severity,
     vmids: escalatesOnNewGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],

@@ -1,6 +1,6 @@
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
-import { type IncidentEvent, type Notification, type OutboxEntry, statusOf } from './incident.ts';
+import { type IncidentEvent, type Notification, notificationStatus, type OutboxEntry } from './incident.ts';
 import { isPartOfOutage } from './outages.ts';
 
 /** Decides which events of an outbox form the next message, so that a burst of alarms is sent as one digest. */
@@ -31,7 +31,7 @@ export class MessageBatcher {
   /** Returns the next message for an outbox that is not empty. */
   next(outbox: readonly OutboxEntry[], nowMs: number): Batch {
     this.#recent = this.#recent.filter(({ atMs }) => nowMs - atMs < windowMs);
-    const statuses = new Set(outbox.map(({ event }) => statusOf(event)));
+    const statuses = new Set(outbox.map(({ event }) => notificationStatus(event)));
     let waitMs = windowMs;
     for (const status of statuses) {
       const ready = readyEntries(outbox, status);
@@ -60,7 +60,7 @@ function readyEntries(outbox: readonly OutboxEntry[], status: Notification['stat
   for (const entry of outbox)
     if (!first.has(entry.event.incident.key)) first.set(entry.event.incident.key, entry);
   return [...first.values()]
-    .filter(({ event }) => statusOf(event) === status)
+    .filter(({ event }) => notificationStatus(event) === status)
     .sort((a, b) => compareEvents(a.event, b.event));
 }
 
@@ -80,11 +80,11 @@ function compareEvents(
 ): number {
   return (
     alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) ||
-    rankOf(a.kind) - rankOf(b.kind)
+    kindRank(a.kind) - kindRank(b.kind)
   );
 }
 
-function rankOf(kind: string): number {
+function kindRank(kind: string): number {
   const index = (alarmKinds as readonly string[]).indexOf(kind);
   return index === -1 ? alarmKinds.length : index;
 }
@@ -97,5 +97,5 @@ export function assignedMessage(
   const entries = id === null ? [] : outbox.filter(({ messageId }) => messageId === id);
   const [first, ...others] = entries.map(({ event }) => event).sort(compareEvents);
   if (id === null || first === undefined) return null;
-  return { notification: { id, status: statusOf(first), events: [first, ...others] }, entries };
+  return { notification: { id, status: notificationStatus(first), events: [first, ...others] }, entries };
 }

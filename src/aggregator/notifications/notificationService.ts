@@ -171,7 +171,7 @@ export class NotificationService {
 
   #publishFailures(): void {
     const heartbeatFailure = this.#heartbeat?.sender.failure ?? null;
-    this.#options.alarms.setOwnAlarms('notifications', [
+    this.#options.alarms.setServerAlarms('notifications', [
       ...[...this.#workers].flatMap(([name, { failure }]) =>
         failure === null ? [] : [channelAlarm(name, failure)],
       ),

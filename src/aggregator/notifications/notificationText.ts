@@ -1,7 +1,7 @@
 import { formatDuration, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import { isFlappingWarning, maxFlapMs } from './flaps.ts';
+import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
 import type { IncidentEvent, Notification } from './incident.ts';
 import { isDigest } from './messageBatcher.ts';
 import { approvalKind } from './notificationRules.ts';

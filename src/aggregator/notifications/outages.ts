@@ -1,6 +1,6 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { isFlap, isFlappingWarning } from './flaps.ts';
+import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import { incidentKey } from './incident.ts';
 
 /** Decides which alarms belong to an outage, so that the outage causes one message instead of many. */
@@ -135,12 +135,12 @@ export class Outages {
     }
     this.#byCluster = new Map();
     for (const outage of this.#byKey.values())
-      this.#byCluster.set(outage.alarm.cluster, [...this.#outagesOf(outage.alarm), outage]);
+      this.#byCluster.set(outage.alarm.cluster, [...this.#outagesInCluster(outage.alarm), outage]);
   }
 
   /** Whether an outage explains a new alarm, so that the alarm needs no message of its own for now. */
   explains(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): boolean {
-    return this.#outagesOf(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
+    return this.#outagesInCluster(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
   }
 
   /** Whether an alarm reports an outage of a flapping node that is still too brief for a message. */
@@ -152,7 +152,7 @@ export class Outages {
   isCrashDuringFlap(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
-      this.#outagesOf(alarm).some((outage) => outage.isFlap && isAboutOutageNode(alarm, outage.alarm))
+      this.#outagesInCluster(alarm).some((outage) => outage.isFlap && isAboutOutageNode(alarm, outage.alarm))
     );
   }
 
@@ -160,7 +160,7 @@ export class Outages {
   isUnconfirmedPartition(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'partitioned' &&
-      !this.#outagesOf(alarm).some(
+      !this.#outagesInCluster(alarm).some(
         (outage) => outage.alarm.kind === 'nodeLost' && outage.absentSinceMs === null,
       )
     );
@@ -168,7 +168,7 @@ export class Outages {
 
   /** Whether an alarm may have disappeared only because an outage has replaced it. It is not resolved then. */
   supersedes(alarm: FleetAlarm): boolean {
-    return this.#outagesOf(alarm).some(({ alarm: outage, absentSinceMs }) => {
+    return this.#outagesInCluster(alarm).some(({ alarm: outage, absentSinceMs }) => {
       if (absentSinceMs !== null) return false;
       if (alarm.kind === 'nodeLost') return false;
       // An isolated node self-fences, and then only appears offline.
@@ -180,7 +180,7 @@ export class Outages {
     });
   }
 
-  #outagesOf({ cluster }: FleetAlarm): readonly Outage[] {
+  #outagesInCluster({ cluster }: FleetAlarm): readonly Outage[] {
     return this.#byCluster.get(cluster) ?? [];
   }
 }

@@ -94,7 +94,7 @@ export class PlacementArchive {
       // The resource list omits these fields while the guest's node is offline.
       if (
         !stored ||
-        identityOf(guest).some((field, index) => field !== null && field !== stored.identity[index])
+        guestIdentity(guest).some((field, index) => field !== null && field !== stored.identity[index])
       )
         continue;
       const json = JSON.stringify(stored.resources);
@@ -136,7 +136,10 @@ export class PlacementArchive {
     for (const guest of guests) {
       const { value: resources, readAtMs } = values.get(guest.vmid) ?? {};
       if (readAtMs !== undefined)
-        include(guestSubject(guest), resources, readAtMs, () => ({ identity: identityOf(guest), resources }));
+        include(guestSubject(guest), resources, readAtMs, () => ({
+          identity: guestIdentity(guest),
+          resources,
+        }));
     }
     for (const [node, value] of nodes) include(nodeSubject(node), value, clock.now(), () => value);
     for (const subject of removed) this.#savedValues.delete(subject);
@@ -162,6 +165,6 @@ function nodeSubject(node: string): string {
 }
 
 /** Returns the resource list fields that are compared to detect that a guest was replaced or resized. */
-function identityOf({ kind, name, maxCpu, maxMemoryBytes }: Guest): unknown[] {
+function guestIdentity({ kind, name, maxCpu, maxMemoryBytes }: Guest): unknown[] {
   return [kind, name, maxCpu, maxMemoryBytes];
 }

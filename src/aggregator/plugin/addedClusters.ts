@@ -65,12 +65,12 @@ export class AddedClusters {
 /** Returns a record's credentials, or `null` if it has none or they were encrypted with another key. */
 export function decryptSecrets(record: PluginRecord, vault: CredentialVault | null): EndpointSecrets | null {
   const text =
-    record.sealed === null ? null : (vault?.open(record.sealed, credentialScopeOf(record.fields)) ?? null);
+    record.sealed === null ? null : (vault?.open(record.sealed, getCredentialScope(record.fields)) ?? null);
   return text === null ? null : (JSON.parse(text) as EndpointSecrets);
 }
 
 /** Returns the user and address that credentials are bound to, so that they are never sent to another server. */
-export function credentialScopeOf(fields: PluginRecord['fields']): string {
+export function getCredentialScope(fields: PluginRecord['fields']): string {
   const { port, username, ...address } = pluginProxmoxEndpointSchema.parse(fields);
   return `${username} ${hostOf({ ...address, port })}:${port}`;
 }

@@ -8,7 +8,12 @@ import {
 import type { ClusterSet } from '../clusterSet.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
-import { type AddedClusters, credentialScopeOf, decryptSecrets, resolveClusterKey } from './addedClusters.ts';
+import {
+  type AddedClusters,
+  decryptSecrets,
+  getCredentialScope,
+  resolveClusterKey,
+} from './addedClusters.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { hostOf } from './endpointAddress.ts';
@@ -154,7 +159,7 @@ export class PluginEndpoints {
       existing !== null &&
       !existing.isAdded &&
       clusters.has(existing.cluster ?? '') &&
-      credentialScopeOf(existing.fields) === credentialScopeOf(fields);
+      getCredentialScope(existing.fields) === getCredentialScope(fields);
     if (isUnchanged) return toRecord(existing.cluster ?? '');
     const ownKey = this.#addedClusterKey(existing);
     const original = ownKey === null ? null : this.#findOriginalCluster(ownKey);
@@ -168,7 +173,7 @@ export class PluginEndpoints {
     if (
       ownKey !== null &&
       existing !== null &&
-      credentialScopeOf(existing.fields) === credentialScopeOf(fields)
+      getCredentialScope(existing.fields) === getCredentialScope(fields)
     )
       return null;
     await collector.ensureFresh(maxAgeMs, waitMs);
@@ -190,10 +195,10 @@ export class PluginEndpoints {
   ): Promise<PluginRecord> {
     const { vault, addedClusters, collector, clock } = this.#options;
     const isSameAddress =
-      existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
-    const before = isSameAddress ? decryptSecrets(existing, vault) : null;
-    const isNew = credentialOf(fields.username, provided) !== null;
-    const secrets = isNew ? provided : before;
+      existing !== null && getCredentialScope(existing.fields) === getCredentialScope(fields);
+    const storedSecrets = isSameAddress ? decryptSecrets(existing, vault) : null;
+    const hasNewCredentials = credentialOf(fields.username, provided) !== null;
+    const secrets = hasNewCredentials ? provided : storedSecrets;
     if (vault === null)
       throw new RegistrationError(
         pluginBackendMessages.clusterNotConfigured({
@@ -205,8 +210,8 @@ export class PluginEndpoints {
       throw new RegistrationError(pluginBackendMessages.credentialsRequired({ name: fields.name }));
     const isUnchanged =
       existing?.isAdded === true &&
-      before !== null &&
-      deepEqual(withoutEmptyValues(before), withoutEmptyValues(secrets));
+      storedSecrets !== null &&
+      deepEqual(withoutEmptyValues(storedSecrets), withoutEmptyValues(secrets));
     const record: PluginRecord = {
       kind: 'proxmox',
       id: existing?.id ?? 0,
@@ -215,7 +220,7 @@ export class PluginEndpoints {
       fields,
       sealed: isUnchanged
         ? existing.sealed
-        : vault.seal(JSON.stringify(withoutEmptyValues(secrets)), credentialScopeOf(fields)),
+        : vault.seal(JSON.stringify(withoutEmptyValues(secrets)), getCredentialScope(fields)),
     };
     if (isUnchanged || fields.enabled === false) return record;
     // A second address of a known cluster can be detected only after both have been polled.

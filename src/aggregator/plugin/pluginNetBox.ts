@@ -52,10 +52,10 @@ export class PluginNetBoxRegistration {
     const fields = pluginNetBoxEndpointSchema.safeParse({ ...existing?.fields, ...rest }).data;
     if (fields === undefined) throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
-    const before = existing === null ? null : this.#decryptToken(existing);
+    const storedToken = existing === null ? null : this.#decryptToken(existing);
     const isSameAddress =
       existing !== null && urlOf(pluginNetBoxEndpointSchema.parse(existing.fields)) === url;
-    const provided = tokenText(token, tokenKey) ?? (isSameAddress ? before : null);
+    const provided = formatToken(token, tokenKey) ?? (isSameAddress ? storedToken : null);
     const record = { kind: 'netbox', id: singletonId, cluster: null, isAdded: false, fields } as const;
     const save = async (sealed: string | null): Promise<PluginRecord> => {
       const next = { ...record, sealed };
@@ -65,7 +65,7 @@ export class PluginNetBoxRegistration {
     if (this.#findConfigured(url) !== null) return save(null);
     if (vault === null) throw new RegistrationError(pluginBackendMessages.netboxNotConfigured({ url }));
     if (provided === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
-    return save(isSameAddress && provided === before ? existing.sealed : vault.seal(provided, url));
+    return save(isSameAddress && provided === storedToken ? existing.sealed : vault.seal(provided, url));
   }
 
   /** Whether its token can be decrypted with the configured key. */
@@ -138,7 +138,7 @@ function authorityOf(url: string): string {
 }
 
 /** Returns the token in NetBox's format. The plugin sends version 2 tokens in two parts. */
-function tokenText(token: string | null | undefined, key: string | null | undefined): string | null {
+function formatToken(token: string | null | undefined, key: string | null | undefined): string | null {
   if (token === undefined || token === null || token === '') return null;
   if (key === undefined || key === null || key === '' || token.startsWith('nbt_')) return token;
   return `nbt_${key.replace(/^nbt_/, '')}.${token}`;

@@ -62,7 +62,7 @@ export function registerPluginRoutes(
   registrar.route(pluginRoutes.registerEndpoint, ({ body }, request) =>
     mapRegistrationErrors(async () => toRow(await endpoints.create(body, auditActorOf(request)))),
   );
-  registrar.route(pluginRoutes.changeEndpoint, ({ params, body }, request) =>
+  registrar.route(pluginRoutes.updateEndpoint, ({ params, body }, request) =>
     mapRegistrationErrors(async () => toRow(await endpoints.update(params.id, body, auditActorOf(request)))),
   );
 
@@ -80,7 +80,7 @@ export function registerPluginRoutes(
     return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, auditActorOf(request))));
   };
   registrar.route(pluginRoutes.registerNetBox, saveNetBox);
-  registrar.route(pluginRoutes.changeNetBox, saveNetBox);
+  registrar.route(pluginRoutes.updateNetBox, saveNetBox);
 
   registrar.route(pluginRoutes.encryptionStatus, async () => ({
     attestation_version: 1 as const,

@@ -28,11 +28,11 @@ const steps: Readonly<Record<RollingStepKind, Step>> = {
 };
 
 /** How long a problem reported with `pauseIfPersistent` may last before it pauses the run. No step starts meanwhile. */
-const concernGraceMs = 20_000;
+const pauseGracePeriodMs = 20_000;
 /**
  * The longer grace period that applies while a node is updated and after it has booted, because its daemons restart.
  */
-const graceAfterRestartMs = 120_000;
+const restartGracePeriodMs = 120_000;
 
 /** Pauses a run until a user resumes it. An earlier reason is kept. */
 export function pauseRun(
@@ -107,21 +107,21 @@ function applyResult({ state, node, step, cluster }: StepContext, result: StepRe
         reason: result.message ?? null,
         manual: result.manual,
         sinceMs: wait?.sinceMs ?? nowMs,
-        concernSinceMs: null,
+        graceStartedMs: null,
       };
       return;
     default: {
-      const concernSinceMs = result.kind === 'concern' ? (wait?.concernSinceMs ?? nowMs) : null;
+      const graceStartedMs = result.kind === 'pauseIfPersistent' ? (wait?.graceStartedMs ?? nowMs) : null;
       const graceMs =
-        node.reboot?.status === 'done' || step.kind === 'update' ? graceAfterRestartMs : concernGraceMs;
-      if (nowMs - (concernSinceMs ?? nowMs) >= graceMs)
+        node.reboot?.status === 'done' || step.kind === 'update' ? restartGracePeriodMs : pauseGracePeriodMs;
+      if (nowMs - (graceStartedMs ?? nowMs) >= graceMs)
         pauseRun(state, result.message, nowMs, result.accepts);
       else
         state.wait = {
           reason: result.message,
           manual: null,
           sinceMs: wait?.sinceMs ?? nowMs,
-          concernSinceMs,
+          graceStartedMs,
         };
     }
   }

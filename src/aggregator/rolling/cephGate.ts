@@ -117,7 +117,7 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
 export function cephOutageWaitReason(
   ceph: Ceph | null,
   node: string,
-  offNodes: readonly string[],
+  intentionallyOffNodes: readonly string[],
 ): WaitReason | null {
   const unknown = (error: string): WaitReason => ({
     ...pauseIfPersistent(messages.cephUnknown.message({ error })),
@@ -136,10 +136,12 @@ export function cephOutageWaitReason(
       .filter(({ applications }) => !applications.includes('mgr'))
       .map(({ name }) => name),
   };
-  const lost = new Set([node, ...offNodes]);
+  const offlineNodes = new Set([node, ...intentionallyOffNodes]);
   // Ignore unrecognized health checks. `cephHealthWaitReasons` reports them, and the user may have accepted them.
   const { io, reason, blockChance } = worstVerdict(
-    [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).redundancyAfterFailure(storage, lost)),
+    [allPools, ...ceph.storages].map((storage) =>
+      cephIoOf(ceph).redundancyAfterFailure(storage, offlineNodes),
+    ),
   );
   if (io === 'continues') return null;
   const params = { node, reason: reason ?? '' };

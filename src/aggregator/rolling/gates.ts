@@ -16,7 +16,7 @@ import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 
 export interface GateInput {
   readonly cluster: RollingCluster;
-  readonly live: LiveState;
+  readonly liveState: LiveState;
   readonly plan: Pick<RollingPlan, 'usesCeph' | 'offNodes' | 'accepted'>;
   readonly node: Pick<NodeState, 'name' | 'guests' | 'isMaintenanceRequested'>;
 }
@@ -29,10 +29,10 @@ const consoleTasks = /^(?:vnc|spice|term)(?:proxy|shell)$/;
 
 /** Returns all reasons why the cluster is not yet healthy and stable. Those that can pause the run come first. */
 export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]> {
-  const { cluster, live, plan } = input;
+  const { cluster, liveState, plan } = input;
   const [alarms, ceph] = await Promise.all([
     cluster.readAlarms(),
-    plan.usesCeph ? readCephStatus(cluster, live.facts) : null,
+    plan.usesCeph ? readCephStatus(cluster, liveState.facts) : null,
   ]);
   const waitReasons = [
     ...memberWaitReasons(input),
@@ -40,7 +40,7 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
     ...(ceph === null ? [] : cephHealthWaitReasons(ceph, plan.accepted)),
     ...alarmWaitReasons(alarms, input),
   ];
-  return waitReasons.sort((a, b) => Number(b.kind === 'concern') - Number(a.kind === 'concern'));
+  return waitReasons.sort((a, b) => Number(b.kind === 'pauseIfPersistent') - Number(a.kind === 'pauseIfPersistent'));
 }
 
 /**
@@ -48,10 +48,10 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
  * `HttpFailure`.
  */
 export async function outageWaitReason(input: GateInput): Promise<WaitReason | null> {
-  const { cluster, live, plan, node } = input;
+  const { cluster, liveState, plan, node } = input;
   const [healthReason] = await healthWaitReasons(input);
   if (healthReason !== undefined) return healthReason;
-  const countVotesWithout = await readVotes(cluster.api, live.facts);
+  const countVotesWithout = await readVotes(cluster.api, liveState.facts);
   return (
     quorumWaitReason(countVotesWithout(node.name), node.name) ??
     (plan.usesCeph ? cephOutageWaitReason(await readCephLayout(cluster), node.name, plan.offNodes) : null)
@@ -105,8 +105,8 @@ export function hasCriticalOrUnknownHealth(
   );
 }
 
-function memberWaitReasons({ cluster, live, plan, node: current }: GateInput): WaitReason[] {
-  const { quorate, nodes } = live.facts;
+function memberWaitReasons({ cluster, liveState, plan, node: current }: GateInput): WaitReason[] {
+  const { quorate, nodes } = liveState.facts;
   if (quorate === null) return [pauseIfPersistent(messages.quorumUnknown.message())];
   if (!quorate) return [pauseIfPersistent(messages.noQuorum.message())];
   const nodesShuttingDown =
@@ -118,13 +118,13 @@ function memberWaitReasons({ cluster, live, plan, node: current }: GateInput): W
     if (node !== current.name && nodesShuttingDown.some(({ name }) => name === node))
       return waitFor(messages.nodeShuttingDown.message({ node }));
     const isExpected = node === current.name && current.isMaintenanceRequested;
-    return isInMaintenance(live, node) && !isExpected
+    return isInMaintenance(liveState, node) && !isExpected
       ? waitFor(messages.nodeInMaintenance.message({ node }))
       : [];
   });
 }
 
-function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
+function haWaitReasons({ liveState: { haRows, facts } }: GateInput): WaitReason[] {
   const services = haRows.filter(({ type }) => type === 'service');
   // Without resources, the daemons may be idle or report an old status.
   if (services.length === 0) return [];

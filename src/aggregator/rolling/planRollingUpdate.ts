@@ -45,29 +45,29 @@ export async function planRollingUpdate(
   cluster: RollingCluster,
   request: RollingPreviewRequest,
 ): Promise<PlannedRollingUpdate> {
-  const [live, shutdownPolicy, alarms] = await Promise.all([
+  const [liveState, shutdownPolicy, alarms] = await Promise.all([
     readLiveState(cluster.api),
     readShutdownPolicy(cluster.api),
     cluster.readAlarms().then(criticalAlarms),
   ]);
   const { mode, accept_risks: acceptsRisks = false } = request;
-  const offNodes = findIntentionallyOffNodes(cluster, live);
-  const names = orderNodes(cluster.key, live, request.nodes, offNodes);
-  const status = await readCephStatus(cluster, live.facts);
+  const offNodes = findIntentionallyOffNodes(cluster, liveState);
+  const names = orderNodes(cluster.key, liveState, request.nodes, offNodes);
+  const status = await readCephStatus(cluster, liveState.facts);
   const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'unsupported');
   const knownChecks = 'value' in status ? cephWarnings(status.value) : [];
   const accepted = [...alarms, ...knownChecks].map(({ key }) => key);
   const states: NodeState[] = [];
   const alwaysReboot = mode === 'reboot' || request.always_reboot === true;
   const plan = { mode, alwaysReboot, acceptsRisks, usesCeph, offNodes, accepted, nodes: states };
-  if (live.facts.nodes.length < 2) {
+  if (liveState.facts.nodes.length < 2) {
     const blockers = [messages.singleNode.message({ cluster: cluster.key })];
     return { plan, nodes: [], shutdownPolicy, blockers, warnings: [] };
   }
 
   const ceph = 'value' in status ? await readCephLayout(cluster) : null;
-  const countVotesWithout = await readVotes(cluster.api, live.facts);
-  const privileges = await live.probe.privileges();
+  const countVotesWithout = await readVotes(cluster.api, liveState.facts);
+  const privileges = await liveState.probe.privileges();
   const canSetFlags = privileges === null || hasPrivilege(privileges, '/', 'Sys.Modify');
   const nodes: PlannedNode[] = [];
   const blockers: Message[] = [];
@@ -83,7 +83,7 @@ export async function planRollingUpdate(
   else if (usesCeph && !canSetFlags) warnings.push(messages.manualNoout.message());
 
   for (const name of names) {
-    const isOnline = live.facts.nodes.some((node) => node.name === name && node.online === true);
+    const isOnline = liveState.facts.nodes.some((node) => node.name === name && node.online === true);
     const [guests, updates] = await Promise.all([
       isOnline
         ? planGuests(cluster, name, acceptsRisks)
@@ -95,7 +95,7 @@ export async function planRollingUpdate(
     const quorum = quorumWaitReason(votes, name);
     const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
     const keepsQuorum = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
-    if (keepsQuorum === false && live.facts.nodes.length === 2)
+    if (keepsQuorum === false && liveState.facts.nodes.length === 2)
       blockers.push(messages.twoNodes.message({ cluster: cluster.key }));
     else if (quorum !== null) blockers.push(quorum.message);
     if (outage !== null) blockers.push(outage.message);
@@ -127,12 +127,16 @@ export async function planRollingUpdate(
       needs_reboot: updates === null || updates.reboot === 'unknown' ? null : updates.reboot === 'needed',
     });
   }
-  const inMaintenance = states.filter(({ steps }) => steps.some(({ kind }) => kind === 'enter_maintenance'));
-  if (inMaintenance.length > 0)
+  const nodesNeedingMaintenance = states.filter(({ steps }) =>
+    steps.some(({ kind }) => kind === 'enter_maintenance'),
+  );
+  if (nodesNeedingMaintenance.length > 0)
     warnings.push(
-      messages.maintenanceNeeded.message({ nodes: inMaintenance.map(({ name }) => name).join(', ') }),
+      messages.maintenanceNeeded.message({
+        nodes: nodesNeedingMaintenance.map(({ name }) => name).join(', '),
+      }),
     );
-  blockers.unshift(...(await findStartBlockers(cluster, live, plan)));
+  blockers.unshift(...(await findStartBlockers(cluster, liveState, plan)));
   const uniqueBlockers = [...new Map(blockers.map((blocker) => [blocker.text, blocker])).values()];
   return { plan, nodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
 }
@@ -140,12 +144,12 @@ export async function planRollingUpdate(
 /** Returns the failed health checks and missing privileges that prevent a plan from starting now. */
 export async function findStartBlockers(
   cluster: RollingCluster,
-  live: LiveState,
+  liveState: LiveState,
   plan: RollingPlan,
 ): Promise<Message[]> {
   const node = { name: '', guests: [], isMaintenanceRequested: false };
-  const waitReasons = await healthWaitReasons({ cluster, live, plan, node });
-  const granted = await live.probe.privileges();
+  const waitReasons = await healthWaitReasons({ cluster, liveState, plan, node });
+  const granted = await liveState.probe.privileges();
   const required = [
     // A guest that the token cannot see would go down with its node.
     { path: '/vms', privileges: 'VM.Audit' },

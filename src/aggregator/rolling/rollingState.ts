@@ -83,7 +83,7 @@ export interface RollingRunState extends RollingPlan {
     readonly manual: ManualCommand | null;
     readonly sinceMs: number;
     /** When the grace period before a pause started, or `null` if the run may wait indefinitely. */
-    readonly concernSinceMs: number | null;
+    readonly graceStartedMs: number | null;
   } | null;
   /** Set while the run is paused. Resuming adds the keys in `accepts` to `accepted`. */
   pause: { readonly reason: Message; readonly accepts: readonly string[]; readonly sinceMs: number } | null;

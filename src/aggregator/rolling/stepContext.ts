@@ -50,7 +50,7 @@ export type Step = (context: StepContext) => Promise<StepResult>;
 
 /** Reads the cluster for the gates of the current node. Rejects with `HttpFailure`. */
 export async function readGateInput({ cluster, state, node }: StepContext): Promise<GateInput> {
-  return { cluster, plan: state, node, live: await readLiveState(cluster.api) };
+  return { cluster, plan: state, node, liveState: await readLiveState(cluster.api) };
 }
 
 /** Returns the run's actor, or a `pause` result if its key is no longer authorized or writes are disabled. */

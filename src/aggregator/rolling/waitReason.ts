@@ -6,7 +6,7 @@ export interface WaitReason {
    * `wait`: a known condition, for which the run waits without a time limit. `concern`: unknown health or a new
    * problem, which pauses the run unless it clears quickly.
    */
-  readonly kind: 'wait' | 'concern';
+  readonly kind: 'wait' | 'pauseIfPersistent';
   readonly message: Message;
   /** The keys that are added to `plan.accepted` if the user resumes the run. Unknown health cannot be accepted. */
   readonly accepts?: readonly string[];
@@ -19,5 +19,5 @@ export function waitFor(message: Message): WaitReason {
 }
 
 export function pauseIfPersistent(message: Message, ...accepts: readonly string[]): WaitReason {
-  return { kind: 'concern', message, accepts };
+  return { kind: 'pauseIfPersistent', message, accepts };
 }

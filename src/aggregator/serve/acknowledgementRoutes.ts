@@ -10,7 +10,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 import { silenceMessages } from './silenceMessages.ts';
 import {
   applyWithAuditEntry,
-  readNote,
+  parseCommentAndExpiry,
   readSuppressions,
   recordsMaxAgeMs,
   recordsTimeoutMs,
@@ -51,7 +51,7 @@ async function acknowledge(
   const { clock } = options;
   const repository = options.store.acknowledgements;
   const current = (await readSuppressions(options, cluster)).acknowledgements;
-  const note = readNote(body, clock.now());
+  const note = parseCommentAndExpiry(body, clock.now());
   const { alarm } = body;
   const scope =
     cluster === null

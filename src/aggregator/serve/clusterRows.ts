@@ -6,7 +6,7 @@ import type { PveList } from '../../pve/clusterLists.ts';
 import { isStandalone } from '../../pve/clusterStatus.ts';
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterReader } from '../collector.ts';
-import { coerceBool, coerceInt, coerceNumber, coerceText, getKebabOrSnakeCase } from './coercion.ts';
+import { coerceBool, coerceInt, coerceNumber, coerceText, getAliasedField } from './coercion.ts';
 import { malformedEntriesText } from './queryClusters.ts';
 
 /** Maps Proxmox cluster, resource and node rows to the response format of proxbox-api. */
@@ -137,7 +137,7 @@ export function toClusterResource(row: RawRow): ClusterResource {
     storage: coerceText(row.storage),
     content: coerceText(row.content),
     plugintype: coerceText(row.plugintype),
-    cgroup_mode: coerceInt(getKebabOrSnakeCase(row, 'cgroup_mode', 'cgroup-mode')),
+    cgroup_mode: coerceInt(getAliasedField(row, 'cgroup_mode', 'cgroup-mode')),
   };
 }
 

@@ -39,6 +39,6 @@ export function coerceNumber(value: unknown): number | null {
 }
 
 /** Returns the value of the snake-case key, or otherwise of the kebab-case key. */
-export function getKebabOrSnakeCase(row: RawRow, underscoreKey: string, kebabKey: string): unknown {
+export function getAliasedField(row: RawRow, underscoreKey: string, kebabKey: string): unknown {
   return row[underscoreKey] ?? row[kebabKey];
 }

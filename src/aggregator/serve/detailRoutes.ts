@@ -140,8 +140,8 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
       tasks: results
         .flatMap(({ tasks }) => tasks)
         .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0)),
-      unreadableNodes: results.flatMap(({ unreadableNodes: unread }) => unread),
-      truncatedNodes: results.flatMap(({ truncatedNodes: cut }) => cut),
+      unreadableNodes: results.flatMap(({ unreadableNodes }) => unreadableNodes),
+      truncatedNodes: results.flatMap(({ truncatedNodes }) => truncatedNodes),
     };
   };
 

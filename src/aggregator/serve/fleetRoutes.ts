@@ -38,11 +38,11 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
 
   const loadSnapshot = async (
     key: string,
-    lostNodes: readonly string[],
+    offlineNodes: readonly string[],
     isAffected?: (guest: Guest) => boolean,
   ): Promise<ClusterSnapshot> => {
     requireCluster(collector, key);
-    const snapshot = await readPredictionSnapshot(options, key, lostNodes, isAffected);
+    const snapshot = await readPredictionSnapshot(options, key, offlineNodes, isAffected);
     if (snapshot === null)
       throw ReplyError.application(
         503,

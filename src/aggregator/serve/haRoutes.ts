@@ -79,11 +79,11 @@ function statusItems({ clusterName, results }: HaResponse<'haStatus'>): HaStatus
 function resourceRows({ clusterName, results }: HaResponse<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(results.haStatus));
   return rowsOf(results.haResources).map((row) =>
-    toHaWireResource(clusterName, row, runtimeOf(runtime, row)),
+    toHaWireResource(clusterName, row, findStatusRow(runtime, row)),
   );
 }
 
-function runtimeOf(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | undefined {
+function findStatusRow(runtime: ReadonlyMap<string, RawRow>, row: RawRow): RawRow | undefined {
   return typeof row.sid === 'string' ? runtime.get(row.sid) : undefined;
 }
 
@@ -121,7 +121,7 @@ function findResource(
     rows.find((candidate) => candidate.sid === `ct:${vmid}`);
   if (row === undefined) return undefined;
   const runtime = runtimeBySid(rowsOf(response.results.haStatus));
-  return toHaWireResource(response.clusterName, row, runtimeOf(runtime, row));
+  return toHaWireResource(response.clusterName, row, findStatusRow(runtime, row));
 }
 
 function findGroup(response: HaResponse<'haGroups'>, group: string): HaWireGroup | undefined {

@@ -1,6 +1,6 @@
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../../contract/wire/ha.ts';
 import type { RawRow } from '../../pve/values.ts';
-import { coerceBool, coerceInt, coerceText, getKebabOrSnakeCase } from './coercion.ts';
+import { coerceBool, coerceInt, coerceText, getAliasedField } from './coercion.ts';
 
 /*
  * Maps Proxmox HA rows to the response format of proxbox-api. All documented fields are always present. `armed_state`
@@ -17,15 +17,15 @@ export function toHaStatusItem(clusterName: string, row: RawRow): HaStatusItem {
     node: coerceText(row.node),
     state: coerceText(row.state),
     status: coerceText(row.status),
-    crm_state: coerceText(getKebabOrSnakeCase(row, 'crm_state', 'crm-state')),
-    request_state: coerceText(getKebabOrSnakeCase(row, 'request_state', 'request-state')),
+    crm_state: coerceText(getAliasedField(row, 'crm_state', 'crm-state')),
+    request_state: coerceText(getAliasedField(row, 'request_state', 'request-state')),
     quorate: coerceBool(row.quorate),
     failback: coerceBool(row.failback),
-    max_relocate: coerceInt(getKebabOrSnakeCase(row, 'max_relocate', 'max-relocate')),
-    max_restart: coerceInt(getKebabOrSnakeCase(row, 'max_restart', 'max-restart')),
+    max_relocate: coerceInt(getAliasedField(row, 'max_relocate', 'max-relocate')),
+    max_restart: coerceInt(getAliasedField(row, 'max_restart', 'max-restart')),
     timestamp: coerceInt(row.timestamp),
-    armed_state: coerceText(getKebabOrSnakeCase(row, 'armed_state', 'armed-state')),
-    resource_mode: coerceText(getKebabOrSnakeCase(row, 'resource_mode', 'resource-mode')),
+    armed_state: coerceText(getAliasedField(row, 'armed_state', 'armed-state')),
+    resource_mode: coerceText(getAliasedField(row, 'resource_mode', 'resource-mode')),
   };
 }
 
@@ -46,18 +46,15 @@ export function toHaWireResource(
     type: coerceText(row.type),
     state: coerceText(row.state),
     group: coerceText(row.group),
-    max_relocate: coerceInt(getKebabOrSnakeCase(row, 'max_relocate', 'max-relocate')),
-    max_restart: coerceInt(getKebabOrSnakeCase(row, 'max_restart', 'max-restart')),
+    max_relocate: coerceInt(getAliasedField(row, 'max_relocate', 'max-relocate')),
+    max_restart: coerceInt(getAliasedField(row, 'max_restart', 'max-restart')),
     failback: coerceBool(row.failback),
     comment: coerceText(row.comment),
     digest: coerceText(row.digest),
     node: coerceText(runtime?.node),
-    crm_state:
-      runtime === undefined ? null : coerceText(getKebabOrSnakeCase(runtime, 'crm_state', 'crm-state')),
+    crm_state: runtime === undefined ? null : coerceText(getAliasedField(runtime, 'crm_state', 'crm-state')),
     request_state:
-      runtime === undefined
-        ? null
-        : coerceText(getKebabOrSnakeCase(runtime, 'request_state', 'request-state')),
+      runtime === undefined ? null : coerceText(getAliasedField(runtime, 'request_state', 'request-state')),
     status: coerceText(runtime?.status),
   };
 }

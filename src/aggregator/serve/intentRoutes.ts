@@ -79,7 +79,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const clusterOf = (selector: ClusterSelector, request: FastifyRequest): IntentCluster =>
     intent.resolveCluster(selector, identityOf(request));
   /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
-  const pluginFor = (selector: ClusterSelector, request: FastifyRequest): PluginChanges | undefined =>
+  const findPluginHandler = (
+    selector: ClusterSelector,
+    request: FastifyRequest,
+  ): PluginChanges | undefined =>
     (selector.endpoint_id !== undefined || selector.cluster === undefined) && isFromPlugin(request)
       ? options.pluginChanges
       : undefined;
@@ -98,7 +101,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.plan,
     translateErrors(
       async ({ body }, request) =>
-        pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
+        findPluginHandler(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
         intent.plan(clusterOf(body, request), actorOf(request), normalizedDiffs(body, request)),
     ),
   );
@@ -111,7 +114,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       ? `${body.run_uuid}.${diffsHash('', diffs).slice(0, 12)}`
       : body.run_uuid;
     return translateErrors(async () => {
-      const plugin = pluginFor(query, request);
+      const plugin = findPluginHandler(query, request);
       if (plugin !== undefined) {
         const run = await plugin.apply(body, query.wait !== 'false', actorOf(request));
         if (run.state === 'running') reply.code(202);
@@ -153,7 +156,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     actorOf,
     translateErrors,
     chooseCluster: async (selector, vmid, request) => {
-      const plugin = pluginFor(selector, request);
+      const plugin = findPluginHandler(selector, request);
       return plugin === undefined || selector.endpoint_id === undefined
         ? clusterOf(selector, request)
         : plugin.clusterOfOperation(selector.endpoint_id, vmid);

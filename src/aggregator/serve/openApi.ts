@@ -169,7 +169,7 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
       // Later versions may add fields to responses.
       if (io === 'output' && jsonSchema.additionalProperties === false)
         delete jsonSchema.additionalProperties;
-      useWireNames(zodSchema, jsonSchema);
+      applyWireNames(zodSchema, jsonSchema);
       if (output !== undefined) Object.assign(jsonSchema, toSchema(output));
       if (name === undefined) return;
       for (const keyword of Object.keys(jsonSchema)) delete jsonSchema[keyword];
@@ -180,7 +180,7 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
 }
 
 /** Replaces internal field names and enum values with their wire names in the JSON Schema of one object or enum. */
-function useWireNames(schema: z.core.$ZodTypes, jsonSchema: z.core.JSONSchema.BaseSchema): void {
+function applyWireNames(schema: z.core.$ZodTypes, jsonSchema: z.core.JSONSchema.BaseSchema): void {
   const { def } = schema._zod;
   const { properties, required } = jsonSchema;
   if (def.type === 'default' || def.type === 'catch') jsonSchema.default = toWire(schema, jsonSchema.default);

@@ -19,14 +19,14 @@ export interface SnapshotSource {
 /**
  * Reads what a prediction needs and returns the cluster's snapshot, or `null` if there is no such cluster.
  *
- * @param lostNodes the nodes that fail or are taken out of service.
+ * @param offlineNodes the nodes that fail or are taken out of service.
  * @param isAffected selects the guests whose configurations are needed. Default: those on `lostNodes`.
  */
 export async function readPredictionSnapshot(
   { collector, maxAgeMs, waitMs }: SnapshotSource,
   key: string,
-  lostNodes: readonly string[],
-  isAffected: (guest: Guest) => boolean = ({ node }) => lostNodes.includes(node ?? ''),
+  offlineNodes: readonly string[],
+  isAffected: (guest: Guest) => boolean = ({ node }) => offlineNodes.includes(node ?? ''),
 ): Promise<ClusterSnapshot | null> {
   await collector.ensureFresh(maxAgeMs, waitMs, key);
   const vmids =
@@ -34,6 +34,6 @@ export async function readPredictionSnapshot(
       .records(key)
       ?.guests.filter(isAffected)
       .map(({ vmid }) => vmid) ?? [];
-  await collector.ensureLocalResources(key, vmids, inputsTimeoutMs, lostNodes);
+  await collector.ensureLocalResources(key, vmids, inputsTimeoutMs, offlineNodes);
   return toClusterSnapshot(collector.records(key));
 }

@@ -8,7 +8,7 @@ import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
-import { requireNamedClusters } from './access/clusterScope.ts';
+import { requireClusterAccess } from './access/clusterScope.ts';
 import { JsonError, parseUntrustedJson } from './parseUntrustedJson.ts';
 import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
 import { ReplyError } from './replyError.ts';
@@ -85,7 +85,7 @@ export class RouteRegistrar {
         body: readBody(route.body, request) as z.output<Body>,
       };
       if (request.identity !== null)
-        requireNamedClusters(request.identity, route.scope, Object.values(input));
+        requireClusterAccess(request.identity, route.scope, Object.values(input));
       return handler(input, request, reply);
     });
   }

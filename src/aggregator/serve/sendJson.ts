@@ -13,7 +13,7 @@ const minGzipLength = 32 * 1024;
 const gzipOptions = { level: 1 } as const;
 
 /** How many characters are sent before yielding to the event loop. It corresponds to a few milliseconds of work. */
-const yieldAfterLength = 1_000_000;
+const yieldThresholdChars = 1_000_000;
 
 /** The gzip output buffer size. Each full buffer also costs an event loop turn. */
 const gzipChunkBytes = 256 * 1024;
@@ -64,7 +64,7 @@ async function* batchAndYield(chunks: Iterable<string>): AsyncGenerator<string, 
   let text = '';
   for (const chunk of chunks) {
     text += chunk;
-    if (text.length < yieldAfterLength) continue;
+    if (text.length < yieldThresholdChars) continue;
     yield text;
     text = '';
     await yieldToEventLoop();

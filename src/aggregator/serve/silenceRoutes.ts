@@ -14,7 +14,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 import { silenceMessages as messages } from './silenceMessages.ts';
 import {
   applyWithAuditEntry,
-  readNote,
+  parseCommentAndExpiry,
   readSuppressions,
   recordsMaxAgeMs,
   recordsTimeoutMs,
@@ -34,9 +34,10 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
     const { silences } = await readSuppressions(options, cluster);
     const silence = toSilence(body, auditActorOf(request).actor, clock.now());
     // The guest is not checked, so that one can be silenced before it is created or restored.
-    if (silence.node !== null) await requireObject(options, cluster, { type: 'node', name: silence.node });
+    if (silence.node !== null)
+      await requireNodeOrStorage(options, cluster, { type: 'node', name: silence.node });
     if (silence.storage !== null)
-      await requireObject(options, cluster, { type: 'storage', name: silence.storage });
+      await requireNodeOrStorage(options, cluster, { type: 'storage', name: silence.storage });
     if (silences.length >= maxSilences)
       throw ReplyError.rejection(
         409,
@@ -85,14 +86,14 @@ export function registerIntentionallyOffRoutes(
     const { intentionallyOff: marks } = await readSuppressions(options, cluster);
     const { type, name } = body;
     const atMs = clock.now();
-    const mark = { type, name, by: auditActorOf(request).actor, atMs, ...readNote(body, atMs) };
-    if (findChangeableMark(marks, body) === undefined && marks.length >= maxSilences)
+    const mark = { type, name, by: auditActorOf(request).actor, atMs, ...parseCommentAndExpiry(body, atMs) };
+    if (findEditableMark(marks, body) === undefined && marks.length >= maxSilences)
       throw ReplyError.rejection(
         409,
         'too_many_marks',
         messages.tooManyMarks({ cluster, limit: maxSilences }),
       );
-    await requireObject(options, cluster, body);
+    await requireNodeOrStorage(options, cluster, body);
     await applyWithAuditEntry(
       options,
       request,
@@ -108,7 +109,7 @@ export function registerIntentionallyOffRoutes(
 
   registrar.route(routes.unmarkIntentionallyOff, async ({ params: { cluster }, body }, request) => {
     requirePermission(request);
-    const mark = findChangeableMark((await readSuppressions(options, cluster)).intentionallyOff, body);
+    const mark = findEditableMark((await readSuppressions(options, cluster)).intentionallyOff, body);
     if (mark === undefined) return { ended: false };
     const action = markAction('unmark_intentionally_off', cluster, mark);
     return {
@@ -129,7 +130,7 @@ function requirePermission(request: FastifyRequest): void {
 /** Builds a silence, and rejects one that could never match. */
 function toSilence(body: SilenceRequest, actor: string, atMs: number): Silence {
   const { node = null, vmid = null, storage = null, kind = null } = body;
-  const note = readNote(body, atMs);
+  const note = parseCommentAndExpiry(body, atMs);
   const startsAtMs = Math.max(body.startsAtMs ?? atMs, atMs);
   if (note.expiresAtMs !== null && note.expiresAtMs <= startsAtMs)
     throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
@@ -141,7 +142,7 @@ function toSilence(body: SilenceRequest, actor: string, atMs: number): Silence {
 }
 
 /** Rejects a misspelled name, which would have no effect. Any name is accepted if the list has not been loaded yet. */
-async function requireObject(
+async function requireNodeOrStorage(
   { collector }: SuppressionRoutesOptions,
   cluster: string,
   { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,
@@ -156,7 +157,7 @@ async function requireObject(
 /**
  * Returns the intentionally-off mark of a node or storage. Throws a 409 if the mark comes from the configuration file.
  */
-function findChangeableMark(
+function findEditableMark(
   marks: readonly IntentionallyOffMark[],
   { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,
 ): IntentionallyOffMark | undefined {

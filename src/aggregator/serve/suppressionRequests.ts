@@ -35,7 +35,7 @@ export async function readSuppressions(
 }
 
 /** Returns the comment and the expiry time of a request, and rejects a time in the past. */
-export function readNote(
+export function parseCommentAndExpiry(
   { comment, expiresAtMs }: { comment?: string | null | undefined; expiresAtMs?: number | null | undefined },
   nowMs: number,
 ): Pick<Silence, 'comment' | 'expiresAtMs'> {

@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
-import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
 import type {
   StoreSchema,
   TimelineEventRow,
@@ -140,7 +140,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       const rows = await db
         .selectFrom('timeline_lanes')
         .select(['cluster', 'at_ms'])
-        .where('lane', '=', recordingStartName)
+        .where('lane', '=', recordingStartSubject)
         .orderBy('cluster')
         .execute();
       const beforeMs = await readPruneCutoff(db);
@@ -158,7 +158,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .executeTakeFirst();
       // Events with the same timestamp are deleted together, so that no event is missing after the cutoff.
       const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
-      await recordPruned(db, untilMs);
+      await savePruneCutoff(db, untilMs);
       for (;;) {
         const removed = await db
           .deleteFrom('timeline_events')
@@ -289,7 +289,7 @@ async function readPruneCutoff(db: Kysely<StoreSchema>): Promise<number> {
   return row?.at_ms ?? 0;
 }
 
-async function recordPruned(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
+async function savePruneCutoff(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
   await db
     .insertInto('timeline_lanes')
     .values({ ...prunedMarker, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })

@@ -74,7 +74,7 @@ async function findConsoleActors(
   const rows = await db
     .selectFrom('audit')
     .select(['actor', 'details_json'])
-    .where('at_ms', '>=', earliestMs(consoles))
+    .where('at_ms', '>=', searchStartMs(consoles))
     .where((eb) => eb.and({ cluster, action: 'console_open', phase: 'end' }))
     .orderBy('at_ms', 'desc')
     .limit(maxRows)
@@ -97,7 +97,9 @@ async function findEarlierTaskActors(
     .select(['run.run_uuid', 'run.actor', 'item.vmid', 'item.started_at_ms', 'item.ended_at_ms'])
     .where('item.vmid', 'in', vmids)
     .where('item.upid', 'is not', null)
-    .where((eb) => eb.or([eb('run.ended_at_ms', 'is', null), eb('run.ended_at_ms', '>=', earliestMs(tasks))]))
+    .where((eb) =>
+      eb.or([eb('run.ended_at_ms', 'is', null), eb('run.ended_at_ms', '>=', searchStartMs(tasks))]),
+    )
     .orderBy('run.id', 'desc')
     .limit(maxRows)
     .execute();
@@ -125,6 +127,6 @@ async function findEarlierTaskActors(
   return matches;
 }
 
-function earliestMs(tasks: readonly TaskReference[]): number {
+function searchStartMs(tasks: readonly TaskReference[]): number {
   return Math.min(...tasks.map(({ startMs }) => startMs)) - clockToleranceMs;
 }

@@ -50,7 +50,7 @@ export class UpdateStatusReader {
     for (const key of this.#clusters.keys())
       if (collector.apiClient(key) === null) this.#clusters.delete(key);
     await waitWithTimeout(Promise.all(keys.map((key) => this.#load(key, maxAgeMs))), clock, timeoutMs);
-    return { serverTimeMs: clock.now(), clusters: keys.flatMap((key) => this.#describe(key) ?? []) };
+    return { serverTimeMs: clock.now(), clusters: keys.flatMap((key) => this.#getClusterStatus(key) ?? []) };
   }
 
   #load(key: string, maxAgeMs: number): Promise<void> {
@@ -82,7 +82,7 @@ export class UpdateStatusReader {
     });
   }
 
-  #describe(key: string): ClusterUpdates | null {
+  #getClusterStatus(key: string): ClusterUpdates | null {
     const [records, cache] = [this.#options.collector.records(key), this.#clusters.get(key)];
     if (records === null || cache === undefined) return null;
     const error = clusterError(records);

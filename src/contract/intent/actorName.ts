@@ -1,5 +1,5 @@
 /** Converts an operating system user name to the closest valid actor name. */
-export function toActor(name: string): string {
+export function toActorName(name: string): string {
   const normalized = name
     .normalize('NFKD')
     .replace(/\p{M}/gu, '')

@@ -68,14 +68,14 @@ export interface InvalidDiff {
 
 /** Validates one diff from a request and resolves its guest kind, target and payload. */
 export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | InvalidDiff {
-  const head = { index, op: diff.op, netboxId: diff.netbox_id ?? null };
-  const shortFields = shortForm(diff);
+  const commonFields = { index, op: diff.op, netboxId: diff.netbox_id ?? null };
+  const shortFields = shortFieldsToPayload(diff);
   const merged = withoutNulls({ ...shortFields, ...diff.payload });
   const vmid = typeof merged.vmid === 'number' ? merged.vmid : null;
   const name = typeof merged.name === 'string' ? merged.name : null;
   if (diff.kind === 'firewall')
     return {
-      ...head,
+      ...commonFields,
       kind: null,
       vmid,
       name,
@@ -92,7 +92,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
   });
   if (conflictingKey !== undefined)
     return {
-      ...head,
+      ...commonFields,
       kind,
       vmid,
       name,
@@ -107,7 +107,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
     const { node = '' } = parsed.data;
     if (node === '' && diff.op === 'create')
       return {
-        ...head,
+        ...commonFields,
         kind,
         vmid,
         name,
@@ -117,7 +117,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
           path: 'payload.node',
         },
       };
-    return { ...head, kind, reason: diff.reason ?? null, payload: { ...parsed.data, node } };
+    return { ...commonFields, kind, reason: diff.reason ?? null, payload: { ...parsed.data, node } };
   }
   const issue = mostSpecificIssue(parsed.error.issues[0]);
   const issuePath = issue?.path.map(String) ?? [];
@@ -127,7 +127,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
     ...(issue?.code === 'unrecognized_keys' ? [issue.keys[0] ?? ''] : []),
   ].join('.');
   return {
-    ...head,
+    ...commonFields,
     kind,
     vmid,
     name,
@@ -162,7 +162,7 @@ function withoutNulls(payload: Readonly<Record<string, unknown>>): Record<string
 }
 
 /** Converts the plan route's shorthand fields to a payload. */
-function shortForm(diff: IntentDiff): Record<string, unknown> {
+function shortFieldsToPayload(diff: IntentDiff): Record<string, unknown> {
   const entries: [string, unknown][] = [
     ['vmid', diff.desired_vmid],
     ['node', diff.proxmox_node],

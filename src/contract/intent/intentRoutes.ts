@@ -38,7 +38,7 @@ const requestPermissions = [
   'intent_update_vm',
   'intent_update_lxc',
 ] as const;
-const requestRule =
+const requestPermissionRule =
   'intent_delete_vm or intent_delete_lxc for a deletion or restore, and intent_update_vm or intent_update_lxc for a rollback';
 
 /** Routes for plan, apply, runs and approval requests. */
@@ -160,7 +160,7 @@ export const intentRoutes = {
     query: noQuery,
     body: newApprovalRequestSchema,
     oneOf: requestPermissions,
-    permissionRule: `Requires ${requestRule}.`,
+    permissionRule: `Requires ${requestPermissionRule}.`,
     reply: approvalRequestSchema,
   }),
   approvalRequest: route({
@@ -218,7 +218,7 @@ export const intentRoutes = {
     query: noQuery,
     body: confirmedTargetSchema,
     oneOf: [...requestPermissions, 'authorize_deletion_request'],
-    permissionRule: `Requires authorize_deletion_request, or else ${requestRule}. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
+    permissionRule: `Requires authorize_deletion_request, or else ${requestPermissionRule}. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
     reply: requestExecutionSchema,
   }),
   taskLog: route({

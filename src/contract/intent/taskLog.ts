@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { wireName } from '../wireNames.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
 /** Schemas of Proxmox task IDs and task logs. */
@@ -26,6 +27,6 @@ export const taskLogSchema = z.object({
   /** Oldest first. */
   lines: z.array(z.string()).catch([]),
   /** Which part is omitted because the log is too long for one reply or could not be read in time. */
-  left_out: openEnum(['none', 'beginning', 'end']),
+  omittedPart: wireName('left_out', openEnum(['none', 'beginning', 'end'])),
 });
 export type TaskLog = z.infer<typeof taskLogSchema>;

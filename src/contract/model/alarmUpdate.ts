@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { pageActionSchema } from '../panels.ts';
+import { pageActionSchema } from '../pageElements.ts';
 import { fleetAlarmSchema } from './fleetAlarm.ts';
 
 /** Alarms in the fleet stream, with the fields that the extension needs to display them. */

@@ -78,7 +78,7 @@ export const cephOsdGroupSchema = z.object({
   /** The IDs of the OSDs that are down. Omitted if there are none, and by older servers. */
   downIds: z.array(z.number()).optional().catch(undefined),
   /** The number of OSDs that are up, but out or without weight. They hold copies until backfill has finished. */
-  leaving: z.number(),
+  draining: z.number(),
 });
 export type CephOsdGroup = z.infer<typeof cephOsdGroupSchema>;
 

@@ -9,7 +9,7 @@ import { sidPattern } from './placement.ts';
 export const pollingEventName = 'reading';
 
 /** The stored subject whose timestamp marks the start of recording. It is also the `detail` of the first event. */
-export const recordingStartName = 'began';
+export const recordingStartSubject = 'began';
 
 /** The stored prefix of the subject that holds the requested state of an HA resource. */
 export const requestedStatePrefix = 'wanted:';

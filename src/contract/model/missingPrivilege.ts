@@ -33,7 +33,7 @@ const removedStates: ReadonlySet<string | null> = new Set([null, 'not found', 'd
  *
  * @param guests a completely loaded guest list.
  */
-export function hiddenGuests(
+export function findHiddenVmids(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],
   guests: readonly Pick<Guest, 'vmid'>[],
 ): number[] {
@@ -54,7 +54,7 @@ export function privilegesFromHiddenGuests(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],
   guests: readonly Pick<Guest, 'vmid'>[],
 ): MissingPrivilege[] | null {
-  if (hiddenGuests(resources, guests).length === 0) return null;
+  if (findHiddenVmids(resources, guests).length === 0) return null;
   return [
     { part: 'guests', extent: guests.length === 0 ? 'all' : 'some', privilege: 'VM.Audit', path: '/vms' },
   ];

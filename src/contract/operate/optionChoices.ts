@@ -10,7 +10,7 @@ export const optionChoiceSchema = z.object({
   /** The effect of this choice, such as the memory that would remain free. */
   detail: lenientText,
   /** Whether `detail` is a warning. */
-  is_doubtful: lenientFlag,
+  hasWarning: wireName('is_doubtful', lenientFlag),
   /** Why the value cannot be chosen, phrased to follow the value ("is offline"); `null` when it can be. */
   unavailableReason: wireName('obstacle', lenientText),
 });

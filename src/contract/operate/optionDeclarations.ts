@@ -19,7 +19,7 @@ interface TextValidation {
 export interface TextOption extends BaseOption, TextValidation {
   readonly type: 'text';
   /** Whether the aggregator lists the possible values for a guest. */
-  readonly isListed?: true;
+  readonly hasServerChoices?: true;
   /** Whether a single listed value is selected automatically. */
   readonly autoSelectsOnlyChoice?: true;
   readonly flagButton?: FlagButton;

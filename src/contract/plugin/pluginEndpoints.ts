@@ -41,7 +41,7 @@ export const pluginProxmoxEndpointSchema = z.object({
 });
 export type PluginProxmoxEndpoint = z.infer<typeof pluginProxmoxEndpointSchema>;
 /** A partial update. For a disabled endpoint, the plugin sends little more than `enabled`. */
-export const pluginProxmoxChangeSchema = pluginProxmoxEndpointSchema.partial();
+export const pluginProxmoxUpdateSchema = pluginProxmoxEndpointSchema.partial();
 
 /** NetBox's own address and token. */
 export const pluginNetBoxEndpointSchema = z.object({
@@ -57,7 +57,7 @@ export const pluginNetBoxEndpointSchema = z.object({
   token_key: optionalText,
 });
 export type PluginNetBoxEndpoint = z.infer<typeof pluginNetBoxEndpointSchema>;
-export const pluginNetBoxChangeSchema = pluginNetBoxEndpointSchema.partial();
+export const pluginNetBoxUpdateSchema = pluginNetBoxEndpointSchema.partial();
 
 /** An endpoint in a response: without secrets, and with the ID that the plugin uses for it from then on. */
 export const pluginProxmoxRowSchema = z.object({

@@ -2,12 +2,12 @@ import * as z from 'zod';
 import { confirmedTargetSchema } from '../intent/approvalRequest.ts';
 import { noParams, route, selectorQuery } from '../routes.ts';
 import {
-  pluginNetBoxChangeSchema,
   pluginNetBoxEndpointSchema,
   pluginNetBoxRowSchema,
-  pluginProxmoxChangeSchema,
+  pluginNetBoxUpdateSchema,
   pluginProxmoxEndpointSchema,
   pluginProxmoxRowSchema,
+  pluginProxmoxUpdateSchema,
 } from './pluginEndpoints.ts';
 
 /** Route definitions for the backend API that the NetBox plugin calls. */
@@ -56,14 +56,14 @@ export const pluginRoutes = {
     body: pluginProxmoxEndpointSchema,
     reply: pluginProxmoxRowSchema,
   }),
-  changeEndpoint: route({
+  updateEndpoint: route({
     method: 'PUT',
     path: '/proxmox/endpoints/{id}',
     ...pluginRouteDefaults,
     summary: 'Updates the given fields of a Proxmox endpoint',
     params: endpointIdParams,
     query: anyQuery,
-    body: pluginProxmoxChangeSchema,
+    body: pluginProxmoxUpdateSchema,
     reply: pluginProxmoxRowSchema,
   }),
   pluginNetBox: route({
@@ -85,14 +85,14 @@ export const pluginRoutes = {
     body: pluginNetBoxEndpointSchema,
     reply: pluginNetBoxRowSchema,
   }),
-  changeNetBox: route({
+  updateNetBox: route({
     method: 'PUT',
     path: '/netbox/endpoint/{id}',
     ...pluginRouteDefaults,
     summary: 'Updates the given fields of the registered NetBox',
     params: endpointIdParams,
     query: anyQuery,
-    body: pluginNetBoxChangeSchema,
+    body: pluginNetBoxUpdateSchema,
     reply: pluginNetBoxRowSchema,
   }),
   encryptionStatus: route({

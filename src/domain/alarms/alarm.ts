@@ -1,6 +1,6 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';

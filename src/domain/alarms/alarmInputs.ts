@@ -198,7 +198,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
 };
 
 /** The parts of an earlier alarm that determine which data its rule needs. */
-export interface EarlierAlarm {
+export interface PreviousAlarm {
   readonly kind: string;
   /** The fleet id of the record that the alarm is about, if known. */
   readonly recordId: string | null;
@@ -214,7 +214,7 @@ export interface EarlierAlarm {
  */
 export function hasRuleInputs(
   context: InputContext,
-  { kind, recordId, topic, vmids, sinceMs }: EarlierAlarm,
+  { kind, recordId, topic, vmids, sinceMs }: PreviousAlarm,
 ): boolean {
   const { source, clusterId, cluster } = context;
   const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;

@@ -3,7 +3,7 @@ import { formatNameList } from '../../base/format.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { ModelChange } from '../model/modelChange.ts';
-import { Acknowledgements } from './acknowledgements.ts';
+import { AcknowledgementTracker } from './acknowledgementTracker.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { AlarmDelays } from './alarmDelays.ts';
 import { kindOfAlarmId } from './alarmIds.ts';
@@ -23,7 +23,7 @@ import { findSilence } from './silences.ts';
  * reports, and evaluates the rules for all other clusters.
  */
 export class AlarmRegistry {
-  readonly acknowledgements = new Acknowledgements();
+  readonly acknowledgements = new AcknowledgementTracker();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
   readonly #cache = new Map<string, readonly Alarm[]>();

@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { BackupJob, BackupStatus, StalledBackup } from '../../contract/model/backupStatus.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';

@@ -11,9 +11,9 @@ import { isStarting } from '../model/nodeRejoin.ts';
 import { cephStateMessages as messages } from '../states/cephStateMessages.ts';
 import {
   blockedState,
-  checkState,
   degradedState,
   externalState,
+  healthCheckState,
   internalCephStorages,
   unknownState,
 } from '../states/cephStates.ts';
@@ -46,7 +46,7 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
     ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
     ...degradedAlarms(input, ceph),
     ...(blocked === null ? noRedundancyAlarms(input, ceph) : []),
-    ...checkAlarms(input, ceph, blocked !== null),
+    ...healthCheckAlarms(input, ceph, blocked !== null),
     ...unknownHealthAlarms(input, ceph),
     ...ceph.storages
       .filter(({ isExternal }) => isExternal === true)
@@ -144,19 +144,19 @@ function noRedundancyAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     .filter((name) => io.dependsOnNodes([name]))
     .sort();
   if (nodes.length === 0 || degradedState(ceph, []) !== null) return [];
-  const blocks = internalCephStorages(ceph).flatMap((storage) => {
+  const atRiskStorages = internalCephStorages(ceph).flatMap((storage) => {
     const verdict = nodes.map((name) => io.afterFailure(storage, new Set([name]))).find(isBlockExpected);
     return verdict === undefined ? [] : { storage, reason: verdict.reason };
   });
   const risk = guestsAtRiskDetails(
     input,
-    blocks.map(({ storage }) => storage),
+    atRiskStorages.map(({ storage }) => storage),
   );
   // A pool without redundancy may be intended for guests that HA does not protect.
   if (!risk.guests?.some(({ id }) => source.guest(id)?.haManaged === 'managed')) return [];
   const explanation = joinSentences(
     messages.requiredNodesWarning({ nodes: formatNames(nodes, 'or') }),
-    blocks[0]?.reason ?? null,
+    atRiskStorages[0]?.reason ?? null,
   );
   const state = stateView(
     messages.noRedundancy,
@@ -185,12 +185,12 @@ function isAboutToLeave(node: ClusterNode): boolean {
 }
 
 /** Returns one alarm for each health check that no other alarm covers. */
-function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm[] {
+function healthCheckAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm[] {
   return (ceph.status?.checks ?? []).flatMap((check) => {
     const category = categoryOf(check);
     if (category === 'redundancy' || category === 'manager' || (category === 'blocking' && isBlocked))
       return [];
-    const state = checkState(check);
+    const state = healthCheckState(check);
     if (state.tone === 'neutral') return cephAlarm(input, 'cephNotice', state, check.code);
     const affected = internalCephStorages(ceph).filter(
       ({ pools }) => check.pools.length === 0 || (pools?.some((pool) => check.pools.includes(pool)) ?? true),

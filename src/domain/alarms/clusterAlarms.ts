@@ -12,7 +12,7 @@ import { connectivityAlarms } from './connectivityAlarms.ts';
 import { diskAlarms } from './diskAlarms.ts';
 import { failedNodes } from './failedNodes.ts';
 import { guestAlarms } from './guestAlarms.ts';
-import { stackAlarms, unhealthyNodeAlarms } from './haStackAlarms.ts';
+import { haStackAlarms, unhealthyNodeAlarms } from './haStackAlarms.ts';
 import { missingDataAlarms } from './missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
@@ -40,7 +40,7 @@ const currentDataRules = [
   backupJobAlarms,
   replicationAlarms,
   certificateAlarms,
-  stackAlarms,
+  haStackAlarms,
   voteAlarms,
   riskAlarms,
 ] as const satisfies ((input: AlarmContext) => Alarm[])[];
@@ -71,10 +71,10 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
 
 /** Drops the `noFailureTolerance` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
 function dropRedundantToleranceAlarm(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
-  const isRepeated =
+  const isRedundant =
     alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&
     source.failureTolerance(clusterId)?.cause === 'ceph';
-  return isRepeated ? alarms.filter(({ kind }) => kind !== 'noFailureTolerance') : alarms;
+  return isRedundant ? alarms.filter(({ kind }) => kind !== 'noFailureTolerance') : alarms;
 }
 
 /** Evaluates only the rules about unreachable clusters and servers, and reports this client's evaluation errors. */

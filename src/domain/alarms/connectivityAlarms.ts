@@ -1,6 +1,6 @@
 import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { defaultTimedText, timedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/fleetRecordLookup.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
@@ -14,7 +14,7 @@ import { type Alarm, type AlarmDetails, alarmTextFields, clusterAlarm, labelMess
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmIdOf } from './alarmIds.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { haSummaryRoute } from './bannerParts.ts';
+import { haSummaryRoute } from './bannerBuilders.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { briefFailureMs } from './missingDataAlarms.ts';

@@ -9,7 +9,7 @@ import { toAlarmGuests } from './guestNames.ts';
 /** Finds the guests that are running or should be running. */
 
 /** The guests of some nodes, without templates. */
-interface Selection {
+interface GuestSelection {
   readonly guests: readonly AlarmGuest[];
   /**
    * The ids of the stopped guests, by node. Whether they should be running depends on data outside the index, so it is
@@ -23,7 +23,7 @@ interface Selection {
  * Caches the guest lists, because rules run several times per poll and an alarm can name thousands of guests that
  * rarely change.
  */
-const selections = new RevisionCache<Selection>();
+const selections = new RevisionCache<GuestSelection>();
 
 /**
  * Returns the guests that are or should be running, sorted by VMID. Templates and guests that were stopped on purpose
@@ -52,7 +52,7 @@ export function expectedGuests(
 function selectGuests(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   nodes?: readonly string[],
-): Selection {
+): GuestSelection {
   const index = source.index(entry.id);
   const all = nodes?.flatMap((node) => [...index.guestsOn(node)]) ?? [...index.ids.guest];
   const ids = all.filter((id) => index.fields(id)?.template === false);

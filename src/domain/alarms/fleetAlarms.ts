@@ -1,6 +1,6 @@
 import type { AlarmDisplay } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { staticHeadline } from './alarmText.ts';
@@ -9,7 +9,7 @@ import { vmidOf } from './guestNames.ts';
 /** Converts alarms between the domain model and the wire format. */
 
 /** Removes the connection from a fleet id or an alarm id, because it differs between clients and servers. */
-export function withoutConnection(id: string, connectionId: string): string {
+export function stripConnectionId(id: string, connectionId: string): string {
   return id.replace(`:${connectionId}.`, ':');
 }
 
@@ -21,7 +21,7 @@ export function withoutConnection(id: string, connectionId: string): string {
 export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs: number): FleetAlarm {
   const { acknowledged, connectionId } = alarm;
   return {
-    id: withoutConnection(alarm.id, connectionId),
+    id: stripConnectionId(alarm.id, connectionId),
     kind: alarm.kind,
     severity: severityOf(alarm),
     cluster: record.key,
@@ -48,7 +48,7 @@ function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
 
 /** Returns the fields with which a client can display an alarm as if it had evaluated the rule itself. */
 export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDisplay {
-  const toRecordId = (id: string): string => withoutConnection(id, alarm.connectionId);
+  const toRecordId = (id: string): string => stripConnectionId(id, alarm.connectionId);
   return {
     tone: alarm.tone,
     icon: alarm.icon,

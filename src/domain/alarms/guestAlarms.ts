@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';

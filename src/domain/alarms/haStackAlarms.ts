@@ -31,7 +31,7 @@ const membershipLagMs = 15_000;
 const slowShutdownMs = 2 * 60_000;
 
 /** Returns alarms for an HA stack that is not protecting its resources, and for an unhealthy HA master. */
-export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Alarm[] {
+export function haStackAlarms({ source, entry, context, nowMs }: AlarmContext): Alarm[] {
   const { fencing, master } = context;
   const alarms: Alarm[] = [];
   const resources = source.index(entry.id).tallies.ha.total;
@@ -45,7 +45,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
         ...fieldsFromState(fencing),
         kind: 'haInactive',
         ...(isDisarmed(entry) ? { explanation: haAlarmMessages.disarmedExplanation() } : {}),
-        ...stackCondition(entry.record.fencing),
+        ...haStackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
         ...(isOnStandby ? { delayMs: takeoverGraceMs } : {}),
         impact: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
@@ -69,7 +69,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
   return alarms;
 }
 
-function stackCondition({
+function haStackCondition({
   state,
   resourceMode: mode,
 }: HaFencing): Pick<AlarmDetails, 'condition' | 'timedCondition'> {

@@ -4,7 +4,7 @@ import { describeMissingSections } from '../model/missingSections.ts';
 import { isStarting } from '../model/nodeRejoin.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
-import { refreshButton } from './bannerParts.ts';
+import { refreshButton } from './bannerBuilders.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { toAlarmGuests } from './guestNames.ts';
@@ -113,7 +113,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
 function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
   const { source, entry, nowMs } = input;
   const index = source.index(entry.id);
-  const uncovered = [...index.unusualGuests].filter((id) => {
+  const uncovered = [...index.abnormalGuests].filter((id) => {
     if (index.health(id)?.state.tone !== 'unknown') return false;
     const guest = source.guest(id);
     // A guest that is being created, cloned or restored has a lock and no status yet.

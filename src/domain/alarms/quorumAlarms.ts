@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { fenceTimeSeconds } from '../../ha/prediction/haTimings.ts';
 import { votesForQuorum } from '../../ha/quorumMargin.ts';
@@ -27,10 +27,10 @@ import { describeRecovery } from './recoveryText.ts';
  */
 export function quorumAlarms(input: AlarmContext): Alarm[] {
   if (!input.context.hasCurrentQuorumFailure) return [];
-  return [input.entry.record.quorum.state === 'split' ? splitAlarm(input) : noQuorumAlarm(input)];
+  return [input.entry.record.quorum.state === 'split' ? partitionAlarm(input) : noQuorumAlarm(input)];
 }
 
-function splitAlarm(input: AlarmContext): Alarm {
+function partitionAlarm(input: AlarmContext): Alarm {
   const { source, entry, context } = input;
   const partition = (isQuorate: boolean): string[] => [
     ...new Set(
@@ -50,7 +50,9 @@ function splitAlarm(input: AlarmContext): Alarm {
   const guests = context.staleReason === null ? isolated : expectedGuests(input);
   // The alarm is delayed only while the data is current. Otherwise it is the cluster's only alarm.
   const isJoining =
-    context.staleReason === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
+    context.staleReason === null &&
+    minority.length > 0 &&
+    minority.every((node) => isBootingOrShuttingDown(input, node));
   const common = {
     ...fieldsFromState(context.quorum),
     kind: 'partitioned',
@@ -87,7 +89,7 @@ const joinGraceMs = 30_000;
  * Whether a node that responds without quorum is probably booting or shutting down: it has announced a shutdown, or has
  * been offline for a while.
  */
-function isBooting({ source, entry, nowMs }: AlarmContext, node: string): boolean {
+function isBootingOrShuttingDown({ source, entry, nowMs }: AlarmContext, node: string): boolean {
   const id = source.nodeId(entry.id, node);
   return (
     source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinGraceMs

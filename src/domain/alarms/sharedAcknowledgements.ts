@@ -2,7 +2,7 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, FleetRecordLookup } from '../model/fleetRecordLookup.ts';
 import { actorName } from '../text/actorName.ts';
-import type { StoredAcknowledgement } from './acknowledgements.ts';
+import type { StoredAcknowledgement } from './acknowledgementTracker.ts';
 import type { Alarm } from './alarm.ts';
 import { serverAlarmId } from './reportedAlarms.ts';
 

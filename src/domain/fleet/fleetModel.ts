@@ -11,7 +11,7 @@ import { ChangeEvents } from '../model/changeEvents.ts';
 import { EvaluatedRecords } from '../model/evaluatedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/fleetRecordLookup.ts';
-import { isSameForIndex } from '../model/indexedFields.ts';
+import { hasSameIndexedFields } from '../model/indexedFields.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
@@ -271,7 +271,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
       const record = openConnection.entry.connection.store.get(recordId);
       if (record === undefined) continue;
       const before = this.byId.get(id);
-      if (isSameForIndex(before, record)) change.changed.add(id);
+      if (hasSameIndexedFields(before, record)) change.changed.add(id);
       else changed.push(id);
       if (before !== undefined && 'haManaged' in before && before.name !== record.name) renamed.push(id);
       this.byId.set(id, record);
@@ -295,7 +295,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   #tick(): void {
     const change = newChange();
     change.ticked = true;
-    this.indexer.reevaluateTimed(change);
+    this.indexer.reevaluateTimeDependent(change);
     // Listing the clusters also evaluates their alarms, which starts the delays even if no view reads them.
     for (const { id } of this.clusters()) this.indexer.refreshContext(id, change);
     this.#events.publish(change);

@@ -51,7 +51,7 @@ export class ClusterIndex {
   /** Records whose own tone is `fail` or `warn`. */
   readonly problems = new Set<string>();
   /** Guests whose tone is not `neutral`, `ok` or `off`. */
-  readonly unusualGuests = new Set<string>();
+  readonly abnormalGuests = new Set<string>();
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
@@ -160,9 +160,9 @@ export class ClusterIndex {
       addTo(byState, groupKey('state', fields, health), id);
     }
     toggle(this.problems, id, isProblemTone(health.state.tone));
-    toggle(this.unusualGuests, id, fields.kind === 'guest' && !isNormalHealth(health));
+    toggle(this.abnormalGuests, id, fields.kind === 'guest' && !isNormalHealth(health));
     toggle(this.timeDependent, id, health.isTimeDependent);
-    return before === undefined || !sameState(before, health);
+    return before === undefined || !haveSameState(before, health);
   }
 
   remove(id: string): void {
@@ -173,7 +173,7 @@ export class ClusterIndex {
     this.revision += 1;
     this.#health.delete(id);
     this.problems.delete(id);
-    this.unusualGuests.delete(id);
+    this.abnormalGuests.delete(id);
     this.timeDependent.delete(id);
   }
 
@@ -245,7 +245,7 @@ function isNormalHealth({ state: { tone } }: Health): boolean {
   return tone === 'neutral' || tone === 'ok' || tone === 'off';
 }
 
-function sameState(a: Health, b: Health): boolean {
+function haveSameState(a: Health, b: Health): boolean {
   return (
     a.state.label === b.state.label &&
     a.state.tone === b.state.tone &&

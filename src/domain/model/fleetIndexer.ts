@@ -144,7 +144,7 @@ export class FleetIndexer {
   }
 
   /** Reevaluates the records whose health can change with time alone. */
-  reevaluateTimed(change: MutableChange): void {
+  reevaluateTimeDependent(change: MutableChange): void {
     const affected = new AffectedRecords();
     for (const index of this.#indexes.values())
       for (const id of index.timeDependent) affected.add(id, index.fields(id)?.kind);
@@ -238,8 +238,8 @@ export class FleetIndexer {
       for (const nodeId of this.index(id).ids.node) affected.nodes.add(nodeId);
       // The cluster's "intentionally off" marks may have changed. They affect only storages that a node does not
       // report, which are all in `timeDependent`.
-      for (const timedId of this.index(id).timeDependent)
-        if (timedId.startsWith('storage:')) affected.others.add(timedId);
+      for (const memberId of this.index(id).timeDependent)
+        if (memberId.startsWith('storage:')) affected.others.add(memberId);
       this.#updateStoppedGuests(id, affected);
       return;
     }

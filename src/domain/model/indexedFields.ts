@@ -50,13 +50,13 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
  */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
   return (
-    isSameForIndex(before, after) &&
+    hasSameIndexedFields(before, after) &&
     deepEqual((before as Guest).localResources, (after as Guest).localResources)
   );
 }
 
 /** Whether a record is a guest and only its load or local resources have changed. No index uses those fields. */
-export function isSameForIndex(before: FleetRecord | undefined, after: FleetRecord): boolean {
+export function hasSameIndexedFields(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
   const earlier = before as Guest;
   return (

@@ -106,8 +106,8 @@ export class NodeOutageTracker {
 
   /** Returns the node's last rejoin, unless it was more than ten minutes before `nowMs`. */
   recentRejoin(id: string, nowMs: number): NodeRejoin | undefined {
-    const known = this.#rejoins.get(id);
-    return known !== undefined && nowMs - known.atMs < rejoinRetentionMs ? known : undefined;
+    const rejoin = this.#rejoins.get(id);
+    return rejoin !== undefined && nowMs - rejoin.atMs < rejoinRetentionMs ? rejoin : undefined;
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */

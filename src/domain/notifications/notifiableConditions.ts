@@ -35,7 +35,9 @@ export function notifiableConditions(
     const isReminderDue = transition === 'haInactive' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...started,
-      ...(alarm.isRecoveryFinished ? [{ transition: 'nodeFenced', subject: alarm.id, alarm } as const] : []),
+      ...(alarm.isRecoveryFinished
+        ? [{ transition: 'recoveryFinished', subject: alarm.id, alarm } as const]
+        : []),
       ...(isReminderDue ? [{ transition: 'disarmedTooLong', subject: alarm.id, alarm } as const] : []),
     ];
   });

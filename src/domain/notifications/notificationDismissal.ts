@@ -12,7 +12,7 @@ const pollMs = 1_000;
  */
 export const recoveryTransitions: ReadonlySet<Notification['transition']> = new Set([
   'quorumRegained',
-  'nodeFenced',
+  'recoveryFinished',
 ]);
 
 /**

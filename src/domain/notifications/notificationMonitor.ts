@@ -134,26 +134,31 @@ export class NotificationMonitor implements Disposable {
   #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
-    const [split] = cluster.listUnreported('partitioned');
+    const [partition] = cluster.listUnreported('partitioned');
     const offline = cluster.active('nodeLost');
     // `impact` is `null` if the partitions are unknown. That alarm cannot stand in for the node notifications.
-    if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
+    if (
+      entry === undefined ||
+      partition === undefined ||
+      partition.alarm.impact === null ||
+      offline.length === 0
+    )
       return;
     const unreported = cluster.listUnreported('nodeLost');
     if (unreported.length === 0 && offline.every((node) => this.#findReport(clusterId, node) !== undefined)) {
-      split.state.accept();
+      partition.state.accept();
       return;
     }
     const isDue = cluster
       .due(elapsedMs)
       .transitions.some(({ transition }) => transition === 'partitioned' || transition === 'nodeLost');
-    if (!isDue || !this.#shouldNotify(clusterId, cluster, split, elapsedMs)) return;
+    if (!isDue || !this.#shouldNotify(clusterId, cluster, partition, elapsedMs)) return;
     for (const node of unreported) this.#recordReport(clusterId, node, elapsedMs);
-    for (const { transition, state } of [split, ...unreported]) {
+    for (const { transition, state } of [partition, ...unreported]) {
       state.accept();
       cluster.markReported(transition, elapsedMs);
     }
-    this.#notify('partitioned', { model, entries: [entry], transitions: [split] }, unreported);
+    this.#notify('partitioned', { model, entries: [entry], transitions: [partition] }, unreported);
   }
 
   /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */

@@ -1,5 +1,5 @@
 import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
@@ -52,7 +52,7 @@ function buildText(transition: TransitionName, content: NotificationContent): st
   const { explanation, nextStep } = alarm;
   const subjects = listText(transitions.flatMap((item) => item.alarm.subject ?? []));
   if (transition === 'quorumRegained') return quorumRegainedText(cluster, content, first);
-  if (transition === 'nodeFenced')
+  if (transition === 'recoveryFinished')
     return messages.recoveryFinished({ cluster, nodes: subjects, details: joinExplanations(transitions) });
   if (transition === 'disarmedTooLong') {
     const headline =

@@ -15,7 +15,7 @@ const followUps = {
   quorumRegained: { kind: 'quorum', settleMs: 5_000 },
   // HA has finished recovering a node's guests. The delay lets HA place them, which takes a round or two after
   // fencing.
-  nodeFenced: { kind: 'node', settleMs: 20_000 },
+  recoveryFinished: { kind: 'node', settleMs: 20_000 },
   // A reminder that HA has been disarmed for too long.
   disarmedTooLong: { kind: 'disarmed', settleMs: 0 },
 } as const satisfies Record<string, NotificationRule>;

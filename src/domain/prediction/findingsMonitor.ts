@@ -35,7 +35,7 @@ export class FindingsMonitor implements Disposable {
   readonly #clock: Clock;
   readonly #disarmedLimitMs: () => number;
   readonly #states = new Map<string, CheckState>();
-  readonly #records: RecordChangeDetector;
+  readonly #changeDetector: RecordChangeDetector;
   readonly #checked = new Emitter<string>();
   readonly #subscription: Disposable;
 
@@ -47,7 +47,7 @@ export class FindingsMonitor implements Disposable {
     this.#model = model;
     this.#clock = clock;
     this.#disarmedLimitMs = disarmedLimitMs;
-    this.#records = new RecordChangeDetector(model, relevantFields);
+    this.#changeDetector = new RecordChangeDetector(model, relevantFields);
     this.#subscription = model.onDidChange((change) => this.#handleChange(change));
     this.checkAll();
   }
@@ -58,7 +58,7 @@ export class FindingsMonitor implements Disposable {
   }
 
   /** Checks a cluster without the usual delay if its findings are pending. Resolves when that check has run. */
-  ensure(clusterId: string): Promise<void> {
+  ensureChecked(clusterId: string): Promise<void> {
     if (!this.isPending(clusterId) || this.#model.clusterEntry(clusterId) === undefined)
       return Promise.resolve();
     this.#schedule(clusterId, 0);
@@ -83,7 +83,7 @@ export class FindingsMonitor implements Disposable {
   }
 
   #handleChange(change: ModelChange): void {
-    const clusters = this.#records.changedClusters(change);
+    const clusters = this.#changeDetector.changedClusters(change);
     // A cluster whose data has become stale or current is checked immediately.
     for (const [id, { staleReason }] of this.#states)
       if (staleReason !== this.#model.staleReason(id)) this.#schedule(id, 0);
@@ -123,7 +123,7 @@ export class FindingsMonitor implements Disposable {
       this.#remove(clusterId);
       return;
     }
-    this.#records.track(clusterId);
+    this.#changeDetector.track(clusterId);
     const staleReason = this.#model.staleReason(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);

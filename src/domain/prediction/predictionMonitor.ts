@@ -82,7 +82,7 @@ export class PredictionMonitor implements Disposable {
   readonly #outdated = new Set<string>();
   /** The delay before the next evaluation of each cluster, in milliseconds. */
   readonly #delays = new Map<string, number>();
-  readonly #records: PredictionChangeDetector;
+  readonly #changeDetector: PredictionChangeDetector;
   readonly #subscription: Disposable;
   /** Clusters that are waiting for their next evaluation to start. */
   readonly #delayed = new Set<string>();
@@ -98,9 +98,9 @@ export class PredictionMonitor implements Disposable {
   constructor(model: FleetModel, clock: Clock) {
     this.#model = model;
     this.#clock = clock;
-    this.#records = new PredictionChangeDetector(model);
+    this.#changeDetector = new PredictionChangeDetector(model);
     this.#subscription = model.onDidChange((change) => {
-      for (const id of this.#records.changedClusters(change)) this.#schedule(id);
+      for (const id of this.#changeDetector.changedClusters(change)) this.#schedule(id);
     });
     for (const { id } of model.clusters()) this.#schedule(id);
   }
@@ -127,7 +127,7 @@ export class PredictionMonitor implements Disposable {
   }
 
   /** Evaluates a cluster without the usual delay if its results are pending. Resolves when that evaluation ends. */
-  ensure(clusterId: string): Promise<void> {
+  ensureEvaluated(clusterId: string): Promise<void> {
     if (!this.isPending(clusterId)) return Promise.resolve();
     if (this.#delayed.delete(clusterId) || !this.#steps.has(clusterId)) {
       this.#steps.get(clusterId)?.dispose();
@@ -202,7 +202,7 @@ export class PredictionMonitor implements Disposable {
       this.#finished.fire(clusterId);
       return;
     }
-    this.#records.track(clusterId);
+    this.#changeDetector.track(clusterId);
     this.#model.setDrains(clusterId, drainProgressByNode(snapshot));
     this.#model.setRecoveryPrediction(
       clusterId,

@@ -149,7 +149,7 @@ function canLoseNode(ceph: Ceph, offline: readonly string[]): boolean {
 }
 
 /** Returns the state for one health check. A harmless or muted one is neutral. */
-export function checkState(check: CephCheck): StateView {
+export function healthCheckState(check: CephCheck): StateView {
   const category = categoryOf(check);
   const isMutedOrHarmless = check.isMuted || category === 'harmless';
   const note = check.isMuted
@@ -206,7 +206,7 @@ export function cephState(ceph: Ceph, offline: readonly string[], storage?: Ceph
   const [worst, ...others] = [
     unknownState(ceph),
     degradedState(ceph, offline)?.state ?? null,
-    ...(ceph.status?.checks.map(checkState).filter(({ tone }) => tone !== 'neutral') ?? []),
+    ...(ceph.status?.checks.map(healthCheckState).filter(({ tone }) => tone !== 'neutral') ?? []),
   ].filter((state) => state !== null);
   if (blocked !== null) return blocked.state;
   return worst === undefined

@@ -134,24 +134,26 @@ export function evaluateFailureTolerance(
     const cause = worst.downCount === null ? 'quorum' : worst.blocksCeph === true ? 'ceph' : 'guests';
     return { ...withBadge(state, impactBadge(worst, impacts), worst.details), cause };
   }
-  const unreported = predictions.find(
+  const inconclusive = predictions.find(
     ({ quorum, resources, ceph }) =>
       quorum.remainsQuorate === null ||
       (ceph !== null && ceph.io !== 'continues') ||
       resources.some(({ outcome }) => outcome === 'unknown'),
   );
-  if (unreported !== undefined && progress !== undefined) return loadingTolerance(progress);
-  if (unreported !== undefined || missingInputs.length > 0) {
+  if (inconclusive !== undefined && progress !== undefined) return loadingTolerance(progress);
+  if (inconclusive !== undefined || missingInputs.length > 0) {
     const reason =
       missingInputs[0] ??
-      reasonsFor(unreported?.ceph ?? null, 'unsafe', 'unknown')[0] ??
+      reasonsFor(inconclusive?.ceph ?? null, 'unsafe', 'unknown')[0] ??
       describeUncertainStarts(predictions) ??
-      unreported?.missingInputs[0] ??
+      inconclusive?.missingInputs[0] ??
       messages.missingInput();
     return unknownTolerance(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
-  const lowMemory = predictions.flatMap(({ failedNodes: lost, targets }) =>
-    targets.filter(hasMemoryShortage).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
+  const lowMemory = predictions.flatMap(({ failedNodes, targets }) =>
+    targets
+      .filter(hasMemoryShortage)
+      .map(({ node }) => ({ failedNode: plainText(failedNodes[0] ?? '', 40), node })),
   );
   if (lowMemory.length > 0) return lowMemoryState(lowMemory);
   if (predictions.every((prediction) => prediction.isExact))

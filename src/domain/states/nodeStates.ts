@@ -106,17 +106,17 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
     );
   }
   const isOffline = isNodeOffline(node);
-  const hasMaintenanceMode = isMaintenanceRequested(node);
+  const isInMaintenanceMode = isMaintenanceRequested(node);
   const pendingResources = context.pendingResources ?? null;
   if (isOffline === true) {
-    if (hasMaintenanceMode && pendingResources !== null && pendingResources > 0)
+    if (isInMaintenanceMode && pendingResources !== null && pendingResources > 0)
       return offlineWhileDrainingState(pendingResources, sinceMs);
     if (context.shutdown == null) return offlineState(context, sinceMs, isOutageStartKnown(node));
-    return hasMaintenanceMode && (context.unmanaged ?? 0) === 0
+    return isInMaintenanceMode && (context.unmanaged ?? 0) === 0
       ? maintenancePoweredOff()
       : plannedOfflineState(context.shutdown, sinceMs);
   }
-  if (hasMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
+  if (isInMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
   if (isOffline === null) return notReportedState(messages.membershipNotReported());
   if (node.haState !== null && node.haState !== 'online') return unrecognizedState(node.haState);
   return stateView(messages.online, 'neutral', 'server', messages.onlineExplanation());

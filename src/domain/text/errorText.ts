@@ -4,7 +4,7 @@ import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
-import type { ActionButton, PageAction } from '../../contract/panels.ts';
+import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
 import { minHaRoutesVersion } from '../../contract/version.ts';
 import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 

@@ -7,11 +7,11 @@ import { labelMessages } from './labelMessages.ts';
 /** Formats the display names of guests, HA resources and storages. */
 
 /** Longer names are truncated. */
-const nameLength = 60;
+const maxNameLength = 60;
 
 /** Returns a name from Proxmox as one line of plain text. */
 export function nameText(name: string): string {
-  return plainText(name, nameLength);
+  return plainText(name, maxNameLength);
 }
 
 /** Returns the label of an HA resource: "vm:105 db-01". */

@@ -1,5 +1,5 @@
 import type { OperationName } from '../../contract/operate/operationNames.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 import { operationLabels } from './operationLabels.ts';
 

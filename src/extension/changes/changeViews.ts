@@ -53,16 +53,16 @@ export class ChangeViews implements ChangeContext, Disposable {
       systemClock.now() - services.model.clockOffsetMs(connectionId);
     // A different key can belong to a different user with different permissions.
     this.#disposables.add(
-      services.secrets.onDidChange((connectionId) => void this.poller.identityChanged(connectionId)),
+      services.secrets.onDidChange((connectionId) => void this.poller.onIdentityChanged(connectionId)),
     );
     const createVisibilityHandler = (): ((visible: boolean) => void) => {
-      const lease = this.#disposables.add(
+      const subscription = this.#disposables.add(
         new ToggledSubscription(() => {
           const handles = [registry.acquireData(), this.poller.watch()];
           return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
         }),
       );
-      return (visible) => lease.set(visible);
+      return (visible) => subscription.set(visible);
     };
     this.approvals = this.#disposables.add(
       new ListView({

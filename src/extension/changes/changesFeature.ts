@@ -23,10 +23,10 @@ export class ChangesFeature implements Disposable {
     const register = (registration: vscode.Disposable): void => {
       this.#disposables.add(toDisposable(() => registration.dispose()));
     };
-    const firstResponseListener = this.#disposables.add(
+    const liveConnectionListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (!this.#hasLiveConnection()) return;
-        firstResponseListener.dispose();
+        liveConnectionListener.dispose();
         void this.load().catch((error: unknown) =>
           services.logger.error('Failed to load the Approvals and Activity views', { error }),
         );

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import type { RequestAddress } from '../../ui/approvals/approvalRequestRows.ts';
+import type { RequestReference } from '../../ui/approvals/approvalRequestRows.ts';
 import { comparisonTexts } from '../../ui/approvals/requestComparison.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
@@ -19,7 +19,7 @@ export class RequestComparisons {
   }
 
   /** Opens a diff between the guest at the time of the request and the guest now. */
-  async open({ connectionId, requestId }: RequestAddress): Promise<void> {
+  async open({ connectionId, requestId }: RequestReference): Promise<void> {
     const connection = this.#poller.connection(connectionId);
     if (connection === undefined) throw new Error(extensionMessages.requestConnectionDisabled());
     const { intent, name } = connection;

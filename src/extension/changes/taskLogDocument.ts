@@ -10,15 +10,15 @@ import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
 /** The read-only document that shows the log of a Proxmox task. */
 
-export const taskAddressSchema = z.object({
+export const taskReferenceSchema = z.object({
   connectionId: z.string().min(1).max(100),
   cluster: z.string().min(1).max(63),
   upid: z.string().min(1).max(255),
 });
 
 /** Returns the URI of a task's log. */
-export function taskLogUri(address: TaskReference): vscode.Uri {
-  const { connectionId, cluster, upid } = address;
+export function taskLogUri(task: TaskReference): vscode.Uri {
+  const { connectionId, cluster, upid } = task;
   return vscode.Uri.from({
     scheme: taskLogScheme,
     path: `/${taskTitle(upid)}.log`,
@@ -28,23 +28,23 @@ export function taskLogUri(address: TaskReference): vscode.Uri {
 
 /** Fetches the document's content. On failure, the content is the error message. */
 export async function readTaskLog(services: Services, { query }: vscode.Uri): Promise<string> {
-  const address = parseAddress(query);
-  if (address === null) return `${virtualDocumentMessages.invalidTask()}\n`;
+  const task = parseTaskReference(query);
+  if (task === null) return `${virtualDocumentMessages.invalidTask()}\n`;
   await services.registry.ready;
-  const active = services.registry.active.get(address.connectionId);
+  const active = services.registry.active.get(task.connectionId);
   if (active === undefined) return `${virtualDocumentMessages.connectionDisabled()}\n`;
   const { intent, setting } = active;
   try {
-    const log = await intent.taskLog(address.cluster, address.upid);
-    return taskLogText(log, setting.name, clusterNameByKey(services.model, setting.id, address.cluster));
+    const log = await intent.taskLog(task.cluster, task.upid);
+    return taskLogText(log, setting.name, clusterNameByKey(services.model, setting.id, task.cluster));
   } catch (error) {
     return `${formatIntentError(error, setting.name)}\n`;
   }
 }
 
-function parseAddress(query: string): TaskReference | null {
+function parseTaskReference(query: string): TaskReference | null {
   try {
-    return taskAddressSchema.parse(JSON.parse(query));
+    return taskReferenceSchema.parse(JSON.parse(query));
   } catch {
     return null;
   }

@@ -202,13 +202,13 @@ export function commandHandlers(
     (await import('./alarms/silenceAlarms.ts')).silenceAlarms(services, argument),
   );
   register('proxbox.alarm.manageSilences', async (argument) =>
-    (await import('./alarms/removeSuppression.ts')).manageSuppressions(services, argument),
+    (await import('./alarms/manageSuppressions.ts')).manageSuppressions(services, argument),
   );
   register('proxbox.alarm.markIntentionallyOff', async (argument) =>
     (await import('./alarms/markIntentionallyOff.ts')).markIntentionallyOff(services, argument),
   );
   register('proxbox.alarm.unmarkIntentionallyOff', async (argument) =>
-    (await import('./alarms/removeSuppression.ts')).unmarkIntentionallyOff(services, argument),
+    (await import('./alarms/manageSuppressions.ts')).unmarkIntentionallyOff(services, argument),
   );
   register('proxbox.intent.newDocument', async () =>
     (await import('./intent/newDocument.ts')).newDocument(services, await intent.load()),
@@ -233,7 +233,7 @@ export function commandHandlers(
   );
   for (const change of ['pause', 'resume', 'cancel'] as const)
     register(`proxbox.run.${change}`, async (argument) =>
-      (await import('./intent/changeRun.ts')).changeRun(await changes.load(), change, argument),
+      (await import('./intent/controlRun.ts')).controlRun(await changes.load(), change, argument),
     );
   register('proxbox.intent.openTaskLog', async (argument) =>
     (await import('./intent/openTaskLog.ts')).openTaskLog(changes, argument),
@@ -245,7 +245,7 @@ export function commandHandlers(
     (await import('./intent/toggleWrites.ts')).turnOffWrites(services, intent, argument),
   );
   register('proxbox.intent.changeRules', async () =>
-    (await import('./intent/changeRules.ts')).changeRules(await changes.load()),
+    (await import('./intent/changeApprovalRules.ts')).changeApprovalRules(await changes.load()),
   );
   register('proxbox.cluster.setProtection', async (argument) =>
     (await import('./intent/setProtection.ts')).chooseProtection(services, argument),
@@ -276,8 +276,8 @@ export function commandHandlers(
     const id =
       guestIdFor(services, argument) ??
       (await pickGuest(services, 'is:guest', pickerMessages.selectGuestToCompare()));
-    const { compareSnapshots, requestedSnapshot: snapshotOf } = await import('./row/compareSnapshots.ts');
-    if (id !== undefined) await compareSnapshots(services, changes, id, snapshotOf(argument));
+    const { compareSnapshots, requestedSnapshot } = await import('./row/compareSnapshots.ts');
+    if (id !== undefined) await compareSnapshots(services, changes, id, requestedSnapshot(argument));
   });
   for (const [operation, { command }] of Object.entries(operationLabels))
     register(command, async (argument, selection) =>
@@ -372,10 +372,10 @@ export function commandHandlers(
     (await import('./demo/runScenario.ts')).simulateFailure(services),
   );
   register('proxbox.demo.pullPlug', async (argument) =>
-    (await import('./demo/powerNode.ts')).setNodePower(services, argument, false),
+    (await import('./demo/setNodePower.ts')).setNodePower(services, argument, false),
   );
   register('proxbox.demo.restorePower', async (argument) =>
-    (await import('./demo/powerNode.ts')).setNodePower(services, argument, true),
+    (await import('./demo/setNodePower.ts')).setNodePower(services, argument, true),
   );
   register('proxbox.demo.changeNode', async (argument) =>
     (await import('./demo/changeNode.ts')).changeNode(services, argument),

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../../ui/drafts/editActions.ts';
@@ -68,8 +68,9 @@ const commands = {
 } as const satisfies Partial<Record<PageAction['kind'], string>>;
 
 async function openTaskLog({ id, upid }: Extract<PageAction, { kind: 'taskLog' }>): Promise<void> {
-  const address = toTaskReference(id, upid);
-  if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
+  const taskReference = toTaskReference(id, upid);
+  if (taskReference !== null)
+    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskReference);
 }
 
 async function runConnectionAction(

@@ -20,7 +20,7 @@ export interface ClusterNode {
  * Pairs each node with the address that the user entered for it, or otherwise with the address that it reports. Nodes
  * without an address are omitted.
  */
-export function nodesOfCluster(
+export function matchClusterNodes(
   entered: readonly DraftNode[],
   endpoints: readonly ProbedEndpoint[],
   { nodes }: ClusterAddresses,
@@ -41,20 +41,16 @@ export function nodesOfCluster(
 }
 
 /** Returns whether the cluster's CA signed the certificate of at least one node. */
-export function hasCaSignedNodes({ nodes, ca: authority }: ClusterAddresses): boolean {
-  return authority !== null && nodes.some(({ signedByCluster }) => signedByCluster === true);
+export function hasCaSignedNodes({ nodes, ca }: ClusterAddresses): boolean {
+  return ca !== null && nodes.some(({ signedByCluster }) => signedByCluster === true);
 }
 
 /** The addresses of a cluster and the CA that is trusted for them. */
 export type TrustedNodes = Pick<ConnectionDraft, 'nodes' | 'ca'>;
 
 /** Adds all nodes to the draft and trusts those whose certificates the cluster's CA signed. */
-export function trustAuthority(
-  draft: TrustedNodes,
-  nodes: readonly ClusterNode[],
-  authorityPem: string,
-): void {
-  draft.ca = authorityPem;
+export function trustClusterCa(draft: TrustedNodes, nodes: readonly ClusterNode[], caPem: string): void {
+  draft.ca = caPem;
   draft.nodes = mergeNodes(draft.nodes, nodes, ({ node, address }) =>
     node.signedByCluster === false ? address : draftNode(address.host, address.port),
   );

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
-import { haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
+import { haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { showModal, withProgressNotification } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';

@@ -92,7 +92,7 @@ export class EmbeddedClient implements HttpClient {
     const clearRunning = (): void => {
       if (this.#running === running) this.#running = null;
     };
-    running.then(({ server }) => server.ended.then(clearRunning), clearRunning);
+    running.then(({ server }) => server.exited.then(clearRunning), clearRunning);
     this.#running = running;
     return running;
   }
@@ -101,7 +101,7 @@ export class EmbeddedClient implements HttpClient {
     const server = await this.#start();
     try {
       const client = await this.#connect(server);
-      void server.ended.then(() => {
+      void server.exited.then(() => {
         client.dispose();
         server.dispose();
       });

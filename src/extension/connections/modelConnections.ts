@@ -9,13 +9,13 @@ export function modelConnections(registry: ConnectionRegistry): ModelConnection[
     id: setting.id,
     name: setting.name,
     kind: setting.kind,
-    tls: tlsOf(setting),
+    tls: tlsModeOf(setting),
     connection,
   }));
 }
 
 /** Returns the TLS mode of a connection, or `null` if it stays on this machine. */
-function tlsOf(setting: ConnectionSetting): ModelConnection['tls'] {
+function tlsModeOf(setting: ConnectionSetting): ModelConnection['tls'] {
   if (setting.kind !== 'aggregator') return null;
   if (!setting.useHttps) return isLoopback(setting.host) ? null : 'plain';
   if (setting.fingerprint !== undefined) return 'pinned';

@@ -3,8 +3,8 @@ import type { ClusterAddresses, ClusterCa } from '../../contract/model/clusterAd
 import {
   type ClusterNode,
   hasCaSignedNodes,
-  nodesOfCluster,
-  trustAuthority,
+  matchClusterNodes,
+  trustClusterCa,
   trustEachNode,
   withPinnedCertificate,
 } from './clusterNodes.ts';
@@ -12,7 +12,7 @@ import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedCluster, ProbedEndpoint, ProbeResult } from './probeConnection.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
+import { confirmClusterCa, confirmFingerprints } from './trustCertificate.ts';
 import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts';
 
 /** The connection wizard step that discovers the other nodes of a cluster and trusts their certificates. */
@@ -32,7 +32,7 @@ export async function nodeTrustStep(
   const { addresses } = cluster;
   const skipResult = position.isGoingBack ? 'back' : 'next';
   if (addresses === null) return skipResult;
-  const nodes = nodesOfCluster(draft.nodes, cluster.endpoints, addresses);
+  const nodes = matchClusterNodes(draft.nodes, cluster.endpoints, addresses);
   const choices = choicesFor(draft, cluster, addresses, nodes);
   if (choices.length < 2) return skipResult;
   const original = { nodes: draft.nodes, ca: draft.ca };
@@ -41,8 +41,8 @@ export async function nodeTrustStep(
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value === 'typed') return 'next';
     if (answer.value === 'authority') {
-      if (addresses.ca === null || !(await confirmAuthority(addresses.ca, cluster.name))) continue;
-      trustAuthority(draft, nodes, addresses.ca.pem);
+      if (addresses.ca === null || !(await confirmClusterCa(addresses.ca, cluster.name))) continue;
+      trustClusterCa(draft, nodes, addresses.ca.pem);
     } else {
       if (!(await confirmFingerprints(cluster.name, nodes.map(fingerprintRow)))) continue;
       trustEachNode(draft, nodes);
@@ -70,16 +70,16 @@ function choicesFor(
   addresses: ClusterAddresses,
   nodes: readonly ClusterNode[],
 ): PickItem<Choice>[] {
-  const { ca: authority } = addresses;
+  const { ca } = addresses;
   const hasUnlistedNodes = nodes.some(({ isUserEntered }) => !isUserEntered);
   const isPinned = draft.nodes.some(({ fingerprint }) => fingerprint !== undefined);
   const items: PickItem<Choice>[] = [];
   // If the draft already trusts the CA, this choice is useful only for adding nodes.
-  if (authority !== null && hasCaSignedNodes(addresses) && (hasUnlistedNodes || isPinned)) {
+  if (ca !== null && hasCaSignedNodes(addresses) && (hasUnlistedNodes || isPinned)) {
     items.push({
       label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
       description: tlsPromptMessages.trustAuthorityDescription(),
-      detail: authorityText(authority),
+      detail: caSummary(ca),
       value: 'authority',
     });
   }
@@ -109,7 +109,7 @@ function choicesFor(
       ];
 }
 
-function authorityText({ certificate }: ClusterCa): string {
+function caSummary({ certificate }: ClusterCa): string {
   return tlsPromptMessages.authoritySummary({
     subject: plainText(certificate.subject, 60),
     fingerprint: plainText(certificate.fingerprint256, 100),

@@ -13,7 +13,7 @@ import type { HttpClient } from '../../client/httpClient.ts';
 import { createIntentClient, type IntentClient } from '../../client/intentClient.ts';
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
 import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
-import { toActor } from '../../contract/intent/actorName.ts';
+import { toActorName } from '../../contract/intent/actorName.ts';
 import type { ThresholdsConfig } from '../../contract/thresholdsConfig.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
 import { demoAddress } from '../demo/demoAddress.ts';
@@ -68,7 +68,7 @@ export interface OpenConnectionOptions {
   readonly pollIntervalMs: () => number;
   readonly proxy: () => ProxySetting;
   /** Number of days that embedded aggregators retain the timeline. */
-  readonly timelineDays: () => number;
+  readonly timelineRetentionDays: () => number;
   /** The alarm thresholds of embedded aggregators. */
   readonly thresholds?: () => ThresholdsConfig;
   /** Returns the NetBox configuration for an embedded aggregator, or `null` if there is none. */
@@ -99,7 +99,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     stopDetachedProcesses() {
       if (setting.kind !== 'demo') return;
       import('../demo/sharedDemo.ts')
-        .then(({ endDemo }) => endDemo(addressOfDemo(setting, options)))
+        .then(({ stopDemo: endDemo }) => endDemo(demoAddressFor(setting, options)))
         .catch((error: unknown) => options.logger.warn('Failed to stop the demo', { error }));
     },
     dispose() {
@@ -147,7 +147,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
   const start = async (): Promise<EmbeddedAggregator> => {
     const host = { programFolder: options.programFolder, logger: options.logger, proxy: options.proxy() };
     if (setting.kind === 'demo')
-      return (await import('../demo/sharedDemo.ts')).joinDemo(addressOfDemo(setting, options), {
+      return (await import('../demo/sharedDemo.ts')).joinDemo(demoAddressFor(setting, options), {
         ...host,
         onRemoved: () => options.onRemovedElsewhere?.(),
       });
@@ -157,10 +157,10 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         ...(await proxmoxConfig(setting, options.secrets)),
         ...storeConfigSection(setting, options),
         ...(await netboxConfigSection(setting, options)),
-        history: { retentionDays: options.timelineDays() },
+        history: { retentionDays: options.timelineRetentionDays() },
         thresholds: options.thresholds?.() ?? {},
       },
-      [toActor(userInfo().username)],
+      [toActorName(userInfo().username)],
       host,
     );
   };
@@ -191,7 +191,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
 }
 
 /** All of a user's windows share one demo. Each version of the extension has its own, because its programs differ. */
-function addressOfDemo(
+function demoAddressFor(
   { id }: ConnectionSetting,
   { userFolder, programFolder }: OpenConnectionOptions,
 ): string {

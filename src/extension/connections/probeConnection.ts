@@ -92,7 +92,8 @@ export async function probeConnection(
         // A cluster is loaded once one address responds. Wait for the others, so that the result covers all of them.
         const hasPendingEndpoints = clusters.some(
           ({ freshness, endpoints }) =>
-            freshness.error === null && endpoints.some(({ state: reported }) => reported === 'never'),
+            freshness.error === null &&
+            endpoints.some(({ state: endpointState }) => endpointState === 'never'),
         );
         if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(partialResult);
       };

@@ -27,7 +27,7 @@ export async function confirmCertificate(
 }
 
 /** Asks whether to trust a cluster's CA, which signs the certificates of all its nodes. */
-export async function confirmAuthority({ certificate }: ClusterCa, cluster: string): Promise<boolean> {
+export async function confirmClusterCa({ certificate }: ClusterCa, cluster: string): Promise<boolean> {
   return confirm(
     tlsPromptMessages.trustAuthorityQuestion({ cluster: plainText(cluster, 60) }),
     [...certificateLines(certificate), '', tlsPromptMessages.trustAuthorityAdvice()],

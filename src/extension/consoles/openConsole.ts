@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { ServerRejectionError } from '../../client/contractCalls.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../ui/consoles/consoleTarget.ts';
@@ -36,27 +36,25 @@ export async function openConsole(
   terminalOptions: TerminalOptions = {},
 ): Promise<void> {
   const { services, poller } = context;
-  const subject = consoleTarget(services.model, recordId);
-  if (subject === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
-  const rejection = consoleRejection(services.model, subject, poller.snapshot(subject.connectionId));
+  const target = consoleTarget(services.model, recordId);
+  if (target === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
+  const rejection = consoleRejection(services.model, target, poller.snapshot(target.connectionId));
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (rejection !== null && rejection.remedy === null)
-    throw new UserFacingError(
-      consoleTabMessages.unavailable({ name: subject.title, reason: rejection.text }),
-    );
-  const opener = createOpener(services, subject, display);
+    throw new UserFacingError(consoleTabMessages.unavailable({ name: target.title, reason: rejection.text }));
+  const opener = createOpener(services, target, display);
   try {
     const session = await withProgressNotification(
-      consoleTabMessages.openingNamed({ name: subject.title }),
+      consoleTabMessages.openingNamed({ name: target.title }),
       () => opener.open(),
     );
     if (session.display === 'screen') openScreen(services, opener, session);
     else openTerminal(opener, session, terminalOptions);
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
-    const message = formatIntentError(error, subject.connectionName);
+    const message = formatIntentError(error, target.connectionName);
     if (remedy === undefined) throw new UserFacingError(message);
-    await showErrorWithRemedy(subject, message, remedy);
+    await showErrorWithRemedy(target, message, remedy);
   }
 }
 
@@ -74,18 +72,18 @@ export function requestedDisplay(argument: unknown): ConsoleDisplay | undefined 
 
 function createOpener(
   services: Services,
-  subject: ConsoleTarget,
+  target: ConsoleTarget,
   requested: ConsoleDisplay | undefined,
 ): ConsoleOpener {
   let display = requested;
   return {
-    subject,
+    target,
     async open() {
-      const active = services.registry.active.get(subject.connectionId);
+      const active = services.registry.active.get(target.connectionId);
       if (active === undefined)
-        throw new UserFacingError(extensionMessages.connectionDisabled({ name: subject.connectionName }));
+        throw new UserFacingError(extensionMessages.connectionDisabled({ name: target.connectionName }));
       const opened = await active.consoles.open({
-        ...subject.request,
+        ...target.request,
         ...(display === undefined ? {} : { display }),
       });
       // A reopened console must be of the same kind, because it reuses the tab.
@@ -93,17 +91,17 @@ function createOpener(
       return opened;
     },
     formatError: (error) =>
-      error instanceof UserFacingError ? error.message : formatIntentError(error, subject.connectionName),
+      error instanceof UserFacingError ? error.message : formatIntentError(error, target.connectionName),
   };
 }
 
-async function showErrorWithRemedy(subject: ConsoleTarget, message: string, remedy: Remedy): Promise<void> {
+async function showErrorWithRemedy(target: ConsoleTarget, message: string, remedy: Remedy): Promise<void> {
   const buttons = { turnOnWrites: extensionMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
   const choice = await showWarning(message, buttons[remedy]);
   if (choice === buttons.turnOnWrites)
     await vscode.commands.executeCommand(
       'proxbox.intent.turnOnWrites',
-      `cluster:${subject.connectionId}.${subject.cluster}`,
+      `cluster:${target.connectionId}.${target.cluster}`,
     );
-  else if (choice === buttons.start) await vscode.commands.executeCommand('proxbox.guest.start', subject.id);
+  else if (choice === buttons.start) await vscode.commands.executeCommand('proxbox.guest.start', target.id);
 }

@@ -17,7 +17,7 @@ export function openScreen(
   const { extensionUri } = services;
   const panel = vscode.window.createWebviewPanel(
     'proxbox.screen',
-    opener.subject.title,
+    opener.target.title,
     vscode.ViewColumn.Active,
     {
       enableScripts: true,
@@ -76,7 +76,7 @@ class ScreenPanel {
         return;
       case 'openTerminal':
         void vscode.commands.executeCommand('proxbox.row.openConsole', {
-          id: this.#opener.subject.id,
+          id: this.#opener.target.id,
           display: 'terminal',
         });
     }
@@ -87,7 +87,7 @@ class ScreenPanel {
     this.#state = 'open';
     this.#send({
       type: 'opened',
-      title: this.#opener.subject.title,
+      title: this.#opener.target.title,
       password: session.password ?? '',
       hasTerminal: session.has_terminal === true,
     });

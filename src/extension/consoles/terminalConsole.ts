@@ -24,7 +24,7 @@ export function openTerminal(
   { preparedCommand, preserveFocus }: TerminalOptions = {},
 ): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
-    name: opener.subject.title,
+    name: opener.target.title,
     pty: new TerminalConsole(opener, session, preparedCommand),
     iconPath: new vscode.ThemeIcon('terminal'),
     // The console cannot be restored after a reload.

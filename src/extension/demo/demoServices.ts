@@ -71,10 +71,10 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
     );
     return {
       access: { url: aggregator.url, identities: aggregator.identities, simulatorAdmin: ready.data.admin },
-      ended: Promise.race([aggregator.ended, simulator.exited]),
+      ended: Promise.race([aggregator.exited, simulator.exited]),
       async stop() {
         aggregator.dispose();
-        await aggregator.ended;
+        await aggregator.exited;
         await stopSimulator();
       },
     };

@@ -30,20 +30,20 @@ function enqueue<T>(work: () => Promise<T>): Promise<T> {
 export function joinDemo(address: string, options: JoinOptions): Promise<EmbeddedAggregator> {
   return enqueue(async () => {
     const socket = (await tryConnect(address)) ?? (await startHost(address, options));
-    const ended = waitForClose(socket);
+    const exited = waitForClose(socket);
     const { access, actor } = await join(socket, options);
     return {
       ...access,
       lastActor: actor,
       saveActor: (chosen) => sendMessage(socket, { kind: 'actAs', actor: chosen }),
-      ended,
+      exited,
       dispose: () => socket.destroySoon(),
     };
   });
 }
 
 /** Stops the demo for all windows, if it is running. The next window to join starts a new one. */
-export function endDemo(address: string): Promise<void> {
+export function stopDemo(address: string): Promise<void> {
   return enqueue(async () => {
     const socket = await tryConnect(address);
     if (socket === null) return;

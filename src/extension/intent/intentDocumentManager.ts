@@ -9,10 +9,10 @@ import { IntentSession, type IntentSessionOptions } from '../../ui/plans/intentS
 import type { OpenIntentDocument, PlanSources } from '../../ui/plans/planPage.ts';
 import { draftScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
-import { goToChange, openComparison } from './comparison.ts';
+import { createOperationsApi } from './createOperationsApi.ts';
 import { DocumentRunStore } from './documentRunStore.ts';
 import type { DraftOptions, IntentDocument } from './intentDocument.ts';
-import { createIntentPort } from './intentPorts.ts';
+import { goToChange, openComparison } from './planComparison.ts';
 
 /** Tracks the open intent documents and owns their sessions. */
 
@@ -25,7 +25,7 @@ export class IntentDocumentManager implements Disposable {
   readonly #runs: DocumentRunStore;
   readonly #showRun: (intentDocument: IntentDocument) => Promise<void>;
   readonly #disposables = new DisposableStore();
-  readonly #sessions = new Map<string, IntentDocument>();
+  readonly #documents = new Map<string, IntentDocument>();
   readonly #timers = new Map<string, Disposable>();
   /** Documents that have an open plan or run page, whose sessions must be kept. */
   readonly #keysWithPage = new Set<string>();
@@ -53,7 +53,7 @@ export class IntentDocumentManager implements Disposable {
     register(vscode.workspace.onDidCloseTextDocument((document) => this.#handleClose(document)));
     register(
       vscode.workspace.onDidGrantWorkspaceTrust(() => {
-        for (const intentDocument of this.#sessions.values()) this.#changed.fire(intentDocument);
+        for (const intentDocument of this.#documents.values()) this.#changed.fire(intentDocument);
       }),
     );
     for (const document of vscode.workspace.textDocuments) this.#ensureSession(document);
@@ -61,17 +61,17 @@ export class IntentDocumentManager implements Disposable {
 
   dispose(): void {
     for (const timer of this.#timers.values()) timer.dispose();
-    for (const { session } of this.#sessions.values()) session.dispose();
+    for (const { session } of this.#documents.values()) session.dispose();
     this.#disposables.dispose();
     this.#changed.dispose();
   }
 
-  get sessions(): readonly IntentDocument[] {
-    return [...this.#sessions.values()];
+  get all(): readonly IntentDocument[] {
+    return [...this.#documents.values()];
   }
 
   /** Returns a document's session, updated with its current text, or `null` if it is not an intent document. */
-  sessionOf(document: vscode.TextDocument): IntentDocument | null {
+  intentDocumentFor(document: vscode.TextDocument): IntentDocument | null {
     const intentDocument = this.#ensureSession(document);
     if (intentDocument === null) return null;
     this.#timers.get(document.uri.toString())?.dispose();
@@ -89,7 +89,7 @@ export class IntentDocumentManager implements Disposable {
     const document = await vscode.workspace.openTextDocument(uri);
     const editor = await vscode.window.showTextDocument(document);
     await editor.edit((edit) => edit.insert(new vscode.Position(0, 0), text));
-    if (connectionId !== undefined) this.sessionOf(document)?.session.chooseConnection(connectionId);
+    if (connectionId !== undefined) this.intentDocumentFor(document)?.session.chooseConnection(connectionId);
   }
 
   /** Creates an empty in-memory document for a command such as Edit Tags. The caller must {@link retain} it. */
@@ -103,7 +103,7 @@ export class IntentDocumentManager implements Disposable {
     });
     session.chooseConnection(connectionId);
     const intentDocument = { uri, session, draft };
-    this.#sessions.set(uri.toString(), intentDocument);
+    this.#documents.set(uri.toString(), intentDocument);
     return intentDocument;
   }
 
@@ -120,7 +120,7 @@ export class IntentDocumentManager implements Disposable {
   }
 
   find(documentKey: string): IntentDocument | undefined {
-    return this.#sessions.get(documentKey);
+    return this.#documents.get(documentKey);
   }
 
   /**
@@ -129,17 +129,17 @@ export class IntentDocumentManager implements Disposable {
    */
   async planSources(documentKey: string): Promise<PlanSources> {
     if (
-      !this.#sessions.has(documentKey) &&
+      !this.#documents.has(documentKey) &&
       !['run', draftScheme].includes(documentKey.split(':', 1)[0] ?? '')
     )
       try {
-        this.sessionOf(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
+        this.intentDocumentFor(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
       } catch {
         // The document no longer exists, so it gets no page.
       }
     return {
-      document: (address) => this.#acquireForPage(address),
-      getIntentPort: (connectionId) => createIntentPort(this.#services, connectionId),
+      document: (pageKey) => this.#acquireForPage(pageKey),
+      getIntentApi: (connectionId) => createOperationsApi(this.#services, connectionId),
     };
   }
 
@@ -148,7 +148,7 @@ export class IntentDocumentManager implements Disposable {
   }
 
   #acquireForPage(documentKey: string): OpenIntentDocument | null {
-    const intentDocument = this.#sessions.get(documentKey);
+    const intentDocument = this.#documents.get(documentKey);
     if (intentDocument === undefined) return null;
     this.#keysWithPage.add(documentKey);
     return {
@@ -167,11 +167,11 @@ export class IntentDocumentManager implements Disposable {
     const language = intentLanguageOf(document.uri.path);
     if (language === null || document.uri.scheme === 'git') return null;
     const documentKey = document.uri.toString();
-    const existing = this.#sessions.get(documentKey);
+    const existing = this.#documents.get(documentKey);
     if (existing !== undefined) return existing;
     const session = this.#createSession({ fileName: path.posix.basename(document.uri.path), language });
     const intentDocument: IntentDocument = { uri: document.uri, session };
-    this.#sessions.set(documentKey, intentDocument);
+    this.#documents.set(documentKey, intentDocument);
     session.onDidChange(() => {
       this.#runs.record(intentDocument);
       this.#changed.fire(intentDocument);
@@ -193,7 +193,7 @@ export class IntentDocumentManager implements Disposable {
       ...options,
       model: this.#services.model,
       clock: systemClock,
-      getIntentPort: (connectionId) => createIntentPort(this.#services, connectionId),
+      getIntentApi: (connectionId) => createOperationsApi(this.#services, connectionId),
       isTrusted: () => vscode.workspace.isTrusted,
       newUuid: randomUUID,
     });
@@ -201,7 +201,7 @@ export class IntentDocumentManager implements Disposable {
 
   /** Disposes a session unless an editor, a page, a command or a run in progress still uses it. */
   #release(documentKey: string): void {
-    const intentDocument = this.#sessions.get(documentKey);
+    const intentDocument = this.#documents.get(documentKey);
     if (
       intentDocument === undefined ||
       this.#keysWithPage.has(documentKey) ||
@@ -211,14 +211,14 @@ export class IntentDocumentManager implements Disposable {
     const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
     const { follower } = intentDocument.session;
     if (isDocumentOpen || (follower !== null && !follower.isFinished)) return;
-    this.#sessions.delete(documentKey);
+    this.#documents.delete(documentKey);
     this.#changed.fire(intentDocument);
     intentDocument.session.dispose();
   }
 
   #handleEdit(document: vscode.TextDocument): void {
     const documentKey = document.uri.toString();
-    const intentDocument = this.#sessions.get(documentKey);
+    const intentDocument = this.#documents.get(documentKey);
     if (intentDocument === undefined) return;
     this.#timers.get(documentKey)?.dispose();
     this.#timers.set(

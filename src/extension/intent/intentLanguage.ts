@@ -30,7 +30,7 @@ export function registerIntentLanguage(
           const offset = document.offsetAt(position);
           const completionSource = createCompletionSource(
             model,
-            documents.sessionOf(document)?.session.target()?.id,
+            documents.intentDocumentFor(document)?.session.target()?.id,
           );
           return completionsAt(document.getText(), language, offset, schema, completionSource).map(
             (completion, index) => {
@@ -93,7 +93,7 @@ export function registerIntentLanguage(
     vscode.languages.registerCodeLensProvider(selector, {
       onDidChangeCodeLenses: lensesChanged.event,
       provideCodeLenses(document) {
-        const intentDocument = documents.sessionOf(document);
+        const intentDocument = documents.intentDocumentFor(document);
         return intentDocument === null ? [] : codeLenses(document, intentDocument);
       },
     }),
@@ -113,7 +113,7 @@ function quickFixes(
   range: vscode.Range,
   documents: IntentDocumentManager,
 ): vscode.CodeAction[] {
-  const findings = documents.sessionOf(document)?.session.findings() ?? [];
+  const findings = documents.intentDocumentFor(document)?.session.findings() ?? [];
   return findings.flatMap(({ fix, range: { start, end } }) => {
     const fixRange = new vscode.Range(document.positionAt(start), document.positionAt(end));
     if (fix === undefined || fixRange.intersection(range) === undefined) return [];

@@ -3,10 +3,10 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import type { Services } from '../services.ts';
 import type { PageManager } from '../webviews/pageManager.ts';
-import { comparisonText } from './comparison.ts';
 import { IntentDiagnostics } from './intentDiagnostics.ts';
 import { IntentDocumentManager } from './intentDocumentManager.ts';
 import { registerIntentLanguage } from './intentLanguage.ts';
+import { comparisonText } from './planComparison.ts';
 import { PlanPages } from './planPages.ts';
 
 /** Combines the editor features for intent documents: sessions, plan pages, diagnostics and language support. */
@@ -39,7 +39,7 @@ export class IntentWorkbench implements Disposable {
 
   /** Recreates the ready plans of a connection whose pages are open. Call it when the aggregator's settings change. */
   async replanVisible(connectionId: string): Promise<void> {
-    const readyDocuments = this.documents.sessions.filter(
+    const readyDocuments = this.documents.all.filter(
       (intentDocument) =>
         intentDocument.session.status().kind === 'ready' &&
         intentDocument.session.plannedCluster()?.connection.id === connectionId &&

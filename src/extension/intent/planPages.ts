@@ -34,7 +34,7 @@ export class PlanPages {
   /** Opens a run, on its document's plan page if there is one. */
   async openRun(address: RunAddress): Promise<void> {
     const isFollowingRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
-    const document = this.#documents.sessions.find(({ session }) => isFollowingRun(session));
+    const document = this.#documents.all.find(({ session }) => isFollowingRun(session));
     await (document === undefined
       ? this.#pages.open(planPageType, runPageKey(address))
       : this.openPlan(document));

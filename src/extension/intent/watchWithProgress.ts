@@ -62,8 +62,9 @@ export function watchWithProgress(title: string, work: WatchedTask): Promise<'en
         ...waitPromptButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
       ),
     openLog: async () => {
-      const address = task();
-      if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
+      const taskReference = task();
+      if (taskReference !== null)
+        await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskReference);
     },
   });
 }

@@ -13,10 +13,10 @@ export class NetBoxFeature implements Disposable {
 
   constructor(services: Services) {
     this.#services = services;
-    const firstResponseListener = this.#disposables.add(
+    const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;
-        firstResponseListener.dispose();
+        firstClusterListener.dispose();
         void this.load().catch((error: unknown) =>
           services.logger.error('Failed to load the NetBox view', { error }),
         );

@@ -16,7 +16,7 @@ export class NetBoxViews implements Disposable {
   readonly poller: NetBoxPoller;
   readonly view: ListView;
   readonly #disposables = new DisposableStore();
-  readonly #problems: DriftDiagnostics;
+  readonly #diagnostics: DriftDiagnostics;
 
   constructor(services: Services) {
     this.services = services;
@@ -33,7 +33,7 @@ export class NetBoxViews implements Disposable {
           })),
       }),
     );
-    this.#problems = this.#disposables.add(
+    this.#diagnostics = this.#disposables.add(
       new DriftDiagnostics((connectionId, subject) => this.labelOf(connectionId, subject)),
     );
     const dataLease = this.#disposables.add(new ToggledSubscription(() => this.acquireData()));
@@ -77,7 +77,7 @@ export class NetBoxViews implements Disposable {
   #render(): void {
     const { snapshots } = this.poller;
     updateNetBoxStatuses(this.services.model, snapshots);
-    this.#problems.show(snapshots);
+    this.#diagnostics.show(snapshots);
     this.view.refresh();
     void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', snapshots.length > 0);
   }

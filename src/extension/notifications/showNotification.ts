@@ -6,7 +6,7 @@ import type { Notification } from '../../domain/notifications/notificationTypes.
 import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { showNotificationUntil } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
-import { notificationSettingOf } from './notificationSettingOf.ts';
+import { notificationSettingKey } from './notificationSettingKey.ts';
 
 /**
  * Shows a notification until its condition ends or the user dismisses it. It uses a progress notification,
@@ -21,7 +21,7 @@ export async function showNotification(logger: Logger, notification: Notificatio
     editorCommandLink(
       extensionMessages.settings(),
       'workbench.action.openSettings',
-      `proxbox.${notificationSettingOf(kind)}`,
+      `proxbox.${notificationSettingKey(kind)}`,
     ),
   ];
   try {

@@ -26,7 +26,7 @@ export async function notifyOfRollingEvent(
     step === null
       ? joinSentences(
           messages.ended({ title, state: state.label }),
-          count === 0 ? null : rollingPageMessages.leftoverCount({ count }),
+          count === 0 ? null : rollingPageMessages.unrevertedChangeCount({ count }),
         )
       : messages.manualStep({ title, node: nameText(step.node) });
   const choice = (state.tone === 'warn' ? showWarning : showInfo)(text, rollingPageMessages.showProgress());

@@ -48,7 +48,7 @@ export const pageKinds = {
       sources.plans(pageKey),
       sources.poller(),
     ]);
-    return (address, pageServices) => openPlanPage(address, pageServices, plans, poller);
+    return (planKey, pageServices) => openPlanPage(planKey, pageServices, plans, poller);
   },
   'proxbox.deletion': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openRequestPage }, poller] = await Promise.all([

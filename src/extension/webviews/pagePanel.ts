@@ -4,7 +4,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import { pageToHostSchema } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import { parseWire, wireName } from '../../contract/wireNames.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { PageDiffer } from '../../ui/pages/pageDiffer.ts';

@@ -67,7 +67,7 @@ export class PoolIo {
     const { size, minSize, rule } = pool;
     const name = sanitizeName(pool.name);
     if (ceph.osds === null) return missingDataVerdict(ceph, 'osds', cephMessages.osdsMissing());
-    const stopping = ceph.osds.filter(({ node, up, leaving }) => isLost(node) && up + leaving > 0);
+    const stopping = ceph.osds.filter(({ node, up, draining }) => isLost(node) && up + draining > 0);
     if (stopping.length === 0) return ioContinues;
     if (size === null || minSize === null) return unknownVerdict(cephMessages.sizeMissing({ pool: name }));
     const left = this.#copies(pool, isLost);
@@ -173,7 +173,7 @@ export class PoolIo {
   #tallies(isLost: HostLossPredicate): OsdTally[] {
     const isRemapping = (this.#pgs?.remapped ?? 0) > 0;
     return (this.#ceph.osds ?? []).map((group) => {
-      const running = group.up + (isRemapping ? group.leaving : 0);
+      const running = group.up + (isRemapping ? group.draining : 0);
       const alive = isLost(group.node) ? 0 : running;
       return { group, alive, dead: group.down + running - alive };
     });
@@ -187,7 +187,7 @@ export class PoolIo {
 /** Returns a lower estimate of the chance that a placement group has one of its copies on a lost node. */
 function chanceOfLostCopy(size: number, osds: readonly CephOsdGroup[], isLost: HostLossPredicate): number {
   const count = (groups: readonly CephOsdGroup[]): number =>
-    groups.reduce((sum, { up, leaving }) => sum + up + leaving, 0);
+    groups.reduce((sum, { up, draining }) => sum + up + draining, 0);
   return 1 - (count(osds.filter(({ node }) => !isLost(node))) / count(osds)) ** size;
 }
 

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { findCandidates } from '../prediction/evaluateNodes.ts';
 import { isPlacementConfigMissing } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
-import { loadCaveats } from '../prediction/reportedLoad.ts';
+import { schedulerCaveats } from '../prediction/reportedLoad.ts';
 import { simulateUntilStable } from '../prediction/simulateRounds.ts';
 import { minStableMs } from './bestNode.ts';
 import type { Finding, FindingsInput } from './finding.ts';
@@ -51,7 +51,7 @@ export function predictChange(
   const currentRound = simulateUntilStable(snapshot).round;
   const { round: predicted, isStable } = simulateUntilStable(changedSnapshot);
   const localResources = new LocalResourceChecker(changedSnapshot);
-  const isLoadUncertain = loadCaveats(changedSnapshot).length > 0;
+  const isLoadUncertain = schedulerCaveats(changedSnapshot).length > 0;
   const moves = changedSnapshot.resources.flatMap((resource): PredictedMove[] => {
     const { sid } = resource;
     const to = predicted.records[sid]?.node;

@@ -5,7 +5,7 @@ import {
   type UninterpretableRule,
   uninterpretableRules,
 } from '../prediction/uninterpretableRules.ts';
-import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
+import { type AffinityRule, groupRuleId, groupsToRules, readRules } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { checkMessages } from './checkMessages.ts';
@@ -31,11 +31,11 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
   const uninterpretableIds = new Set(uninterpretable.map(({ id }) => id));
   const sections = sectionsOf(snapshot);
   const rules = sections.rules.filter(({ id }) => !uninterpretableIds.has(id));
-  const groups = sections.groups.filter(({ id }) => !uninterpretableIds.has(ruleIdOfGroup(id)));
+  const groups = sections.groups.filter(({ id }) => !uninterpretableIds.has(groupRuleId(id)));
   const configs = Object.fromEntries(
     snapshot.resources.map((resource) => [resource.sid, configOf(resource)]),
   );
-  const all: AffinityRule[] = [...readRules(rules), ...rulesOfGroups(groups, configs)];
+  const all: AffinityRule[] = [...readRules(rules), ...groupsToRules(groups, configs)];
   const unpredictableSids = connectedResources(
     uninterpretable.flatMap(({ sids }) => sids),
     all,
@@ -73,7 +73,7 @@ function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UninterpretableR
 
 /** Returns the rule with this ID as a finding subject, or the group if the rule represents one. */
 export function ruleSubject(id: string, { groups }: ClusterSnapshot): { rules: string[]; groups: string[] } {
-  const group = groups.find(({ name }) => ruleIdOfGroup(name) === id)?.name;
+  const group = groups.find(({ name }) => groupRuleId(name) === id)?.name;
   return group === undefined ? { rules: [id], groups: [] } : { rules: [], groups: [group] };
 }
 

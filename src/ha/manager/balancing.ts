@@ -3,7 +3,7 @@ import { affinityNodes, nodeChoice } from '../placement.ts';
 import { addLoads, type Load, LoadScheduler } from '../usage/loadScheduler.ts';
 import { rateByTopsis } from '../usage/topsis.ts';
 import { queueMove } from './commandQueue.ts';
-import type { Round } from './managerState.ts';
+import type { Round } from './round.ts';
 
 /** Automatic load rebalancing in the HA manager. */
 
@@ -71,7 +71,7 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
     const loads = bundle.members.map((sid) => scheduler.currentLoadOn(sid, bundle.source));
     const knownLoads = loads.filter((load) => load !== null);
     if (knownLoads.length !== loads.length) {
-      round.env.warn();
+      round.env.logWarning();
       return null;
     }
     const load = knownLoads.reduce((sum, serviceLoad) => addLoads(sum, serviceLoad), { cpu: 0, mem: 0 });

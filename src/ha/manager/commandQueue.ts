@@ -1,4 +1,4 @@
-import type { Round } from './managerState.ts';
+import type { Round } from './round.ts';
 
 /** Processes the queued CRM commands: moves, stops, maintenance and disarming. */
 export function processQueue(round: Round): void {
@@ -14,11 +14,11 @@ function processCommand(round: Round, text: string): void {
     case 'relocate': {
       const service = round.recordOf(first);
       if (first === undefined || second === undefined || service === undefined) {
-        env.err();
+        env.logError();
         return;
       }
       if (round.nodeStatus(second) !== 'online') {
-        env.err();
+        env.logError();
         return;
       }
       if (service.node !== second) queueMove(round, command, first, second);
@@ -27,7 +27,7 @@ function processCommand(round: Round, text: string): void {
     case 'stop': {
       const service = round.recordOf(first);
       if (service === undefined || second === undefined) {
-        env.err();
+        env.logError();
         return;
       }
       env.emit('crm-command', { command: text });
@@ -36,20 +36,20 @@ function processCommand(round: Round, text: string): void {
     }
     case 'enable-node-maintenance':
       if (record.disarm !== undefined) {
-        env.warn();
+        env.logWarning();
         return;
       }
       if (nodeStatus === 'online' && first !== undefined) record.node_request[first] = { maintenance: 1 };
-      else if (nodeStatus !== 'maintenance') env.err();
+      else if (nodeStatus !== 'maintenance') env.logError();
       return;
     case 'disable-node-maintenance':
-      if (nodeStatus !== 'maintenance') env.warn();
+      if (nodeStatus !== 'maintenance') env.logWarning();
       // The node's entry stays, empty, as in the records of a real cluster.
       if (first !== undefined && Object.hasOwn(record.node_request, first)) record.node_request[first] = {};
       return;
     case 'disarm-ha':
       if (first === undefined) {
-        env.err();
+        env.logError();
         return;
       }
       if (record.disarm !== undefined) return;
@@ -60,7 +60,7 @@ function processCommand(round: Round, text: string): void {
       arm(round, text);
       return;
     default:
-      env.err();
+      env.logError();
   }
 }
 
@@ -87,7 +87,7 @@ export function queueMove(round: Round, action: 'migrate' | 'relocate', sid: str
     if (service === undefined) continue;
     const isOnTarget = service.node === undefined || service.node === target;
     if (isOnTarget && (service.target === undefined || service.target === target)) {
-      env.err();
+      env.logError();
       return;
     }
   }

@@ -1,5 +1,5 @@
 import type { ServiceRecord, ServiceState } from '../haRecords.ts';
-import type { Round } from './managerState.ts';
+import type { Round } from './round.ts';
 
 /** Disarms the HA stack step by step, in the simulated HA manager. */
 
@@ -28,13 +28,13 @@ export function disarmStep(round: Round): DisarmStep {
   const { env, record, records } = round;
   const { disarm } = record;
   if (disarm === undefined || (disarm.mode !== 'freeze' && disarm.mode !== 'ignore')) {
-    env.err();
+    env.logError();
     return { kind: 'unknown' };
   }
   const deferred = round.sids.filter((sid) => {
     const state = records[sid]?.state;
     if (state === 'fence' || state === 'recovery') {
-      env.warn();
+      env.logWarning();
       return true;
     }
     return state === 'migrate' || state === 'relocate';

@@ -1,6 +1,6 @@
 import { agentLock } from '../clusterLocks.ts';
 import { sortedKeys } from '../haRecords.ts';
-import type { Round } from './managerState.ts';
+import type { Round } from './round.ts';
 
 /** Fences offline nodes and releases their services for recovery. Returns true if a state changed. */
 export function fenceNodes(round: Round): boolean {

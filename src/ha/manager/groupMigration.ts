@@ -1,6 +1,6 @@
 import { type HaEnvironment, StoreError } from '../haEnvironment.ts';
 import { hasActiveServices, type ManagerRecord, type ServiceConfig, sortedKeys } from '../haRecords.ts';
-import { ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
+import { groupRuleId, groupsToRules } from '../rules/affinityRules.ts';
 import { parseBoolean, type Section } from '../rules/sections.ts';
 
 /** The HA manager's migration of groups to rules. */
@@ -24,8 +24,8 @@ export class GroupMigration {
     this.#rounds = roundsBetweenTries;
     if (isReady(env, record)) migrate(env, groups);
     else {
-      env.err();
-      env.err();
+      env.logError();
+      env.logError();
     }
   }
 }
@@ -77,13 +77,13 @@ export function canReadRules(version: string | null): boolean {
 
 /** Returns the group's comment, or the default comment that Proxmox generates. */
 function commentOf(ruleId: string, groups: readonly Section[]): string {
-  const group = groups.find(({ id }) => ruleIdOfGroup(id) === ruleId);
+  const group = groups.find(({ id }) => groupRuleId(id) === ruleId);
   return group?.properties.comment ?? `Generated from HA group '${group?.id ?? ''}'.`;
 }
 
 function migrate(env: HaEnvironment, groups: readonly Section[]): void {
   const services = env.readServices();
-  const rules = rulesOfGroups(groups, services).map(
+  const rules = groupsToRules(groups, services).map(
     ({ id, resources, nodes, isStrict }): Section => ({
       type: 'node-affinity',
       id,

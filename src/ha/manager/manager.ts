@@ -16,8 +16,8 @@ import { LoadBalancer } from './balancing.ts';
 import { processQueue } from './commandQueue.ts';
 import { disarmStep } from './disarming.ts';
 import { applyGroupFailback, GroupMigration } from './groupMigration.ts';
-import { Round, type SchedulerSettings } from './managerState.ts';
 import { updateNodeStatuses } from './nodeStatus.ts';
+import { Round, type SchedulerSettings } from './round.ts';
 import { runPasses } from './servicePasses.ts';
 
 /**

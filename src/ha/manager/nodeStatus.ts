@@ -6,7 +6,7 @@ import {
   type NodeStatus,
   sortedKeys,
 } from '../haRecords.ts';
-import { isOfflineFor } from './managerState.ts';
+import { isOfflineFor } from './round.ts';
 
 /** Tracks the HA manager's state of each node. */
 

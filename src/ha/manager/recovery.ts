@@ -31,7 +31,7 @@ export function recoverService({ round, sid, record, config }: ServiceContext): 
   else env.emit('service-recover', { sid, from: fencedNode, target: node });
   if (config.lock !== null && staleLocks.has(config.lock)) {
     env.removeServiceLock(sid);
-    env.warn();
+    env.logWarning();
   }
   env.moveService(sid, fencedNode, node);
   record.node = node;

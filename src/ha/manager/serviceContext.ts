@@ -1,5 +1,5 @@
 import type { JobResult, ServiceConfig, ServiceRecord } from '../haRecords.ts';
-import type { Round } from './managerState.ts';
+import type { Round } from './round.ts';
 
 /** The context for processing one service in a manager round. */
 export interface ServiceContext {

@@ -1,8 +1,8 @@
 import { RoundError } from '../haEnvironment.ts';
 import type { ServiceConfig } from '../haRecords.ts';
 import { fenceNodes } from './fencing.ts';
-import type { Round } from './managerState.ts';
 import { recoverService } from './recovery.ts';
+import type { Round } from './round.ts';
 import type { ServiceContext } from './serviceContext.ts';
 import { processStarted } from './startedService.ts';
 
@@ -88,7 +88,7 @@ function processRequestStop({ round, sid, record, result }: ServiceContext): voi
       round.changeState(sid, 'stopped');
       return;
     }
-    round.env.err();
+    round.env.logError();
     round.changeState(sid, 'error');
     return;
   }
@@ -103,14 +103,14 @@ function processMove({ round, sid, record, config, result }: ServiceContext): vo
         round.changeState(sid, nextState, { node: record.target });
         return;
       case 3:
-        round.env.err();
+        round.env.logError();
         round.changeState(sid, 'error');
         break;
       case 8:
         round.changeState(sid, nextState, { node: record.node });
         break;
       default:
-        round.env.err();
+        round.env.logError();
         round.changeState(sid, nextState, { node: record.node });
         return;
     }
@@ -124,12 +124,12 @@ function processStopped({ round, sid, record, config }: ServiceContext): void {
   if (record.cmd !== undefined) {
     const [action, argument] = record.cmd;
     if (action === 'migrate' || action === 'relocate') {
-      if (round.nodeStatus(argument) !== 'online') env.err();
+      if (round.nodeStatus(argument) !== 'online') env.logError();
       else if (record.node !== argument) {
         round.changeState(sid, action, { node: record.node, target: argument });
         return;
       }
-    } else if (action !== 'stop') env.err();
+    } else if (action !== 'stop') env.logError();
     delete record.cmd;
   }
   if (config.state === 'disabled') return;
@@ -142,7 +142,7 @@ function processStopped({ round, sid, record, config }: ServiceContext): void {
     round.changeState(sid, 'request_start', { node: record.node });
     return;
   }
-  env.err();
+  env.logError();
 }
 
 function processRequestStart({ round, sid, record }: ServiceContext): void {

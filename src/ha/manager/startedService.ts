@@ -20,7 +20,7 @@ export function processStarted(context: ServiceContext): void {
     return;
   }
   if (config.state !== 'started') {
-    round.env.err();
+    round.env.logError();
     return;
   }
   // The change to `fence` above replaces the record, and a result for the old record does not apply to the new one.
@@ -39,7 +39,7 @@ function executeCommand({ round, sid, record }: ServiceContext): void {
   const { env } = round;
   const [action, argument] = record.cmd ?? ['', ''];
   if (action === 'migrate' || action === 'relocate') {
-    if (round.nodeStatus(argument) !== 'online') env.err();
+    if (round.nodeStatus(argument) !== 'online') env.logError();
     else if (record.node !== argument) {
       env.emit(action === 'migrate' ? 'service-migrate' : 'service-relocate', { sid, target: argument });
       round.changeState(sid, action, { node: record.node, target: argument });
@@ -47,7 +47,7 @@ function executeCommand({ round, sid, record }: ServiceContext): void {
   } else if (action === 'stop') {
     round.changeState(sid, 'request_stop', { timeout: argument });
     env.setServiceState(sid, 'stopped');
-  } else env.err();
+  } else env.logError();
   const latest = round.records[sid];
   if (latest !== undefined) delete latest.cmd;
 }
@@ -66,11 +66,11 @@ function evaluateResult({ round, sid, record, config, result }: ServiceContext):
   if (isFailedStart) {
     delete record.running;
     if (failed.length <= config.maxRelocate) {
-      round.env.warn();
+      round.env.logWarning();
       return 'try-next';
     }
   }
-  round.env.err();
+  round.env.logError();
   round.changeState(sid, 'error');
   return null;
 }
@@ -91,7 +91,7 @@ function place(
     round.changeState(sid, isVm ? 'migrate' : 'relocate', { node: record.node, target: node });
     return;
   }
-  if (preference === 'try-next' && node === null) env.warn();
+  if (preference === 'try-next' && node === null) env.logWarning();
   if (record.maintenance_node === record.node && round.nodeStatus(record.node) === 'online')
     delete record.maintenance_node;
   // A new uid makes the LRM check the service again.

@@ -3,7 +3,7 @@ import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/plac
 import type { ConsideredRule } from '../../contract/model/placementExplanation.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { ruleIdOfGroup } from '../rules/affinityRules.ts';
+import { groupRuleId } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, isRejected } from './clusterSnapshot.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
@@ -49,7 +49,7 @@ export function consideredRules(
     ...snapshot.groups.flatMap((group): ConsideredSource[] => {
       const matchedSids = members(group.name);
       if (matchedSids.length === 0) return [];
-      const isInfeasible = ignoredRules.has(ruleIdOfGroup(group.name));
+      const isInfeasible = ignoredRules.has(groupRuleId(group.name));
       const { restricted } = group;
       const params = { rule: checkMessages.groupLabel({ name: group.name }), nodes: nodesText(group.nodes) };
       return [

@@ -86,7 +86,7 @@ export class DrainMigrations {
   #canMigrate(sid: string, node: string, round: SimulatedRound): boolean {
     const reserved = new Reservations();
     return [sid, ...(round.rules.together.get(sid) ?? [])].every((member) => {
-      if (member !== sid && this.#runningOn(member, node) === null) return true;
+      if (member !== sid && this.#findRunningNode(member, node) === null) return true;
       const { isPossible, warnings } = this.#checker.move(member, node, reserved);
       return isPossible === true && warnings.length === 0 && this.#isAllowedByRules(member, node, round);
     });
@@ -98,7 +98,7 @@ export class DrainMigrations {
    */
   #isAllowedByRules(sid: string, node: string, { rules, configs }: SimulatedRound): boolean {
     const apart = [...(rules.apart.get(sid) ?? [])].flatMap((other) => {
-      const host = this.#runningOn(other);
+      const host = this.#findRunningNode(other);
       return host === null ? [] : [[other, host] as const];
     });
     const ha = {
@@ -112,7 +112,7 @@ export class DrainMigrations {
   }
 
   /** Returns the node of a guest, or `null` if it is stopped or already on `excludedNode`. */
-  #runningOn(sid: string, excludedNode?: string): string | null {
+  #findRunningNode(sid: string, excludedNode?: string): string | null {
     const guest = this.#checker.guestOf(sid);
     return guest === undefined || guest.status === 'stopped' || guest.node === excludedNode
       ? null

@@ -24,7 +24,7 @@ export function evaluateReadiness(
   isComplete: boolean,
   { risks, redirectableSids }: Pick<DrainMigrations, 'risks' | 'redirectableSids'>,
 ): Pick<MaintenanceReadiness, 'verdict' | 'reasons'> {
-  const { node, quorum, resources, remainingGuests: staying, targets, drain } = facts;
+  const { node, quorum, resources, remainingGuests, targets, drain } = facts;
   const blockers: string[] = [];
   const uncertainties: string[] = [];
   const warnings: string[] = [];
@@ -71,7 +71,8 @@ export function evaluateReadiness(
       readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.reason ?? '' }).trim(),
     );
 
-  if (staying.length > 0) warnings.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
+  if (remainingGuests.length > 0)
+    warnings.push(readinessMessages.guestsWillStop({ count: remainingGuests.length, node }));
   // A guest that is already migrating is locked by that migration.
   const migrating = new Set(haResources.filter(isMigrating).map(({ sid }) => sid));
   const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (migrating.has(sid) ? [] : [sid])));

@@ -18,7 +18,7 @@ import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { reportedFailback } from './reportedFailback.ts';
-import { loadCaveats } from './reportedLoad.ts';
+import { schedulerCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
@@ -123,7 +123,7 @@ function bestNode({ snapshot, round, resource: { sid }, nodeCandidates }: Placem
   readonly isUnknown: boolean;
 } {
   const { candidates } = nodeCandidates;
-  if (candidates.length > 1 && loadCaveats(snapshot).length > 0) return { node: null, isUnknown: true };
+  if (candidates.length > 1 && schedulerCaveats(snapshot).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
   // The resource must not count toward the load of its current node.
@@ -188,7 +188,7 @@ function predictMovement(facts: PlacementFacts): Movement {
     const { isPossible, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
     if (isPossible === false)
       return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: moveReason }));
-    const nodes = loadDependentTargets(facts, stableRound);
+    const nodes = uncertainTargets(facts, stableRound);
     return {
       summary: reason,
       movement: 'moves',
@@ -227,8 +227,8 @@ function dependsOnFailback({ snapshot, round, resource, nodeCandidates }: Placem
 }
 
 /** Lists the candidate nodes if incomplete load data makes HA's choice unpredictable. Returns `null` otherwise. */
-function loadDependentTargets({ snapshot, resource }: PlacementFacts, round: SimulatedRound): string | null {
-  if (loadCaveats(snapshot).length === 0) return null;
+function uncertainTargets({ snapshot, resource }: PlacementFacts, round: SimulatedRound): string | null {
+  if (schedulerCaveats(snapshot).length === 0) return null;
   const candidates = findCandidates(round, resource.sid)?.candidates ?? [];
   return candidates.length > 1 ? candidates.join(', ') : null;
 }
@@ -323,7 +323,7 @@ function futureMoves(facts: PlacementFacts): string[] {
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
     if (round.usableNodes.includes(node.name) || node.name === currentNode) continue;
     const { round: after } = simulateUntilStable(withNodeOnline(snapshot, node.name));
-    if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
+    if (after.records[sid]?.node !== node.name || uncertainTargets(facts, after) !== null) continue;
     moveConditions.push(
       isInMaintenance(node) === true
         ? explanationMessages.movesAfterMaintenance({ node: node.name })

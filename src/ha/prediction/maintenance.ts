@@ -116,13 +116,13 @@ function predictOutcomes(
       const { sid, name, node: from } = resource;
       const base = { sid, name, from, to: null };
       const isOnNode = from === node;
-      const isBusy = isActive(resource);
+      const isResourceActive = isActive(resource);
       if (from === null) return { ...base, outcome: 'unknown', reason: predictionMessages.nodeMissing() };
-      if (isBusy === null && isOnNode)
+      if (isResourceActive === null && isOnNode)
         return { ...base, outcome: 'unknown', reason: predictionMessages.stateMissing() };
       if (isMigrating(resource) && isOnNode && round.records[sid]?.node === node)
         return { ...base, outcome: 'moves', reason: readinessMessages.alreadyMigrating() };
-      if (isBusy !== true && resource.crmState !== 'request_start')
+      if (isResourceActive !== true && resource.crmState !== 'request_start')
         return { ...base, outcome: 'stays', reason: isOnNode ? explainNotMoved(resource) : null };
       if (unpredictableSids.has(sid) && isOnNode)
         return { ...base, outcome: 'unknown', reason: predictionMessages.ruleNotSupported() };

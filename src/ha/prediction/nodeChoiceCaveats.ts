@@ -3,7 +3,7 @@ import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { failbackCaveats } from './reportedFailback.ts';
-import { loadCaveats } from './reportedLoad.ts';
+import { schedulerCaveats } from './reportedLoad.ts';
 
 /**
  * Returns the reasons why HA may choose a different eligible node than the predicted one. They do not affect whether
@@ -11,7 +11,7 @@ import { loadCaveats } from './reportedLoad.ts';
  */
 export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
   return [
-    ...loadCaveats(snapshot),
+    ...schedulerCaveats(snapshot),
     ...failbackCaveats(snapshot),
     ...snapshot.rules.filter(isNegativeNodeAffinityRule).map(negativeNodeAffinityCaveat),
   ];

@@ -11,7 +11,7 @@ import { guestsBySid } from './guestIds.ts';
  * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
-export function loadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
+export function toLoadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
   const guestOf = (sid: string): Guest | undefined => guestsBySid(guests).get(sid);
   return {
     capacityOf: (name) => {
@@ -30,13 +30,13 @@ export function loadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
       const guest = guestOf(sid);
       return guest?.status === 'running' && guest.node === node;
     },
-    err: () => undefined,
-    warn: () => undefined,
+    logError: () => undefined,
+    logWarning: () => undefined,
   };
 }
 
 /** Returns the reasons why the predicted load comparison may differ from HA's. The list is empty if it is exact. */
-export function loadCaveats(snapshot: ClusterSnapshot): string[] {
+export function schedulerCaveats(snapshot: ClusterSnapshot): string[] {
   const { scheduler } = snapshot.cluster.master;
   if (snapshot.resources.length === 0) return [];
   switch (scheduler) {

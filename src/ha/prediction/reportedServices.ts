@@ -1,11 +1,11 @@
 import type { LoadMetrics } from '../haEnvironment.ts';
 import { compareCodeUnits, type ServiceConfig, type ServiceRecord } from '../haRecords.ts';
-import { readRules, rulesOfGroups } from '../rules/affinityRules.ts';
+import { groupsToRules, readRules } from '../rules/affinityRules.ts';
 import { findInfeasibleRules } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
 import { type ClusterSnapshot, configOf, isRejected, recordOf, sectionsOf } from './clusterSnapshot.ts';
 import { reportedFailback } from './reportedFailback.ts';
-import { loadMetrics } from './reportedLoad.ts';
+import { toLoadMetrics } from './reportedLoad.ts';
 import { connectedResources, uninterpretableRules } from './uninterpretableRules.ts';
 
 /** The HA services and rules of a snapshot, prepared once and shared by all predictions on it. */
@@ -32,7 +32,7 @@ export interface ReportedServices {
 /** Converts a snapshot to the HA engine's records and compiles its rules. */
 export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
   const { scheduler } = snapshot.cluster.master;
-  const metrics = loadMetrics(snapshot);
+  const metrics = toLoadMetrics(snapshot);
   const records: Record<string, ServiceRecord> = {};
   const configs: Record<string, ServiceConfig> = {};
   const sidsWithUnknownFailback = new Set<string>();
@@ -51,7 +51,7 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
   }
   const sections = sectionsOf(snapshot);
   const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));
-  const all = [...readRules(sections.rules), ...rulesOfGroups(sections.groups, configs)];
+  const all = [...readRules(sections.rules), ...groupsToRules(sections.groups, configs)];
   const accepted = all.filter(({ id }) => !rejected.has(id));
   const infeasible = findInfeasibleRules(accepted, snapshot.nodes.length);
   const rules = compileFeasible(

@@ -1,5 +1,5 @@
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import { ruleIdOfGroup } from '../rules/affinityRules.ts';
+import { groupRuleId } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, preferredNodes } from './clusterSnapshot.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
@@ -35,7 +35,7 @@ export function explainNoEligibleNode(
   const group = snapshot.groups.find(({ name }) => name === groupName);
   if (
     group?.restricted === true &&
-    !reported.ignoredRules.has(ruleIdOfGroup(group.name)) &&
+    !reported.ignoredRules.has(groupRuleId(group.name)) &&
     !hasAvailableNode(group.nodes)
   )
     return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });

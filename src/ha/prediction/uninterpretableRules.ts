@@ -2,7 +2,7 @@ import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
-import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
+import { type AffinityRule, groupRuleId } from '../rules/affinityRules.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /** Finds the HA rules and groups whose effect cannot be predicted. */
@@ -32,7 +32,7 @@ export function uninterpretableRules({
     );
   const fromGroups = groups.map(
     (group): UninterpretableRule => ({
-      id: ruleIdOfGroup(group.name),
+      id: groupRuleId(group.name),
       sids: resources.filter((resource) => resource.group === group.name).map(({ sid }) => sid),
       reasons: groupProblems(group),
     }),

@@ -39,15 +39,15 @@ export function readRules(sections: readonly Section[]): AffinityRule[] {
 }
 
 /** Returns the ID of the rule that represents a group. */
-export function ruleIdOfGroup(group: string): string {
+export function groupRuleId(group: string): string {
   return `ha-group-${group}`;
 }
 
 /** Converts a Proxmox VE 8 group to the equivalent node affinity rule. */
-export function ruleOfGroup(group: Section, members: readonly string[]): NodeAffinityRule {
+export function groupToRule(group: Section, members: readonly string[]): NodeAffinityRule {
   return {
     kind: 'node',
-    id: ruleIdOfGroup(group.id),
+    id: groupRuleId(group.id),
     resources: new Set(members),
     nodes: parseNodePriorities(group.properties.nodes),
     isStrict: parseBoolean(group.properties.restricted),
@@ -55,7 +55,7 @@ export function ruleOfGroup(group: Section, members: readonly string[]): NodeAff
 }
 
 /** Converts all groups that have members to rules. */
-export function rulesOfGroups(
+export function groupsToRules(
   groups: readonly Section[],
   services: Readonly<Record<string, ServiceConfig>>,
 ): NodeAffinityRule[] {
@@ -63,7 +63,7 @@ export function rulesOfGroups(
     const members = Object.keys(services)
       .filter((sid) => services[sid]?.group === group.id)
       .sort(compareCodeUnits);
-    return members.length === 0 ? [] : [ruleOfGroup(group, members)];
+    return members.length === 0 ? [] : [groupToRule(group, members)];
   });
 }
 

@@ -2,13 +2,13 @@ import type { ServiceConfig } from '../haRecords.ts';
 import {
   type AffinityRule,
   groupPositiveRules,
+  groupsToRules,
   intersects,
   isNegative,
   isPositive,
   type NodeAffinityRule,
   type ResourceAffinityRule,
   readRules,
-  rulesOfGroups,
 } from './affinityRules.ts';
 import { findInfeasibleRules } from './checkRules.ts';
 import type { Section } from './sections.ts';
@@ -38,7 +38,7 @@ export function compileRules(
   services: Readonly<Record<string, ServiceConfig>>,
   nodes: readonly string[],
 ): CompiledRules {
-  const all: AffinityRule[] = [...readRules(sections), ...rulesOfGroups(groups, services)];
+  const all: AffinityRule[] = [...readRules(sections), ...groupsToRules(groups, services)];
   const infeasible = findInfeasibleRules(all, nodes.length);
   return compileFeasible(
     all.filter((rule) => !infeasible.has(rule)),

@@ -39,7 +39,7 @@ export class LoadScheduler implements Scheduler {
   readonly nodes: readonly string[];
   readonly #metrics: LoadMetrics;
   readonly #capacity: ReadonlyMap<string, Load>;
-  readonly #base: ReadonlyMap<string, Load>;
+  readonly #baseLoads: ReadonlyMap<string, Load>;
   readonly #entries = new Map<string, Entry>();
   /** The entries on each node. A node's cached sum is recalculated when an entry leaves it. */
   readonly #entriesByNode: ReadonlyMap<string, Map<string, Entry>>;
@@ -56,7 +56,7 @@ export class LoadScheduler implements Scheduler {
     this.mode = mode;
     this.nodes = nodes;
     this.#capacity = capacity;
-    this.#base = base;
+    this.#baseLoads = base;
     this.#entriesByNode = new Map(nodes.map((node) => [node, new Map()]));
   }
 
@@ -92,7 +92,7 @@ export class LoadScheduler implements Scheduler {
     if (current === null && target === null) return;
     const metrics = this.#metricsOf(sid);
     if (metrics === null || (current !== null && current === target)) {
-      this.#metrics.warn();
+      this.#metrics.logWarning();
       return;
     }
     const entry: Entry = {
@@ -119,7 +119,7 @@ export class LoadScheduler implements Scheduler {
   scores(sid: string): ReadonlyMap<string, number> {
     const metrics = this.#metricsOf(sid);
     if (metrics === null) {
-      this.#metrics.err();
+      this.#metrics.logError();
       return new Map(this.nodes.map((node) => [node, 0]));
     }
     const utilizations = this.nodes.map((node) => this.#utilizationOf(node, this.#loadForPlacement(node)));
@@ -138,7 +138,7 @@ export class LoadScheduler implements Scheduler {
 
   /** Returns the node loads that automatic rebalancing uses. */
   loadsForRebalancing(): Map<string, Load> {
-    return this.mode === 'static' ? this.#loadsForPlacement() : new Map(this.#base);
+    return this.mode === 'static' ? this.#loadsForPlacement() : new Map(this.#baseLoads);
   }
 
   /** Returns the imbalance of the loads: the standard deviation divided by the mean, or 0 if there is no load. */
@@ -174,7 +174,7 @@ export class LoadScheduler implements Scheduler {
   #loadForPlacement(node: string): Load {
     const cached = this.#sums.get(node);
     if (cached !== undefined) return cached;
-    let load = this.#base.get(node) ?? { cpu: 0, mem: 0 };
+    let load = this.#baseLoads.get(node) ?? { cpu: 0, mem: 0 };
     for (const entry of this.#entriesByNode.get(node)?.values() ?? [])
       load = this.#withEntry(load, entry, node);
     this.#sums.set(node, load);

@@ -114,6 +114,6 @@ export function chooseScheduler(
     const scheduler = LoadScheduler.create(metrics, mode, nodes, services);
     if (scheduler !== null) return scheduler;
   }
-  metrics.warn();
+  metrics.logWarning();
   return new BasicScheduler(nodes);
 }

@@ -67,7 +67,7 @@ export const diskRoutes: readonly Route[] = [
         used: 'BIOS boot',
         osdid: -1,
         health: (index === 1 ? diskFaults.smartHealth : undefined) ?? 'PASSED',
-        wearout: (index === 1 ? diskFaults.lifeLeftPercent : undefined) ?? 97 - index,
+        wearout: (index === 1 ? diskFaults.remainingLifePercent : undefined) ?? 97 - index,
       })),
     );
   }),

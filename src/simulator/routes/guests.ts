@@ -163,7 +163,7 @@ function guestSummary(guest: SimGuest, view: ClusterView): Row {
     row.maxswap = 536_870_912;
     row.swap = 0;
   }
-  if (view.cluster.release.memhost) {
+  if (view.cluster.release.hasHostMemoryStats) {
     if (guest.type === 'qemu') row.memhost = hostMemory(guest);
     if (isRunning) {
       const pressures = [

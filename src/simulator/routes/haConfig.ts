@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ruleIdOfGroup } from '../../ha/rules/affinityRules.ts';
+import { groupRuleId } from '../../ha/rules/affinityRules.ts';
 import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { HaGroup, HaResource, HaRule } from '../world/model.ts';
@@ -113,7 +113,7 @@ function rulesOfGroups({ store }: ClusterView): HaRule[] {
     return [
       {
         type: 'node-affinity',
-        rule: ruleIdOfGroup(group),
+        rule: groupRuleId(group),
         resources,
         nodes,
         ...(restricted === 1 ? { strict: 1 as const } : {}),

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import { guestOfSid } from '../world/model.ts';
-import { isMasterActive, lrmText, masterText, requestStateOf, verboseState } from './haTexts.ts';
+import { isMasterActive, lrmText, masterText, requestStateOf, verboseState } from './haStatusTexts.ts';
 import { get, type Route, reply } from './route.ts';
 
 const audit = ['/', 'Sys.Audit'] as const;

@@ -26,7 +26,7 @@ function checkVm(context: RouteContext): Row {
   const isRunning = guest.startedAtMs !== null;
   const { haRules: isVersion9, name: release } = view.cluster.release;
   const mapped = mappedDevices(view.cluster, guest);
-  const others = otherNodes(context, guest).map((node): [node: string, blockers: Row] => {
+  const blockersByNode = otherNodes(context, guest).map((node): [node: string, blockers: Row] => {
     const missing = missingStorages(view.cluster, guest, node);
     const unmapped = mapped.filter(({ nodes }) => !nodes.includes(node)).map(({ key }) => key);
     return [
@@ -34,7 +34,7 @@ function checkVm(context: RouteContext): Row {
       {
         ...(missing.length === 0 ? {} : { unavailable_storages: missing }),
         ...(unmapped.length === 0 ? {} : { 'unavailable-resources': unmapped }),
-        ...blockingResources(context, guest, node),
+        ...blockingResourceFields(context, guest, node),
       },
     ];
   });
@@ -65,9 +65,9 @@ function checkVm(context: RouteContext): Row {
     ...(release !== '8.3' || !isRunning
       ? {
           allowed_nodes: random.shuffle(
-            others.filter(([, blockers]) => Object.keys(blockers).length === 0).map(([node]) => node),
+            blockersByNode.filter(([, blockers]) => Object.keys(blockers).length === 0).map(([node]) => node),
           ),
-          not_allowed_nodes: Object.fromEntries(others),
+          not_allowed_nodes: Object.fromEntries(blockersByNode),
         }
       : {}),
     ...(release === '8.3'
@@ -91,7 +91,7 @@ function checkContainer(context: RouteContext): Row {
   const guest = guestFromPath(context);
   if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
-    .map((node) => [node, blockingResources(context, guest, node)] as const)
+    .map((node) => [node, blockingResourceFields(context, guest, node)] as const)
     .filter(([, blockers]) => Object.keys(blockers).length > 0);
   const names = new Set(blocked.map(([node]) => node));
   return {
@@ -106,12 +106,12 @@ function otherNodes({ view }: RouteContext, guest: SimGuest): string[] {
   return [...view.cluster.nodes.keys()].filter((node) => node !== view.nodeOf(guest));
 }
 
-function blockingResources({ view }: RouteContext, guest: SimGuest, node: string): Row {
+function blockingResourceFields({ view }: RouteContext, guest: SimGuest, node: string): Row {
   if (!isManaged(view.store, guest)) return {};
-  const { blocking: blockingResources } = moveEffects(view.store, sidOf(guest), node);
-  return blockingResources.length === 0
+  const { blocking } = moveEffects(view.store, sidOf(guest), node);
+  return blocking.length === 0
     ? {}
-    : { 'blocking-ha-resources': blockingResources.map((sid) => ({ sid, cause: 'resource-affinity' })) };
+    : { 'blocking-ha-resources': blocking.map((sid) => ({ sid, cause: 'resource-affinity' })) };
 }
 
 function dependentResourceFields({ view }: RouteContext, guest: SimGuest): Row {

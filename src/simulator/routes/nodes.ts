@@ -145,7 +145,7 @@ function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
       total: node.memoryBytes,
       used: node.usedMemoryBytes,
       free: Math.floor(freeMemory * 0.8),
-      ...(release.memhost ? { available: freeMemory } : {}),
+      ...(release.hasHostMemoryStats ? { available: freeMemory } : {}),
     },
     swap: { total: 8_589_930_496, used: 0, free: 8_589_930_496 },
     rootfs: {

@@ -51,7 +51,7 @@ export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterVie
       netin: 260_000 * factor,
       netout: 410_000 * factor,
     };
-    if (!view.cluster.release.memhost) return point;
+    if (!view.cluster.release.hasHostMemoryStats) return point;
     point.memavailable = node.memoryBytes - (point.memused ?? 0);
     point.arcsize = 0;
     for (const key of ['cpusome', 'iosome', 'iofull', 'memorysome', 'memoryfull'])
@@ -77,7 +77,7 @@ export function storageSeries(
 
 /** Returns the sample times of a timeframe in epoch seconds, oldest first. */
 function sampleTimes(timeframe: Timeframe, view: ClusterView): number[] {
-  const [seconds, points] = archives[view.cluster.release.memhost ? 'new' : 'old'][timeframe];
+  const [seconds, points] = archives[view.cluster.release.hasHostMemoryStats ? 'new' : 'old'][timeframe];
   const last = Math.floor(view.nowMs / 1000 / seconds) * seconds;
   return Array.from({ length: points }, (_, index) => last - (points - 1 - index) * seconds);
 }
@@ -100,7 +100,7 @@ function pointAt(guest: SimGuest, time: number, view: ClusterView): Record<strin
   point.netout = load?.netOutBytesPerSecond ?? 0;
   point.diskread = load?.diskReadBytesPerSecond ?? 0;
   point.diskwrite = load?.diskWriteBytesPerSecond ?? 0;
-  if (view.cluster.release.memhost) {
+  if (view.cluster.release.hasHostMemoryStats) {
     point.memhost = load === null ? 0 : Math.floor(load.memoryBytes * 1.04) + 180_000_000;
     for (const key of [
       'pressurecpusome',

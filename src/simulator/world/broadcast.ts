@@ -19,7 +19,7 @@ export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): G
     diskwrite: guest.diskWriteBytes,
     uptime: guest.startedAtMs === null ? 0 : Math.max(0, Math.floor((nowMs - guest.startedAtMs) / 1000)),
   };
-  return release.memhost ? { ...broadcast, memhost: hostMemory(guest) } : broadcast;
+  return release.hasHostMemoryStats ? { ...broadcast, memhost: hostMemory(guest) } : broadcast;
 }
 
 /** Returns the memory that a guest uses on its host. */

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from './clusterSpec.ts';
 import { edgeSpec } from './defaultWorld/edge.ts';
-import { hostileGuests } from './defaultWorld/hostile.ts';
+import { hostileGuests } from './defaultWorld/hostileGuests.ts';
 import { labSpec } from './defaultWorld/lab.ts';
 import { prodSpec } from './defaultWorld/prod.ts';
 

@@ -24,7 +24,7 @@ interface GuestJob {
   stopsAtMs: number | null;
   readonly task: Task;
   /** The error of an injected fault that ends the job halfway. */
-  readonly fault: string | null;
+  readonly failureMessage: string | null;
   readonly onEnd: JobCallback | null;
 }
 
@@ -109,7 +109,7 @@ export class GuestJobs {
       stopsAtMs:
         kind === 'relocate' && guest.startedAtMs !== null ? nowMs + this.#cluster.timings.guestStopMs : null,
       task,
-      fault: failure === null ? null : failureStatus(failure, interruptedStatus(kind)),
+      failureMessage: failure === null ? null : failureStatus(failure, interruptedStatus(kind)),
       onEnd,
     });
   }
@@ -145,7 +145,7 @@ export class GuestJobs {
   #end(job: GuestJob, nowMs: number): void {
     const { guest } = job;
     const reason =
-      job.fault ??
+      job.failureMessage ??
       this.#startFailure(job) ??
       (job.target === null || this.#completeMove(job, nowMs) ? null : 'migration aborted');
     if (reason !== null) {

@@ -380,7 +380,7 @@ export interface DiskFaults {
   readonly poolHealth?: string;
   /** The SMART result and the remaining endurance of its second disk. */
   readonly smartHealth?: string;
-  readonly lifeLeftPercent?: number;
+  readonly remainingLifePercent?: number;
   /** The metadata usage of its thin pools, from 0 to 1. */
   readonly metadataRatio?: number;
 }

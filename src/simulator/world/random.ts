@@ -62,7 +62,7 @@ export function hashText(text: string): number {
 }
 
 /** Hashes its arguments to a number in [0, 1). */
-function hashUnit(key: number, step: number): number {
+function hashToUnitInterval(key: number, step: number): number {
   let mixed = (Math.imul(key, 0x9e3779b1) ^ Math.imul(step | 0, 0x85ebca6b)) >>> 0;
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x2c1b3c6d);
   mixed = Math.imul(mixed ^ (mixed >>> 12), 0x297a2d39);
@@ -78,5 +78,5 @@ export function smoothNoise(key: number, timeMs: number, periodMs: number): numb
   const step = Math.floor(position);
   const part = position - step;
   const weight = part * part * (3 - 2 * part);
-  return hashUnit(key, step) * (1 - weight) + hashUnit(key, step + 1) * weight;
+  return hashToUnitInterval(key, step) * (1 - weight) + hashToUnitInterval(key, step + 1) * weight;
 }

@@ -11,13 +11,13 @@ export interface Release {
   readonly version: string;
   readonly repoid: string;
   /** The API server puts `message` into error bodies since its version 5.2 (January 2025). */
-  readonly messageInBody: boolean;
+  readonly hasMessageInErrorBody: boolean;
   /** Whether it has HA rules (Proxmox VE 9) instead of HA groups (Proxmox VE 8). */
   readonly haRules: boolean;
   /** HA manager 5.1.3 and later report the fencing status and each LRM's watchdog, and can be disarmed. */
   readonly hasFencingStatus: boolean;
   /** Whether guests report their host memory usage and pressure stall values (Proxmox VE 9). */
-  readonly memhost: boolean;
+  readonly hasHostMemoryStats: boolean;
   /** Rows of type `network` in the cluster resources (9.1); older ones call them `sdn`. */
   readonly hasNetworkResources: boolean;
   /**
@@ -34,10 +34,10 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     name: '8.3',
     version: '8.3.0',
     repoid: 'c1689ccb1065a83b',
-    messageInBody: false,
+    hasMessageInErrorBody: false,
     haRules: false,
     hasFencingStatus: false,
-    memhost: false,
+    hasHostMemoryStats: false,
     hasNetworkResources: false,
     tokenTerminals: [],
     kernel: '6.8.12-4-pve',
@@ -47,10 +47,10 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     name: '8.4',
     version: '8.4.19',
     repoid: 'b502d23c55afcba1',
-    messageInBody: true,
+    hasMessageInErrorBody: true,
     haRules: false,
     hasFencingStatus: false,
-    memhost: false,
+    hasHostMemoryStats: false,
     hasNetworkResources: false,
     tokenTerminals: ['guest'],
     kernel: '6.8.12-15-pve',
@@ -60,10 +60,10 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     name: '9.1',
     version: '9.1.1',
     repoid: '42db4a6cf33dac83',
-    messageInBody: true,
+    hasMessageInErrorBody: true,
     haRules: true,
     hasFencingStatus: false,
-    memhost: true,
+    hasHostMemoryStats: true,
     hasNetworkResources: true,
     tokenTerminals: ['node'],
     kernel: '6.17.2-1-pve',
@@ -73,10 +73,10 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     name: '9.2',
     version: '9.2.6',
     repoid: '7e1c4ad2b9f05c63',
-    messageInBody: true,
+    hasMessageInErrorBody: true,
     haRules: true,
     hasFencingStatus: true,
-    memhost: true,
+    hasHostMemoryStats: true,
     hasNetworkResources: true,
     tokenTerminals: ['node', 'guest'],
     kernel: '6.17.13-4-pve',

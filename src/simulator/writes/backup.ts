@@ -1,6 +1,6 @@
 import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 import { parameterError } from '../pveError.ts';
-import { requestStateOf } from '../routes/haTexts.ts';
+import { requestStateOf } from '../routes/haStatusTexts.ts';
 import { storeBackup } from '../world/backups.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
@@ -75,10 +75,10 @@ function backUp(context: WriteContext): string {
 
   const backups = localVmids.map((vmid) => new GuestBackup(context, vmid, storage));
   const totalMs = backups.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  let startedMs = 0;
+  let offsetMs = 0;
   const stages = backups.flatMap((backup) => {
-    const [from, length] = [startedMs / totalMs, backup.durationMs / totalMs];
-    startedMs += backup.durationMs;
+    const [from, length] = [offsetMs / totalMs, backup.durationMs / totalMs];
+    offsetMs += backup.durationMs;
     return backup
       .stages()
       .map((stage) => ({ ...stage, fraction: Math.min(1, from + stage.fraction * length) }));

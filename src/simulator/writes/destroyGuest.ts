@@ -111,9 +111,9 @@ function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string
     throw new PveError(500, `base volume '${base.volid}' is still in use by linked cloned`);
   // A destroy that is interrupted here leaves the configuration unchanged, even if some disks are gone.
   const fault = live.workers.faults.take('partly', task.type, guest.vmid);
-  const blocked = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
+  const failingVolid = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
   for (const volume of volumesToFree) {
-    if (fault !== null && volume.volid === (blocked ?? volumesToFree.at(-1)?.volid))
+    if (fault !== null && volume.volid === (failingVolid ?? volumesToFree.at(-1)?.volid))
       throw new PveError(500, fault.error ?? `cannot destroy '${volume.volid}': dataset is busy`);
     volumes.free(volume);
     task.log.push(`successfully removed '${volume.volid}'`);

@@ -34,7 +34,7 @@ export const haGroupRoutes: readonly WriteRoute[] = [
     template: '/cluster/ha/groups/{group}',
     rules: { ...settings, delete: { ...configIdList, maxLength: 4096 }, digest: text({ maxLength: 64 }) },
     privileges,
-    handle: changeGroup,
+    handle: updateGroup,
   },
   {
     method: 'DELETE',
@@ -57,7 +57,7 @@ function createGroup(context: WriteContext): null {
   return null;
 }
 
-function changeGroup(context: WriteContext): null {
+function updateGroup(context: WriteContext): null {
   const { params, parameters, view } = context;
   const prefix = 'update ha group failed: ';
   const { groups } = view.cluster.store;

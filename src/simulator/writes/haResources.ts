@@ -39,7 +39,7 @@ export const haResourceRoutes: readonly WriteRoute[] = [
     template: '/cluster/ha/resources/{sid}',
     rules: { ...settings, delete: { ...configIdList, maxLength: 4096 }, digest: text({ maxLength: 64 }) },
     privileges,
-    handle: changeResource,
+    handle: updateResource,
   },
   {
     method: 'DELETE',
@@ -94,7 +94,7 @@ function addResource(context: WriteContext): null {
   return null;
 }
 
-function changeResource(context: WriteContext): null {
+function updateResource(context: WriteContext): null {
   const { params, view, parameters } = context;
   const { store } = view.cluster;
   const sid = fullSid(context, parameters.sid ?? '');

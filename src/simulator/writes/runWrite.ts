@@ -21,13 +21,13 @@ export interface WriteCall {
 }
 
 /** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
-export function runWrite({ match, view, live, identity, rawParams: provided }: WriteCall): unknown {
+export function runWrite({ match, view, live, identity, rawParams }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
     method: route.method,
     template: route.template,
     pathParameters: parameters,
-    params: provided,
+    params: rawParams,
   });
   const context: WriteContext = {
     view,
@@ -38,13 +38,13 @@ export function runWrite({ match, view, live, identity, rawParams: provided }: W
     hasPrivilege: identity.hasPrivilege,
     live,
     user: identity.user,
-    params: provided,
+    params: rawParams,
   };
-  const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, provided));
+  const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, rawParams));
   if (rejection !== null)
     throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
   for (const check of route.privileges ?? []) requirePrivileges(context, check);
-  const params = checkParamsWithVmid(parameters.vmid, provided, route.rulesFor?.(provided) ?? route.rules);
+  const params = checkParamsWithVmid(parameters.vmid, rawParams, route.rulesFor?.(rawParams) ?? route.rules);
   if (params.skiplock === '1' && identity.user !== 'root@pam')
     throw parameterError({ skiplock: 'Only root may use this option.' });
   try {
@@ -59,8 +59,8 @@ export function runWrite({ match, view, live, identity, rawParams: provided }: W
 }
 
 /** Returns the guests that a call affects, including one that it creates. */
-function affectedVmids({ vmid, sid }: Readonly<Record<string, string>>, provided: Params): number[] {
-  return [vmid, (sid ?? provided.sid)?.replace(/^\w+:/, ''), provided.vmid, provided.newid]
+function affectedVmids({ vmid, sid }: Readonly<Record<string, string>>, rawParams: Params): number[] {
+  return [vmid, (sid ?? rawParams.sid)?.replace(/^\w+:/, ''), rawParams.vmid, rawParams.newid]
     .filter((id) => id !== undefined)
     .map(Number);
 }

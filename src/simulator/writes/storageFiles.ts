@@ -10,7 +10,7 @@ const template = '/nodes/{node}/storage/{storage}/content/{volume}';
 /** `DELETE` and `PUT …/content/{volume}`: removes a volume, or changes a backup's notes and protection. */
 export const storageFileRoutes: readonly WriteRoute[] = [
   { method: 'DELETE', template, rules: { delay: integer(1, 30) }, handle: removeVolume },
-  { method: 'PUT', template, rules: { notes: text(), protected: flag }, handle: changeBackup },
+  { method: 'PUT', template, rules: { notes: text(), protected: flag }, handle: updateBackup },
 ];
 
 function removeVolume(context: WriteContext): string {
@@ -48,7 +48,7 @@ function removeVolume(context: WriteContext): string {
   ).upid;
 }
 
-function changeBackup(context: WriteContext): null {
+function updateBackup(context: WriteContext): null {
   const { params, view } = context;
   const volume = view.cluster.volumes.find(nodeFromPath(context).name, pathVolumeId(context));
   requireModifyPrivilege(context, volume);

@@ -3,7 +3,6 @@ import { findRoute, prepareRoutes, type RouteMatch } from '../routes/routeTable.
 import { backupRoute } from './backup.ts';
 import { bulkRoutes } from './bulk.ts';
 import { cephFlagRoute } from './cephFlags.ts';
-import { configRoutes } from './changeConfig.ts';
 import { cloneRoutes } from './cloneGuest.ts';
 import { createLxcRoute } from './createLxc.ts';
 import { createQemuRoute } from './createQemu.ts';
@@ -22,6 +21,7 @@ import { resizeRoutes } from './resizeDisk.ts';
 import { snapshotRoutes } from './snapshots.ts';
 import { stopTaskRoute } from './stopTask.ts';
 import { storageFileRoutes } from './storageFiles.ts';
+import { configRoutes } from './updateConfig.ts';
 import type { WriteRoute } from './writeContext.ts';
 
 /** All write routes. */

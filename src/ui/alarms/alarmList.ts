@@ -1,6 +1,6 @@
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';

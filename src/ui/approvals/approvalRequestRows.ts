@@ -20,7 +20,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 const closedRetentionMs = 30 * 24 * 3600_000;
 
 /** Identifies a request in command arguments. */
-export interface RequestAddress {
+export interface RequestReference {
   readonly connectionId: string;
   readonly requestId: number;
 }
@@ -228,7 +228,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : formatCoarseDuration(nowMs - request.created_at * 1000);
   const remaining = timeLeft(request, nowMs);
-  const address: RequestAddress = { connectionId: snapshot.connectionId, requestId: request.id };
+  const reference: RequestReference = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);
   const user = actorName(request.requested_by);
   const details = [
@@ -268,7 +268,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
     contextValue: contextValueOf(request),
     children: [],
     isExpanded: false,
-    open: { command: 'proxbox.deletion.open', argument: address },
+    open: { command: 'proxbox.deletion.open', argument: reference },
     task: taskOfRequest(snapshot.connectionId, request),
   };
 }

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
@@ -97,8 +97,8 @@ function outcomeBanners(request: ApprovalRequest): Banner[] {
 /** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */
 function comparisonBanners(result: ComparisonResult): Banner[] {
   if (result.kind !== 'read') return [];
-  const { liveState: live, changes, isSignificant, message } = result.comparison;
-  switch (live) {
+  const { liveState, changes, isSignificant, message } = result.comparison;
+  switch (liveState) {
     case 'replaced':
       return [
         banner(
@@ -117,11 +117,11 @@ function comparisonBanners(result: ComparisonResult): Banner[] {
           requestPageMessages.guestChanged(),
           changes
             .slice(0, 3)
-            .map(({ key, requestedValue: requested, currentValue: now }) =>
+            .map(({ key, requestedValue, currentValue }) =>
               requestPageMessages.keyChanged({
                 key: plainText(key, 40),
-                before: formatValue(requested),
-                after: formatValue(now),
+                before: formatValue(requestedValue),
+                after: formatValue(currentValue),
               }),
             )
             .join('; '),

@@ -27,9 +27,9 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
     );
   if (result.kind === 'failed')
     return sectionWith(stateView(requestPageMessages.notCompared, 'unknown', 'question', result.message));
-  const { liveState: live, message, changes } = result.comparison;
+  const { liveState, message, changes } = result.comparison;
   const explanation = plainText(message ?? '', 300);
-  const states: Readonly<Record<typeof live, StateView>> = {
+  const states: Readonly<Record<typeof liveState, StateView>> = {
     same: stateView(requestPageMessages.unchanged, 'ok', 'pass', explanation),
     changed: stateView(
       requestPageMessages.changed,
@@ -48,11 +48,11 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
     deleted: stateView(requestPageMessages.deleted, 'off', 'circle-slash', explanation),
     unknown: notReportedState(explanation === '' ? approvalViewMessages.noClusterResponse() : explanation),
   };
-  const isSameGuest = live === 'same' || live === 'changed';
+  const isSameGuest = liveState === 'same' || liveState === 'changed';
   const total = isSameGuest ? Object.keys(request.metadata_snapshot?.config ?? {}).length : 0;
   const unchangedCount = total - changes.length;
   return sectionWith(
-    states[live],
+    states[liveState],
     changes.length === 0 ? null : changesTable(changes),
     unchangedCount <= 0
       ? null

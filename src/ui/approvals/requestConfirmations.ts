@@ -16,8 +16,8 @@ import { requestPageMessages } from './requestPageMessages.ts';
  */
 export function approvalBlocker(request: ApprovalRequest, comparison: RequestComparison): string | null {
   const guest = requestGuestLabel(request);
-  const { liveState: live, changes, isSignificant, message } = comparison;
-  switch (live) {
+  const { liveState, changes, isSignificant, message } = comparison;
+  switch (liveState) {
     case 'same':
       return null;
     case 'changed':

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageHead } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
@@ -53,7 +53,7 @@ export interface RequestPageInput {
     readonly backupDisabledReason: string | null;
   };
   /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
-  readonly runningGuest?: string | null;
+  readonly runningGuestId?: string | null;
   /** The guest's node if it is offline. */
   readonly offlineNode?: string | null;
   /** Links to the cluster and the guest, if they still exist. */
@@ -223,11 +223,11 @@ function decisionButtons(
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
 function approvalBlockedReason(result: ComparisonResult): string | null {
   if (result.kind !== 'read') return null;
-  const { liveState: live, isSignificant } = result.comparison;
-  if (live === 'unknown') return requestPageMessages.guestUnreadable();
-  if (live === 'deleted') return requestPageMessages.guestDeleted();
-  if (live === 'replaced') return requestPageMessages.vmidReused();
-  return live === 'changed' && isSignificant === true ? requestPageMessages.guestChanged() : null;
+  const { liveState, isSignificant } = result.comparison;
+  if (liveState === 'unknown') return requestPageMessages.guestUnreadable();
+  if (liveState === 'deleted') return requestPageMessages.guestDeleted();
+  if (liveState === 'replaced') return requestPageMessages.vmidReused();
+  return liveState === 'changed' && isSignificant === true ? requestPageMessages.guestChanged() : null;
 }
 
 /** Returns the Back Up First button if the request is open and the guest has no backup. */
@@ -244,11 +244,11 @@ function backupStateOf(result: ComparisonResult) {
   return result.kind === 'read' ? result.comparison.last_backup?.state : undefined;
 }
 
-function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {
+function shutDownButton({ request, runningGuestId }: RequestPageInput): ActionButton | null {
   return isOpen(request) &&
     (request?.action === 'destroy' || request?.action === 'restore') &&
-    runningGuest != null
-    ? operationButton('shutdown', [runningGuest])
+    runningGuestId != null
+    ? operationButton('shutdown', [runningGuestId])
     : null;
 }
 

@@ -10,7 +10,7 @@ import { taskOfRequest } from '../changes/taskLogText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
-import type { RequestAddress } from './approvalRequestRows.ts';
+import type { RequestReference } from './approvalRequestRows.ts';
 import type { ComparisonResult } from './requestComparison.ts';
 import { isOpen, type RequestPageInput, requestContent } from './requestContent.ts';
 
@@ -20,7 +20,7 @@ import { isOpen, type RequestPageInput, requestContent } from './requestContent.
 const comparisonTtlMs = 15_000;
 
 /** Returns the key that identifies the page of a request. */
-export function requestPageKey({ connectionId, requestId }: RequestAddress): string {
+export function requestPageKey({ connectionId, requestId }: RequestReference): string {
   return `${connectionId}/${requestId}`;
 }
 
@@ -38,7 +38,7 @@ export function openRequestPage(
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
 class RequestPage extends BasePage implements PageController {
   readonly pageKey: string;
-  readonly #address: RequestAddress;
+  readonly #reference: RequestReference;
   readonly #services: PageServices;
   readonly #poller: ChangesPoller;
   #pollSubscription: Disposable | null = null;
@@ -48,10 +48,10 @@ class RequestPage extends BasePage implements PageController {
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: RequestAddress, services: PageServices, poller: ChangesPoller) {
+  constructor(reference: RequestReference, services: PageServices, poller: ChangesPoller) {
     super();
-    this.pageKey = requestPageKey(address);
-    this.#address = address;
+    this.pageKey = requestPageKey(reference);
+    this.#reference = reference;
     this.#services = services;
     this.#poller = poller;
     this.disposables.add(
@@ -64,7 +64,7 @@ class RequestPage extends BasePage implements PageController {
   }
 
   build(nowMs: number): PageContent {
-    const { connectionId, requestId } = this.#address;
+    const { connectionId, requestId } = this.#reference;
     const snapshot = this.#poller.snapshot(connectionId);
     const { model } = this.#services;
     return requestContent({
@@ -79,13 +79,13 @@ class RequestPage extends BasePage implements PageController {
     });
   }
 
-  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuest' | 'breadcrumb' | 'offlineNode'> {
+  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuestId' | 'breadcrumb' | 'offlineNode'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
       .find(
         ({ connection, record }) =>
-          connection.id === this.#address.connectionId && record.key === this.#request?.cluster,
+          connection.id === this.#reference.connectionId && record.key === this.#request?.cluster,
       );
     if (entry === undefined || this.#request === null) return {};
     const id = model.guestId(entry.id, this.#request.vmid);
@@ -102,7 +102,7 @@ class RequestPage extends BasePage implements PageController {
             },
           }),
       offlineNode: model.isOffline(entry.id, node) ? node : null,
-      runningGuest: guest?.status === 'running' ? id : null,
+      runningGuestId: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
         ...(guest === undefined
@@ -119,10 +119,11 @@ class RequestPage extends BasePage implements PageController {
       case 'reject':
       case 'execute':
       case 'compare':
-        await run(`proxbox.deletion.${name}`, this.#address);
+        await run(`proxbox.deletion.${name}`, this.#reference);
         return;
       case 'openTaskLog': {
-        const task = this.#request === null ? null : taskOfRequest(this.#address.connectionId, this.#request);
+        const task =
+          this.#request === null ? null : taskOfRequest(this.#reference.connectionId, this.#request);
         if (task !== null) await run('proxbox.intent.openTaskLog', task);
       }
     }
@@ -141,7 +142,7 @@ class RequestPage extends BasePage implements PageController {
 
   /** Gets the request from the poller, or from the server if it is too old to be in the poller's list. */
   async #refresh(): Promise<void> {
-    const { connectionId, requestId } = this.#address;
+    const { connectionId, requestId } = this.#reference;
     const connection = this.#poller.connection(connectionId);
     try {
       const request =
@@ -170,7 +171,7 @@ class RequestPage extends BasePage implements PageController {
   }
 
   async #compare(version: string): Promise<void> {
-    const { connectionId, requestId } = this.#address;
+    const { connectionId, requestId } = this.#reference;
     const connection = this.#poller.connection(connectionId);
     if (connection === undefined) return;
     const result = await connection.intent.compareRequest(requestId).then(

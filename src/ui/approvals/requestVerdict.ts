@@ -2,7 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { findExcludedDisks } from '../../contract/model/excludedDisks.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
 import { disksOf } from '../changes/disksText.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';

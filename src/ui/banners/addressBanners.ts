@@ -1,7 +1,7 @@
 import type { ClusterEndpoint } from '../../contract/model/cluster.ts';
 import type { FleetErrorCode } from '../../contract/model/fleetError.ts';
-import type { Banner } from '../../contract/panels.ts';
-import { banner } from '../../domain/alarms/bannerParts.ts';
+import type { Banner } from '../../contract/pageElements.ts';
+import { banner } from '../../domain/alarms/bannerBuilders.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';

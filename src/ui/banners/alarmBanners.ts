@@ -1,4 +1,4 @@
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
@@ -34,7 +34,7 @@ export function alarmBanners(
   if (scope === undefined) return [];
   if (recordId !== null && entry !== undefined) {
     const alarms = alarmsOfRecord(model, entry, recordId);
-    return alarmLine(
+    return primaryAlarmBanners(
       model,
       alarms,
       model.record(recordId) === undefined ? entry.id : recordId,
@@ -45,7 +45,7 @@ export function alarmBanners(
   // Having no spare quorum votes is only an informational alarm, but it still rules out the all-clear.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'noVoteMargin');
   if (!isAllClear || !isFullyLoaded(model, scope))
-    return alarmLine(model, alarms, scope, preferredAlarmKinds);
+    return primaryAlarmBanners(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
   return [
     {
@@ -65,7 +65,7 @@ export function serverAlarmBanners(model: FleetModel, connectionId: string): Ban
   const alarms = model.alarms
     .all()
     .filter((alarm) => alarm.clusterId === null && alarm.connectionId === connectionId);
-  return alarmLine(model, alarms, allClusters, []);
+  return primaryAlarmBanners(model, alarms, allClusters, []);
 }
 
 /** Summarizes the most severe alarms of these clusters for screen readers. */
@@ -92,7 +92,7 @@ function primaryAlarm(
   );
 }
 
-function alarmLine(
+function primaryAlarmBanners(
   model: FleetModel,
   alarms: readonly Alarm[],
   scope: string,

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { minHaRoutesVersion } from '../../contract/version.ts';
-import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
+import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';

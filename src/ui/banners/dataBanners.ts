@@ -3,8 +3,8 @@ import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
-import type { Banner } from '../../contract/panels.ts';
-import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
+import type { Banner } from '../../contract/pageElements.ts';
+import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerBuilders.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -159,7 +159,7 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
   return [
     banner(
       entry,
-      'rights',
+      'privileges',
       'unknown',
       'key',
       `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`,

@@ -1,5 +1,5 @@
-import type { Banner } from '../../contract/panels.ts';
-import { banner } from '../../domain/alarms/bannerParts.ts';
+import type { Banner } from '../../contract/pageElements.ts';
+import { banner } from '../../domain/alarms/bannerBuilders.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';

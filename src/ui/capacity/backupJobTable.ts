@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupJob } from '../../contract/model/backupStatus.ts';
-import type { TableModel, TableRow } from '../../contract/panels.ts';
+import type { TableModel, TableRow } from '../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import {
   clusterCapacity,

@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { StorageDetail } from '../../contract/model/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

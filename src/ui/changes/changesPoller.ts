@@ -1,4 +1,4 @@
-import { isUnsupportedRoute } from '../../client/contractCalls.ts';
+import { isUnsupportedRoute } from '../../client/apiCaller.ts';
 import type { IntentClient, Page } from '../../client/intentClient.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
@@ -57,7 +57,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   }
 
   /** Discards the data polled under the previous identity and polls again. */
-  async identityChanged(connectionId: string): Promise<void> {
+  async onIdentityChanged(connectionId: string): Promise<void> {
     this.cached.delete(connectionId);
     // A poll in progress still uses the previous identity and would store that identity's permissions.
     await this.poller.inFlight;

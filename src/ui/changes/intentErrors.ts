@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { toFleetError } from '../../client/clientError.ts';
-import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
 import { readOnlyMessages } from './readOnlyMessages.ts';
 

@@ -15,7 +15,7 @@ import { taskLogTextMessages } from './taskLogTextMessages.ts';
 /** An entry of the task picker. */
 export interface TaskPickItem {
   readonly label: string;
-  readonly address: TaskReference;
+  readonly reference: TaskReference;
 }
 
 /** Returns a reference to a request's task; `null` if it has none. */
@@ -50,10 +50,10 @@ export function taskPickItems(snapshot: {
 }): TaskPickItem[] {
   const { connectionId, clusterNameOf } = snapshot;
   const requestTasks = snapshot.requests.flatMap((request) => {
-    const address = taskOfRequest(connectionId, request);
-    if (address === null) return [];
-    const guest = requestGuestLabel({ ...request, cluster: clusterNameOf(address.cluster) });
-    return [{ label: actionMessagesOf(request).command({ guest }), address }];
+    const reference = taskOfRequest(connectionId, request);
+    if (reference === null) return [];
+    const guest = requestGuestLabel({ ...request, cluster: clusterNameOf(reference.cluster) });
+    return [{ label: actionMessagesOf(request).command({ guest }), reference }];
   });
   const runTasks = snapshot.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): TaskPickItem[] =>
@@ -66,7 +66,7 @@ export function taskPickItems(snapshot: {
                 guest: formatGuestLabel(item),
                 cluster: plainText(clusterNameOf(cluster), 60),
               }),
-              address: { connectionId, cluster, upid: item.proxmox_upid },
+              reference: { connectionId, cluster, upid: item.proxmox_upid },
             },
           ],
     ),
@@ -98,12 +98,12 @@ export function taskLogText(log: TaskLog, connectionName: string, clusterName: s
           time: new Date(log.read_at * 1000).toISOString().slice(11, 19),
         });
   const lines = [`# ${header}`, `# ${statusText(log)}`, ''];
-  if (log.left_out === 'beginning') lines.push(`# ${taskLogTextMessages.startOmitted()}`, '');
+  if (log.omittedPart === 'beginning') lines.push(`# ${taskLogTextMessages.startOmitted()}`, '');
   // The server already sanitizes the lines. Sanitize them again, so that no control character reaches the document.
   lines.push(...log.lines.map((line) => plainText(line, 2_000)));
   if (log.lines.length === 0) lines.push(`# ${taskLogTextMessages.noOutput()}`);
-  if (log.left_out === 'end') lines.push('', `# ${taskLogTextMessages.endOmitted()}`);
-  if (log.left_out === 'unknown') lines.push('', `# ${taskLogTextMessages.mayBeIncomplete()}`);
+  if (log.omittedPart === 'end') lines.push('', `# ${taskLogTextMessages.endOmitted()}`);
+  if (log.omittedPart === 'unknown') lines.push('', `# ${taskLogTextMessages.mayBeIncomplete()}`);
   return `${lines.join('\n')}\n`;
 }
 
@@ -116,7 +116,7 @@ function statusText({ state, exit_status: exitStatus }: TaskLog): string {
 }
 
 /** Parses the start time from a task's UPID. Returns 0 if it has none, which sorts the task last. */
-function startTimeOf({ address }: TaskPickItem): number {
-  const seconds = Number.parseInt(address.upid.split(':')[4] ?? '', 16);
+function startTimeOf({ reference }: TaskPickItem): number {
+  const seconds = Number.parseInt(reference.upid.split(':')[4] ?? '', 16);
   return Number.isFinite(seconds) ? seconds : 0;
 }

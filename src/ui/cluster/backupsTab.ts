@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import type { LineFact } from '../../contract/page.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';

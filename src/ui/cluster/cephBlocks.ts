@@ -4,7 +4,7 @@ import type { Block, ListColumn, ListRow, PageBlock } from '../../contract/page.
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
-import { checkState } from '../../domain/states/cephStates.ts';
+import { healthCheckState } from '../../domain/states/cephStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { cephCards, describePool, markIfStale } from '../haStatus/cephCard.ts';
 import { cephCardMessages } from '../haStatus/cephCardMessages.ts';
@@ -25,7 +25,7 @@ export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterE
   const summary = cardSection(card.title, [card]);
   if (ceph.state !== 'read') return [columns('ceph', summary)];
   const checks = (ceph.status?.checks ?? []).map((check) => [
-    { state: markIfStale(model, id, checkState(check)) },
+    { state: markIfStale(model, id, healthCheckState(check)) },
   ]);
   const note = model.staleReason(id) === null ? null : text([{ muted: messages.lastKnown() }]);
   return [
@@ -59,14 +59,14 @@ function osdList(model: FleetModel, clusterId: string, { osds }: Ceph): Block {
     [{ title: messages.host() }, { title: messages.deviceClass() }, ...counts],
     osds
       ?.toSorted((a, b) => compareNatural(a.node ?? '', b.node ?? ''))
-      .map(({ node, deviceClass, up, down, leaving }) => ({
+      .map(({ node, deviceClass, up, down, draining }) => ({
         ...(down === 0 ? {} : { tone: 'warn' }),
         cells: [
           node === null ? commonMessages.unknown() : [nodeLink(model, clusterId, node)],
           nameText(deviceClass ?? ''),
           String(up),
           down === 0 ? '0' : [{ coloredText: String(down), tone: 'warn' }],
-          String(leaving),
+          String(draining),
         ],
       })),
   );

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
-import type { ActionMenu } from '../../contract/panels.ts';
+import type { ActionMenu } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -84,7 +84,7 @@ export function clusterHeader(
         : []),
       { label: messages.timeline(), action: { kind: 'timeline', id } },
     ],
-    menus: menusOf(entry, permissions),
+    menus: headerMenus(entry, permissions),
     banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),
     tiles: clusterTiles(model, view),
     tabs: tabs(tab, tabLabels, clusterTabTones(model, view)),
@@ -131,7 +131,7 @@ function clusterSwitcher(model: FleetModel, selected: string): ChoicesBlock[] {
   return options.length < 2 ? [] : [dropdown('cluster', commonMessages.cluster(), selected, options)];
 }
 
-function menusOf(entry: ClusterEntry, permissions: ChangesSnapshot | undefined): ActionMenu[] {
+function headerMenus(entry: ClusterEntry, permissions: ChangesSnapshot | undefined): ActionMenu[] {
   const haButtons = haStackButtons(entry, permissions);
   return [
     ...(haButtons.length === 0 ? [] : [{ label: messages.ha(), groups: [haButtons] }]),

@@ -2,7 +2,7 @@ import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { LineFact } from '../../contract/page.ts';
-import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/panels.ts';
+import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';

@@ -28,14 +28,14 @@ const maxJobs = 200;
 export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterView): PageBlock {
   const {
     failedReplications: failed,
-    delayedReplications: late,
+    delayedReplications: delayed,
     replicationTargets,
     replicationError,
   } = entry.record;
-  const isComplete = failed !== null && late !== null && replicationError === null;
+  const isComplete = failed !== null && delayed !== null && replicationError === null;
   const jobs = [
     ...(failed ?? []).map((job) => ({ ...job, label: messages.syncFailed() })),
-    ...(late ?? []).map((job) => ({ ...job, label: delayLabels[job.problem], error: null })),
+    ...(delayed ?? []).map((job) => ({ ...job, label: delayLabels[job.problem], error: null })),
   ].sort((a, b) => compareNatural(a.id, b.id));
   const ageText = (atMs: number | null): string =>
     atMs === null || atMs === 0

@@ -142,9 +142,11 @@ function valueCompletions(
   range: SourceRange,
   space: string,
 ): IntentCompletion[] {
-  const suggestion = fleetSuggestions(path, root, fleet);
-  if (suggestion !== null)
-    return suggestion.map(({ value, detail }) => toCompletion('fleetValue', value, detail, '', range, space));
+  const suggestions = fleetSuggestions(path, root, fleet);
+  if (suggestions !== null)
+    return suggestions.map(({ value, detail }) =>
+      toCompletion('fleetValue', value, detail, '', range, space),
+    );
   const key = path.at(-1);
   const parent = typeof key === 'string' ? path.slice(0, -1) : path;
   const variants =
@@ -207,9 +209,9 @@ function jsonCompletions(text: string, offset: number, fleet: CompletionSource):
   const source = parseSource(text, 'json');
   const location = source.at(offset);
   if (location?.part !== 'value') return [];
-  const suggestion = fleetSuggestions(location.path, source.value, fleet) ?? [];
+  const suggestions = fleetSuggestions(location.path, source.value, fleet) ?? [];
   const quoted = location.path.at(-1) === 'cluster' || location.path.at(-1) === 'node';
-  return suggestion.map(({ value, detail }) => ({
+  return suggestions.map(({ value, detail }) => ({
     ...toCompletion('fleetValue', value, detail, '', location.range, ''),
     insert: quoted ? JSON.stringify(value) : value,
   }));

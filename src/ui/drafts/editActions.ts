@@ -1,5 +1,5 @@
 import type { Span } from '../../contract/page.ts';
-import type { ActionButton, PageAction } from '../../contract/panels.ts';
+import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
 import { editMessages as messages } from './editMessages.ts';
 
 /** Links and buttons for editing a guest's settings. */

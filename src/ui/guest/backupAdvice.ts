@@ -1,6 +1,6 @@
 import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';

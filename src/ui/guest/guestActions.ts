@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PageHead } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { pageButton } from '../pages/blocks.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 

@@ -4,7 +4,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
@@ -156,9 +156,9 @@ export function guestConfigPart(input: GuestPageInput): GuestPageModel['config']
     notes: notes === '' ? null : { label: guestPageMessages.notes(), value: plainText(notes, 300) },
     options: config === null ? [] : optionFacts(config, kind),
     sections: config === null ? [] : configSections(config, kind),
-    pending: (detail?.pending ?? []).map(({ key, currentValue: now, next }) => ({
+    pending: (detail?.pending ?? []).map(({ key, currentValue, next }) => ({
       key: plainText(key, 60),
-      value: `${plainText(now ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
+      value: `${plainText(currentValue ?? changeTextMessages.notSet(), 300)} → ${plainText(next ?? changeTextMessages.notSet(), 300)}`,
     })),
     notice: partNotice(input, 'config', config === null ? guestPageMessages.configNotReported() : null),
   };

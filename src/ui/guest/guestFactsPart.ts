@@ -2,7 +2,7 @@ import { formatAge, formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';

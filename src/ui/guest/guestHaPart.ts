@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { Cell, Fact, PageAction } from '../../contract/panels.ts';
+import type { Cell, Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -218,20 +218,19 @@ function resourceFacts(
   );
   const state = entry === undefined ? reported : displayedResourceState(model, entry.id, resource, reported);
   const crm = markStale(crmState(resource, { nowMs }));
-  const {
-    requestState,
-    maxRestart: restarts,
-    maxRelocate: moves,
-    failback,
-  } = resourceConfigCells(model, entry?.id ?? null, resource);
+  const { requestState, maxRestart, maxRelocate, failback } = resourceConfigCells(
+    model,
+    entry?.id ?? null,
+    resource,
+  );
   const stateFact = { label: commonMessages.state(), value: state.label, state };
   const placement = placementFacts(input, resource);
   const keyFacts = [
     stateFact,
     failover,
     ...placement,
-    cellFact(guestPageMessages.maxRestart(), restarts),
-    cellFact(guestPageMessages.maxRelocate(), moves),
+    cellFact(guestPageMessages.maxRestart(), maxRestart),
+    cellFact(guestPageMessages.maxRelocate(), maxRelocate),
   ];
   const allFacts: Fact[] = [
     stateFact,
@@ -247,8 +246,8 @@ function resourceFacts(
         : { action: { kind: 'open', id: model.nodeId(entry.id, resource.node) } as const }),
     },
     ...placement,
-    cellFact(guestPageMessages.maxRestart(), restarts),
-    cellFact(guestPageMessages.maxRelocate(), moves),
+    cellFact(guestPageMessages.maxRestart(), maxRestart),
+    cellFact(guestPageMessages.maxRelocate(), maxRelocate),
     cellFact(guestPageMessages.failback(), failback),
     ...(resource.comment === null
       ? []

@@ -2,7 +2,7 @@ import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDeta
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { ListBlock, PageHead, Span } from '../../contract/page.ts';
-import type { Fact, PageAction } from '../../contract/panels.ts';
+import type { Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 import type { PlacementView } from '../prediction/placementViewTypes.ts';

@@ -166,7 +166,7 @@ class GuestPage extends BasePage implements PageController {
   async #request<Reply extends z.ZodType>(
     route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
   ): Promise<z.output<Reply>> {
-    const { cluster, vmid, connection } = this.#server();
+    const { cluster, vmid, connection } = this.#requireConnection();
     return connection.read(route, { cluster, vmid });
   }
 
@@ -176,7 +176,7 @@ class GuestPage extends BasePage implements PageController {
   }
 
   /** Returns the guest's address and server connection. Throws if the connection no longer exists. */
-  #server() {
+  #requireConnection() {
     const { address } = this.#view;
     const entry = this.#connection;
     if (address === null || entry === undefined) throw new Error(guestPageMessages.connectionRemoved());
@@ -239,7 +239,7 @@ class GuestPage extends BasePage implements PageController {
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */
   async #readDetail(): Promise<GuestDetailResult> {
-    const { cluster, vmid, connection } = this.#server();
+    const { cluster, vmid, connection } = this.#requireConnection();
     return connection.guestDetail(cluster, vmid, this.#timeframe).then(
       (detail) => this.#detailCache.update(detail, this.#services.clock.now()),
       (error: unknown) => this.#detailCache.recordFailure(toFleetError(error)),

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { editButton, editLink } from '../drafts/editActions.ts';
 import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts';

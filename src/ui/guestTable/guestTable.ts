@@ -2,7 +2,7 @@ import { formatCount } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GridInput } from '../../contract/grid.ts';
 import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';

@@ -1,4 +1,4 @@
-import type { ActionButton, ActionMenu } from '../../contract/panels.ts';
+import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';

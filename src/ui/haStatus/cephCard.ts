@@ -1,5 +1,5 @@
 import type { Ceph, CephPool } from '../../contract/model/ceph.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { cephState } from '../../domain/states/cephStates.ts';

@@ -1,6 +1,6 @@
 import { capitalize } from '../../base/text.ts';
 import type { LineFact, SectionBlock } from '../../contract/page.ts';
-import type { Fact } from '../../contract/panels.ts';
+import type { Fact } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { TableModel, TablePatch, TableRow } from '../../contract/panels.ts';
+import type { TableModel, TablePatch, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TableSource } from '../pages/pageController.ts';

@@ -17,13 +17,13 @@ import { tableKinds } from './haTables.ts';
 export class HaTab {
   readonly #model: FleetModel;
   readonly #clusterId: string;
-  readonly #records: readonly HaRecordTable[];
+  readonly #recordTables: readonly HaRecordTable[];
   readonly #findings: FindingsTable;
 
   constructor(model: FleetModel, clusterId: string) {
     this.#model = model;
     this.#clusterId = clusterId;
-    this.#records = haRecordTableIds.map((table) => new HaRecordTable(model, clusterId, table));
+    this.#recordTables = haRecordTableIds.map((table) => new HaRecordTable(model, clusterId, table));
     this.#findings = new FindingsTable(model, clusterId);
   }
 
@@ -36,7 +36,7 @@ export class HaTab {
         cardSection(clusterLabelMessages.quorum(), quorumCards(model, entry, context)),
         cardSection(haStatusMessages.highAvailability(), haCards(model, entry, context)),
       ),
-      ...this.#records.map((table) => liveTable(table.id, entry.id, table)),
+      ...this.#recordTables.map((table) => liveTable(table.id, entry.id, table)),
       liveTable('findings', entry.id, this.#findings),
       columns(
         'details',
@@ -51,7 +51,7 @@ export class HaTab {
   /** Invalidates the rows of changed records, and all rows if the cluster's context changed. */
   invalidate({ changed, removed, contexts }: ModelChange): void {
     const ids = [...changed, ...removed];
-    for (const table of this.#records) {
+    for (const table of this.#recordTables) {
       const kind = tableKinds[table.id];
       for (const id of ids) if (id.startsWith(`${kind}:`)) table.invalidate(id);
       // The master is marked in the nodes table.

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { Cell } from '../../contract/panels.ts';
+import type { Cell } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMilestones, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

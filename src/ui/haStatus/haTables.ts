@@ -1,4 +1,4 @@
-import type { Column, TableRow } from '../../contract/panels.ts';
+import type { Column, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { MemberKind } from '../../domain/model/health.ts';

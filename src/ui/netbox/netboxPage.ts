@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, pageButton, section, text } from '../pages/blocks.ts';
@@ -184,7 +184,7 @@ class NetBoxPage extends BasePage implements PageController {
               { title: '' },
             ],
             rows: possibleMatches.map((possibleMatch) => {
-              const { object, name: key, subject, url, origin, blockedCount: waiting } = possibleMatch;
+              const { object, name: key, subject, url, origin, blockedCount } = possibleMatch;
               const label = plainText(object, 80);
               return {
                 cells: [
@@ -194,7 +194,7 @@ class NetBoxPage extends BasePage implements PageController {
                       origin: plainText(origin, 300),
                       name: plainText(key, 80),
                     }),
-                    waiting === 0 ? null : netboxViewMessages.dependentObjects({ count: waiting }),
+                    blockedCount === 0 ? null : netboxViewMessages.dependentObjects({ count: blockedCount }),
                     adoptionText(possibleMatch),
                   ).trim(),
                   withSeparators([
@@ -294,7 +294,7 @@ function otherBlocks({ failed, orphans, notes, changes }: NetBoxReport): PageBlo
     ...list(
       'notes',
       netboxViewMessages.notesTitle(),
-      notes.map((remark) => plainText(remark, 400)),
+      notes.map((note) => plainText(note, 400)),
     ),
   ];
 }

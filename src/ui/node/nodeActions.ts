@@ -1,5 +1,5 @@
 import type { PageHead } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
 import { drainButton, operationButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';

@@ -55,7 +55,7 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
 
 function outcomeFacts(
   context: NodeContext,
-  { quorum, watchdogResets: resets, resources, unmanaged, frozen }: WhatIf,
+  { quorum, watchdogResets, resources, unmanaged, frozen }: WhatIf,
 ): LineFact[] {
   const { record } = context.entry;
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
@@ -74,9 +74,14 @@ function outcomeFacts(
     vmids.length === 0 ? [] : [{ label, line: guestsLine(context, vmids, tone) }];
   const clusterFacts: LineFact[] = [
     { label: messages.quorum(), line: quorumLine(quorum) },
-    ...(resets.length === 0
+    ...(watchdogResets.length === 0
       ? []
-      : [{ label: messages.selfFencing(), line: resets.map(({ node }) => nameText(node)).join(', ') }]),
+      : [
+          {
+            label: messages.selfFencing(),
+            line: watchdogResets.map(({ node }) => nameText(node)).join(', '),
+          },
+        ]),
     {
       label: messages.restarted(),
       line:
@@ -98,13 +103,9 @@ function outcomeFacts(
   ];
 }
 
-function quorumLine({
-  remainsQuorate: holds,
-  votesAfter: votes,
-  neededVotes: needed,
-}: WhatIf['quorum']): Line {
-  if (holds === null) return [{ muted: commonMessages.unknown() }];
-  const verdict: Span = holds
+function quorumLine({ remainsQuorate, votesAfter: votes, neededVotes: needed }: WhatIf['quorum']): Line {
+  if (remainsQuorate === null) return [{ muted: commonMessages.unknown() }];
+  const verdict: Span = remainsQuorate
     ? { coloredText: messages.quorumKept(), tone: 'ok' }
     : { coloredText: messages.quorumLost(), tone: 'fail' };
   return votes === null || needed === null

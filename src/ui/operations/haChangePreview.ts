@@ -100,16 +100,11 @@ export function formatPrediction(
   ];
 }
 
-function moveLine({
-  resource,
-  to,
-  isTargetUncertain: hasAlternativeTargets,
-  blocker,
-}: PredictedMove): string {
+function moveLine({ resource, to, isTargetUncertain, blocker }: PredictedMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),
-    to: hasAlternativeTargets ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
+    to: isTargetUncertain ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
   };
   if (blocker !== null) return haImpactMessages.moveFails({ ...move, reason: plainText(blocker, 200) });
   return resource.kind === 'ct'

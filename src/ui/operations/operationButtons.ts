@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
@@ -30,7 +30,7 @@ export function guestButtons(
     inapplicableReason('start', guest) !== null && inapplicableReason('resume', guest) === null;
   const omitted = isPaused ? 'start' : 'resume';
   const operations = guestOperationNames.filter((operation) => {
-    const { containerRejection } = declarationOf(operation);
+    const { containerUnsupportedReason: containerRejection } = declarationOf(operation);
     const isSupported = guest.kind !== 'lxc' || containerRejection === undefined;
     return isSupported && operation !== omitted;
   });

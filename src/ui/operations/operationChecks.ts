@@ -108,7 +108,7 @@ export function inapplicableReason(operation: GuestRowOperation, guest: Guest): 
   if (operation === 'add_to_ha')
     return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
   if (definition === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
-  if (kind === 'lxc' && definition.containerRejection !== undefined)
+  if (kind === 'lxc' && definition.containerUnsupportedReason !== undefined)
     return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
   // The state may be a few seconds old and the server checks again, so reject only clear mismatches.

@@ -12,8 +12,8 @@ export interface OptionRow {
 
 /** Converts the server's choices to quick pick items, with icons for warnings and blockers. */
 export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
-  return choices.map(({ value, detail, is_doubtful: hasWarning, unavailableReason: rawBlocker }) => {
-    const blocker = rawBlocker === null ? null : plainText(rawBlocker, 200);
+  return choices.map(({ value, detail, hasWarning, unavailableReason }) => {
+    const blocker = unavailableReason === null ? null : plainText(unavailableReason, 200);
     const detailText = plainText(detail ?? '', 300);
     return {
       value,

@@ -12,7 +12,7 @@ export interface PolledGuests {
 }
 
 /** A guest that was moved off a node, or shut down on it. */
-interface MigratedGuest {
+interface GuestDeparture {
   readonly item: RunItem;
   readonly vmid: number;
   readonly node: string;
@@ -35,7 +35,7 @@ export function returnSteps(
   node: string,
   guests: PolledGuests | null = null,
 ): OperateStep[] {
-  const isStillOnOtherNode = ({ vmid, item }: MigratedGuest): boolean => {
+  const isStillOnOtherNode = ({ vmid, item }: GuestDeparture): boolean => {
     if (guests === null || (item.ended_at ?? 0) > guests.asOfSeconds) return true;
     const guest = guests.find(vmid);
     if (guest === undefined) return false;
@@ -56,8 +56,8 @@ export function returnSteps(
 }
 
 /** Replays the runs and returns the departures that no later step has undone, oldest first. */
-function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
-  const byGuest = new Map<number, MigratedGuest[]>();
+function findUnreturnedGuests(runs: readonly IntentRun[]): GuestDeparture[] {
+  const byGuest = new Map<number, GuestDeparture[]>();
   let sequence = 0;
   for (const run of [...runs].reverse()) {
     const isDrain = run.drain_node != null;
@@ -68,7 +68,7 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
     for (const item of run.results) {
       const { vmid, op } = item;
       const node = run.drain_node ?? item.node;
-      if (vmid === null || node === null || !mayHaveHappened(run, item)) continue;
+      if (vmid === null || node === null || !mayHaveTakenEffect(run, item)) continue;
       // The guest was on this node when the step started, so it had already returned from any earlier departure.
       const departures = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
       const returnIndex =
@@ -84,7 +84,10 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
   return [...byGuest.values()].flat().sort((a, b) => a.sequence - b.sequence);
 }
 
-function mayHaveHappened({ drain_node: drainedNode }: IntentRun, { op, status, outcome }: RunItem): boolean {
+function mayHaveTakenEffect(
+  { drain_node: drainedNode }: IntentRun,
+  { op, status, outcome }: RunItem,
+): boolean {
   if (status === 'succeeded') return op === 'migrate' || op === 'shutdown' || op === 'start';
   // A drain skips a guest that HA has already moved because of a positive affinity rule.
   return (

@@ -187,7 +187,7 @@ function guestCounts(
 }
 
 function countUnknownGuests(index: ClusterIndex, downGuestTones: ReadonlyMap<string, Tone>): number {
-  return [...index.unusualGuests].filter(
+  return [...index.abnormalGuests].filter(
     (id) =>
       index.health(id)?.state.tone === 'unknown' &&
       !downGuestTones.has(id) &&

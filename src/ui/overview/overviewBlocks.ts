@@ -1,6 +1,6 @@
 import { compareNatural, joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, Span } from '../../contract/page.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { AlarmList } from '../alarms/alarmList.ts';

@@ -15,7 +15,7 @@ import type {
   Tile,
   TilesBlock,
 } from '../../contract/page.ts';
-import type { ActionButton, Banner } from '../../contract/panels.ts';
+import type { ActionButton, Banner } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { commonMessages } from '../text/commonMessages.ts';

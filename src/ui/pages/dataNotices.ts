@@ -5,7 +5,7 @@ import type { TextBlock } from '../../contract/page.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { text } from './blocks.ts';
-import { readNoticeMessages as messages } from './readNoticeMessages.ts';
+import { dataNoticeMessages as messages } from './dataNoticeMessages.ts';
 
 /** Builds the notices about page data that is missing or stale. */
 

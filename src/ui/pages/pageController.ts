@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageBlock, PageHead, PageInput } from '../../contract/page.ts';
-import type { Banner, TableModel, TablePatch } from '../../contract/panels.ts';
+import type { Banner, TableModel, TablePatch } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 

@@ -21,7 +21,7 @@ const isReadOnly: ClusterTest = (model, { connection, record }) =>
 
 /** Whether any guest passes `test`. For speed, only the guests in `unusualGuests` are checked. */
 function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: string) => boolean): boolean {
-  return [...model.index(clusterId).unusualGuests].some(test);
+  return [...model.index(clusterId).abnormalGuests].some(test);
 }
 
 /** A key is set if any cluster passes its test. The `when` clauses in package.json read it as `proxbox.has.<key>`. */

@@ -19,8 +19,8 @@ import { messageOf, PlanError } from './planError.ts';
 import type { PlanStatus } from './planStates.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
-import { detectStateChange, planStatus, type StoredPlan, storePlan } from './storedPlan.ts';
-import { submitApply } from './submitApply.ts';
+import { createStoredPlan, detectStateChange, planStatus, type StoredPlan } from './storedPlan.ts';
+import { submitPlan } from './submitPlan.ts';
 import { toPlanView } from './toPlanView.ts';
 
 /** Tracks one open intent document through editing, planning and applying. */
@@ -185,10 +185,10 @@ export class IntentSession implements Disposable {
       if (!this.#options.isTrusted()) throw new PlanError(applyBlockerMessages.restrictedModeText());
       if (document === null) throw new PlanError(this.#documentErrorText());
       if (this.#isRunning) throw new PlanError(applyBlockerMessages.runInProgressText());
-      const { entry, port } = this.#target.resolveServer(this.#parsed);
+      const { entry, api } = this.#target.resolveServer(this.#parsed);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
-      const plan = await port.plan(document.cluster, this.#diffsOf(document));
+      const plan = await api.plan(document.cluster, this.#diffsOf(document));
       if (generation !== this.#generation) return;
       this.#storePlan(plan, document, entry);
     } catch (error) {
@@ -250,7 +250,7 @@ export class IntentSession implements Disposable {
     const storedPlan = this.#storedPlan;
     if (blocker !== undefined || storedPlan?.plan.plan_hash == null)
       throw new PlanError(blocker?.text ?? applyBlockerMessages.notPlannedText());
-    const { entry, port } = this.#target.resolveServer(this.#parsed, storedPlan.clusterId);
+    const { entry, api } = this.#target.resolveServer(this.#parsed, storedPlan.clusterId);
     const location = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = location;
     const request = {
@@ -262,7 +262,7 @@ export class IntentSession implements Disposable {
     // Record the run before sending it, so that it can be found after a window reload.
     this.#runLocation = location;
     this.#changed.fire();
-    const result = await submitApply(port, storedPlan.document.cluster, request);
+    const result = await submitPlan(api, storedPlan.document.cluster, request);
     if (result.kind !== 'started') {
       const hasStateChanged = result.kind === 'refused' && result.error.reason === reasonCodes.planOutdated;
       this.#storedPlan = hasStateChanged ? { ...storedPlan, stateChange: result.error.message } : storedPlan;
@@ -274,7 +274,7 @@ export class IntentSession implements Disposable {
     return this.#startFollowing(
       location,
       clusterDisplayName(this.#options.model, entry),
-      port,
+      api,
       result.initialRun,
     );
   }
@@ -284,9 +284,9 @@ export class IntentSession implements Disposable {
    * Does nothing if the server does not know the run, or if a new plan has been created in the meantime.
    */
   async resume(location: RunLocation): Promise<void> {
-    const port = this.#options.getIntentPort(location.connectionId);
-    const initialRun = await port?.run(location.runUuid).catch(() => undefined);
-    if (port === null || initialRun === null || this.#storedPlan !== null || this.#planningSinceMs !== null)
+    const api = this.#options.getIntentApi(location.connectionId);
+    const initialRun = await api?.run(location.runUuid).catch(() => undefined);
+    if (api === null || initialRun === null || this.#storedPlan !== null || this.#planningSinceMs !== null)
       return;
     const key = initialRun?.cluster ?? this.#parsed.cluster ?? '';
     // If several clusters have the same key, the run determines which one the document is for.
@@ -294,7 +294,7 @@ export class IntentSession implements Disposable {
     this.#startFollowing(
       location,
       clusterNameByKey(this.#options.model, location.connectionId, key),
-      port,
+      api,
       initialRun ?? null,
     );
   }
@@ -364,14 +364,14 @@ export class IntentSession implements Disposable {
   #startFollowing(
     location: RunLocation,
     cluster: string,
-    port: IntentApi,
+    api: IntentApi,
     initialRun: Awaited<ReturnType<IntentApi['apply']>> | null,
   ): RunFollower {
     this.#follower?.dispose();
     const follower = new RunFollower({
       uuid: location.runUuid,
       cluster,
-      port,
+      api,
       clock: this.#options.clock,
       clockOffsetMs: this.#options.model.clockOffsetMs(location.connectionId),
       initialRun,
@@ -388,7 +388,7 @@ export class IntentSession implements Disposable {
     this.#follower?.dispose();
     this.#follower = null;
     this.#runLocation = null;
-    this.#storedPlan = storePlan(plan, document, entry, model, clock.now());
+    this.#storedPlan = createStoredPlan(plan, document, entry, model, clock.now());
     const { expiresAtMs } = this.#storedPlan;
     this.#expiry?.dispose();
     this.#expiry =

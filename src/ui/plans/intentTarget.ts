@@ -11,7 +11,7 @@ import { PlanError } from './planError.ts';
 export interface IntentTargetOptions {
   readonly model: FleetModel;
   /** Returns the server API of a connection; `null` if the connection is disabled. */
-  readonly getIntentPort: (connectionId: string) => IntentApi | null;
+  readonly getIntentApi: (connectionId: string) => IntentApi | null;
 }
 
 /** Resolves the cluster key of an intent document to one of the connected clusters. */
@@ -45,14 +45,14 @@ export class IntentTarget {
   resolveServer(
     parsed: ParsedIntent,
     clusterId?: string,
-  ): { readonly entry: ClusterEntry; readonly port: IntentApi } {
+  ): { readonly entry: ClusterEntry; readonly api: IntentApi } {
     const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
-    const port = entry == null ? null : this.#options.getIntentPort(entry.connection.id);
-    if (entry == null || port === null) throw new PlanError(this.unknownClusterDiagnostic(parsed).message);
+    const api = entry == null ? null : this.#options.getIntentApi(entry.connection.id);
+    if (entry == null || api === null) throw new PlanError(this.unknownClusterDiagnostic(parsed).message);
     // proxbox-api has routes with the same paths, but with a different format.
     if (entry.connection.connection.capabilities?.fleet === false)
       throw new PlanError(readOnlyMessages.serverIsReadOnly({ connection: nameText(entry.connection.name) }));
-    return { entry, port };
+    return { entry, api };
   }
 
   /** Returns the diagnostic for a cluster key that matches no cluster or several. */

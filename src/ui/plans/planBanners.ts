@@ -1,4 +1,4 @@
-import type { ActionButton, Banner } from '../../contract/panels.ts';
+import type { ActionButton, Banner } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { countVerdicts } from '../changes/planText.ts';
@@ -11,7 +11,7 @@ import type { PlanViewInput } from './planViewInput.ts';
 /** Builds the banners that say whether a plan can be applied, and if not, why. */
 
 /** Whether a blocker is a problem of the whole cluster, which no edit of the document can resolve. */
-export function isOutage({ code }: ApplyBlocker): boolean {
+export function isOutageBlocker({ code }: ApplyBlocker): boolean {
   return code === 'noQuorum' || code === 'server:cluster_unreachable';
 }
 
@@ -24,7 +24,7 @@ export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Ban
   const verdict = (tone: Tone, icon: string, summary: string, reason: string | null = null): Banner =>
     verdictBanner('plan/verdict', { tone, icon }, summary, reason);
   // Changes that are blocked during an outage are usually blocked by it, so show only the outage banner.
-  if (counts.blocked > 0 && !blockers.some(isOutage))
+  if (counts.blocked > 0 && !blockers.some(isOutageBlocker))
     return verdict(
       'fail',
       'error',
@@ -118,7 +118,7 @@ export function planBanners(input: PlanViewInput): Banner[] {
   for (const { code, label, text } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
     // These follow from the outage, and a refresh would not help.
-    if ((code === 'stale' || code === 'quorumUnknown') && input.blockers.some(isOutage)) continue;
+    if ((code === 'stale' || code === 'quorumUnknown') && input.blockers.some(isOutageBlocker)) continue;
     const isReadOnly = code === 'writesDisabled';
     const reason =
       code === 'documentErrors' && input.documentError !== null

@@ -43,7 +43,7 @@ export interface OpenIntentDocument {
 export interface PlanSources {
   /** @param pageKey the URI of the document */
   document(pageKey: string): OpenIntentDocument | null;
-  getIntentPort(connectionId: string): IntentApi | null;
+  getIntentApi(connectionId: string): IntentApi | null;
 }
 
 /** Provides the approval requests that a run has created. */
@@ -228,12 +228,12 @@ function runSource(
   sources: PlanSources,
 ): PageSource {
   const changed = new Emitter<void>();
-  const port = sources.getIntentPort(connectionId);
+  const api = sources.getIntentApi(connectionId);
   const clockOffsetMs = model.clockOffsetMs(connectionId);
   const follower =
-    port === null
+    api === null
       ? null
-      : new RunFollower({ uuid: runUuid, cluster: '', port, clock, clockOffsetMs, initialRun: null });
+      : new RunFollower({ uuid: runUuid, cluster: '', api, clock, clockOffsetMs, initialRun: null });
   follower?.onDidChange(() => changed.fire());
   const run = (): IntentRun | null => follower?.run ?? null;
   const clusterName = (): string | null => {

@@ -1,5 +1,5 @@
 import type { ChangeLine } from '../../contract/page.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 

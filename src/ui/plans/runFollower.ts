@@ -12,7 +12,7 @@ export interface RunFollowerOptions {
   readonly uuid: string;
   /** The display name of the cluster. */
   readonly cluster: string;
-  readonly port: IntentApi;
+  readonly api: IntentApi;
   readonly clock: Clock;
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
@@ -87,7 +87,7 @@ export class RunFollower implements Disposable {
     this.#canceling = true;
     this.#changed.fire();
     try {
-      this.#setRun(await this.#options.port.cancelRun(this.uuid));
+      this.#setRun(await this.#options.api.cancelRun(this.uuid));
     } catch (error) {
       this.#canceling = false;
       this.#changed.fire();
@@ -105,9 +105,9 @@ export class RunFollower implements Disposable {
 
   #follow(): void {
     if (this.#disposed || this.isFinished) return;
-    const { port, uuid, clock } = this.#options;
+    const { api, uuid, clock } = this.#options;
     this.#subscription?.dispose();
-    this.#subscription = port.followRun(uuid, {
+    this.#subscription = api.followRun(uuid, {
       onRun: (run) => this.#setRun(run),
       onItem: (item) => this.#setItem(item),
       onEnd: (failure) => {

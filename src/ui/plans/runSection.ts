@@ -80,14 +80,14 @@ export function runResultText(run: IntentRun): string {
   const unknownCount = run.results.filter(
     (item) => item.status === 'outcome_unknown' && item !== failed,
   ).length;
-  const cancelled = run.results.filter(({ status }) => status === 'cancelled').length;
+  const canceledCount = run.results.filter(({ status }) => status === 'cancelled').length;
   return [
     overallResultText(run),
     failed === undefined ? null : itemResultText(failed),
     withWarnings === undefined ? null : itemResultText(withWarnings),
     pendingRestartCount === 0 ? null : planPageMessages.pendingRestart({ count: pendingRestartCount }),
     unknownCount === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: unknownCount }),
-    cancelled === 0 ? null : runStateMessages.stepsCanceled({ count: cancelled }),
+    canceledCount === 0 ? null : runStateMessages.stepsCanceled({ count: canceledCount }),
     deletionCount === 0 ? null : planPageMessages.deletionsRequested({ count: deletionCount }),
   ]
     .filter((part) => part !== null)

@@ -21,7 +21,7 @@ export interface StoredPlan {
 }
 
 /** Stores a newly received plan along with the current states of its guests. */
-export function storePlan(
+export function createStoredPlan(
   plan: PlanReply,
   document: IntentDocument,
   entry: ClusterEntry,

@@ -14,7 +14,7 @@ import {
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { changesText } from './changesText.ts';
-import { isOutage, planBanners, planVerdict } from './planBanners.ts';
+import { isOutageBlocker, planBanners, planVerdict } from './planBanners.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { noChangeSign, operationSign, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
@@ -38,7 +38,8 @@ export function toPlanView(input: PlanViewInput): PlanView {
     },
     verdict: planVerdict(input),
     subtitle: name === null ? target : `${name} → ${target}`,
-    counts: plan === null ? '' : countsText(plan.verdicts, run === null && input.blockers.some(isOutage)),
+    counts:
+      plan === null ? '' : countsText(plan.verdicts, run === null && input.blockers.some(isOutageBlocker)),
     facts: plan === null ? '' : planFacts(plan),
     expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
     planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
@@ -62,7 +63,7 @@ function applyButton({ blockers }: PlanViewInput, counts: ReturnType<typeof coun
   return {
     // A count would suggest that some of the changes can be applied.
     label:
-      counts.blocked > 0 || countChanges(counts) === 0 || blockers.some(isOutage)
+      counts.blocked > 0 || countChanges(counts) === 0 || blockers.some(isOutageBlocker)
         ? planPageMessages.blockedApplyButton()
         : changeTextMessages.applyButton({ count: countChanges(counts) }),
     disabledReason: blockers[0]?.label ?? null,

@@ -15,7 +15,7 @@ export function drainStatusText(drain: DrainProgress, node: string): string | nu
     case 'poweredOff':
       return drainStatusMessages.poweredOff({ node: name });
     case 'failed':
-      return drainStatusMessages.lost({ node: name, count: drain.remainingCount ?? 0 });
+      return drainStatusMessages.offlineBeforeDrained({ node: name, count: drain.remainingCount ?? 0 });
     case 'unknown':
       return drainStatusMessages.unknown({ node: name });
   }

@@ -5,7 +5,8 @@ export const drainStatusMessages = defineMessages('drainStatus', {
   draining: '{node} is being drained ({counts}).',
   drained: '{node} is drained. No running HA resources remain on it.',
   poweredOff: '{node} was drained and is powered off.',
-  lost: '{node} went offline before it was drained, with {count} HA {count:resource|resources} remaining.',
+  offlineBeforeDrained:
+    '{node} went offline before it was drained, with {count} HA {count:resource|resources} remaining.',
   unknown: 'The drain status of {node} is unknown.',
   remainingUnknown: 'remaining resources unknown',
   remaining: '{count} remaining',

@@ -80,10 +80,14 @@ export function failureReport(
 /** Whether the prediction covers every guest of the nodes that go down. */
 function areGuestsKnown(
   { cluster, guests }: ClusterSnapshot,
-  { failedNodes: lost, alreadyOffline, watchdogResets: resets }: WhatIf,
+  { failedNodes, alreadyOffline, watchdogResets }: WhatIf,
   downVmids: ReadonlySet<number>,
 ): boolean {
-  const downNodes = new Set<string | null>([...lost, ...alreadyOffline, ...resets.map(({ node }) => node)]);
+  const downNodes = new Set<string | null>([
+    ...failedNodes,
+    ...alreadyOffline,
+    ...watchdogResets.map(({ node }) => node),
+  ]);
   return (
     explainHiddenData(cluster, 'guests') === null &&
     !guests.some(

@@ -9,7 +9,7 @@ import { nodeListParams } from './offlineNodeNotes.ts';
 import {
   countOutcomes,
   countTile,
-  frozenTiles,
+  frozenGuestTiles,
   hasNoSpareVote,
   type OutcomeCount,
   outcomeSentences,
@@ -96,7 +96,7 @@ export function failureVerdict(
         isComplete,
       ),
       countTile(messages.downTile(), 'fail', downCounts, isComplete),
-      ...frozenTiles(prediction),
+      ...frozenGuestTiles(prediction),
     ],
   };
 }

@@ -12,7 +12,7 @@ import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import {
   countOutcomes,
   countTile,
-  frozenTiles,
+  frozenGuestTiles,
   type OutcomeCount,
   outcomeSentences,
   quorumTile,
@@ -157,7 +157,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
     countTile(messages.needsDrainingTile(), 'warn', [[remainingGuests.length, messages.guestsToDrain]]),
-    ...frozenTiles(prediction),
+    ...frozenGuestTiles(prediction),
   ];
 }
 
@@ -227,7 +227,7 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
         predictionPageMessages.nodeOffline,
         'fail',
         'debug-disconnect',
-        predictionPageMessages.nodeLostExplanation(),
+        predictionPageMessages.nodeOfflineBeforeDrainExplanation(),
       );
     case 'unknown':
       return notReportedState(predictionPageMessages.drainUnknownExplanation());

@@ -77,7 +77,7 @@ export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
 }
 
 /** Returns the tile for guests that will hang on blocked Ceph I/O. It is omitted if there are certainly none. */
-export function frozenTiles({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile[] {
+export function frozenGuestTiles({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile[] {
   const isComplete = ceph === null || ceph.io === 'continues' || ceph.io === 'blocks';
   return isComplete && frozen.length === 0
     ? []

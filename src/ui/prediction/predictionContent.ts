@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Block, ChoicesBlock, Line, PageHead, Span, Tile } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';

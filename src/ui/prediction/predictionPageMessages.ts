@@ -125,7 +125,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   nodeDrainedExplanation: 'No running HA resources remain on this node.',
   nodePoweredOff: 'Maintenance (powered off)',
   nodePoweredOffExplanation: 'This node was drained and is powered off.',
-  nodeLostExplanation: 'This node went offline before it was drained.',
+  nodeOfflineBeforeDrainExplanation: 'This node went offline before it was drained.',
   drainUnknownExplanation: 'The drain status of this node is unknown.',
   unknownValue: 'unknown',
 

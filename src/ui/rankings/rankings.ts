@@ -1,6 +1,6 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Block, ListRow, PageBlock, Span } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/panels.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';

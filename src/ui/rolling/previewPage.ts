@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
-import type { ActionButton, ActionMenu } from '../../contract/panels.ts';
+import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

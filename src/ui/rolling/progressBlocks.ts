@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { Block, Line, ListBlock, ListRow, PageBlock, Span } from '../../contract/page.ts';
-import type { ActionButton, Banner } from '../../contract/panels.ts';
+import type { ActionButton, Banner } from '../../contract/pageElements.ts';
 import type {
   Leftover,
   ManualStep,
@@ -67,7 +67,8 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
   const { current, reason, leftovers } = run;
   const state = rollingUpdateState(run);
   const count = leftovers.length;
-  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.allChangesReverted();
+  const result =
+    count > 0 ? messages.unrevertedChangeCount({ count }) : rollingLabelMessages.allChangesReverted();
   const detail =
     run.ended_at !== null
       ? result

@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { RollingClient } from '../../client/rollingClient.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/panels.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
@@ -132,7 +132,7 @@ export class ProgressPage extends BasePage implements PageController {
         if (current === null || current.step === 'unknown' || stepKey(current) !== value) return;
         const step = { node: current.node, step: current.step };
         if (name === 'skip' && !(await this.#host.confirm(name, run, cluster))) return;
-        return this.#send((client) => client.endStep(id, name, step));
+        return this.#send((client) => client.completeStep(id, name, step));
       }
     }
   }

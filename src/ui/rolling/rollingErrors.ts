@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { toFleetError } from '../../client/clientError.ts';
-import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 

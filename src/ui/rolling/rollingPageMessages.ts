@@ -82,7 +82,7 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   canceledExplanation: 'The run was canceled and will make no further changes.',
   unknownExplanation:
     'This version of the extension does not recognize the status of this run. Update the extension.',
-  leftoverCount: '{count} {count:change has|changes have} not been reverted.',
+  unrevertedChangeCount: '{count} {count:change has|changes have} not been reverted.',
   commandForNode: 'Command for {node}',
   openTerminal: 'Open SSH Terminal',
   openNodeShell: 'Open Node Shell',

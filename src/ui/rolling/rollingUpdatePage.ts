@@ -16,11 +16,11 @@ export function openRollingUpdatePage(
   if (address === null) return null;
   return 'runUuid' in address
     ? new ProgressPage(address, services, host)
-    : new StartPage(address, services, host);
+    : new RollingUpdatePage(address, services, host);
 }
 
 /** Shows a preview, and replaces it with the progress of the run once that has started. */
-class StartPage extends BasePage implements PageController {
+class RollingUpdatePage extends BasePage implements PageController {
   #page: PageController;
   #isVisible = false;
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
-import type { Banner } from '../../contract/panels.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

@@ -95,13 +95,13 @@ export class RecentTasks implements Disposable {
 
   #content(
     entry: ClusterEntry,
-    { tasks, unreadableNodes: failedNodes, truncatedNodes }: PolledTasks,
+    { tasks, unreadableNodes, truncatedNodes }: PolledTasks,
     nowMs: number,
   ): Block[] {
     // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
     const hiddenReason = explainHiddenData(entry.record, 'load');
     const warnings = [
-      ...failureNotices(failedNodes),
+      ...failureNotices(unreadableNodes),
       ...(hiddenReason === null ? [] : [warningNotice(hiddenReason)]),
     ];
     if (tasks.length === 0)

@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { TableModel, TableRow } from '../../contract/panels.ts';
+import type { TableModel, TableRow } from '../../contract/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';

@@ -1,6 +1,6 @@
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
-import { backupStepMessages as messages } from './backupStepMessages.ts';
+import { backupRemedyMessages as messages } from './backupRemedyMessages.ts';
 
 /** The recommended fix for a backup problem. */
 export interface BackupRemedy {

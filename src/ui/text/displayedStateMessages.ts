@@ -1,7 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Labels for states that include the problems of related records, and for counts such as "2 with alarms". */
-export const displayedStateMessages = defineMessages('shownState', {
+export const displayedStateMessages = defineMessages('displayedState', {
   stateWithAlarms: '{state}, {alarms}',
   withAlarms: 'with alarms',
   onUnhealthyCeph: 'on unhealthy Ceph',

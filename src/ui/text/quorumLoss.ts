@@ -55,7 +55,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
     statesByNode.set(node, states);
     if (model.isOffline(clusterId, node)) outages.set(id, states.mayBeDown);
     else if (isListCurrent && guest?.status === 'stopped')
-      outages.set(id, resource !== undefined && isRecoverable(resource) ? states.downWithHa : states.down);
+      outages.set(id, resource !== undefined && isRecoverable(resource) ? states.downHaManaged : states.down);
   }
   outagesByAlarms.set(alarms, outages);
   return outages;
@@ -69,7 +69,7 @@ function outageStatesForNode(model: FleetModel, clusterId: string, node: string)
   return {
     mayBeDown: stateView(messages.mayBeDown, 'warn', 'warning', messages.mayBeDownExplanation({ node })),
     down,
-    downWithHa: othersMayBeQuorate
+    downHaManaged: othersMayBeQuorate
       ? stateView(
           messages.downOnNode.message({ node }),
           'fail',

@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
-import { pollingEventName, recordingStartName } from '../../contract/model/fleetEvent.ts';
-import type { PageAction, TableRow } from '../../contract/panels.ts';
+import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
+import type { PageAction, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire } from '../../contract/wireNames.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
@@ -120,7 +120,7 @@ const maxTimeUncertaintyMs = 60_000;
 
 /** Returns an event's detail text. For a lost connection, the recorded error code is converted to a message. */
 function recordedDetail({ kind, to, detail }: FleetEvent): string | null {
-  if (kind === 'task' || detail === null || detail === recordingStartName) return null;
+  if (kind === 'task' || detail === null || detail === recordingStartSubject) return null;
   if (kind !== pollingEventName || to !== 'lost') return detail;
   const code = fleetErrorCodeSchema.parse(fromWire(fleetErrorCodeSchema, detail));
   return code === 'unknown' ? detail : explainFleetError(fleetError(code, ''), proxmoxErrorContext).summary;

@@ -1,5 +1,5 @@
 import { fleetEventKinds, pollingEventName } from '../../contract/model/fleetEvent.ts';
-import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
+import type { Column, PageAction, TableModel } from '../../contract/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
@@ -73,11 +73,11 @@ export function eventTable(input: TimelineInput): TableModel {
     (entry === undefined || missingPrivilegeFor(entry.record, 'tasks') === null) &&
     !wasRequested(item);
   const formerName = createFormerNameLookup(snapshot.events);
-  const menus = new Map<string, string>();
+  const menuTagsCache = new Map<string, string>();
   /** Cached, because many events refer to the same record. */
   const menuTagsOf = (recordId: string): string => {
-    const tags = menus.get(recordId) ?? menuTags(model, recordId);
-    menus.set(recordId, tags);
+    const tags = menuTagsCache.get(recordId) ?? menuTags(model, recordId);
+    menuTagsCache.set(recordId, tags);
     return tags;
   };
   const contextOf = (item: FeedEvent, id: string, parentId: string | null): RowContext => {

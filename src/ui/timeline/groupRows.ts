@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/format.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import type { TableRow } from '../../contract/panels.ts';
+import type { TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { type EventGroup, isStateEvent } from './eventGroups.ts';

@@ -28,7 +28,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       // During recovery the guest is no longer on its old node and not yet on a new one.
       return withNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
-      if (state === 'nodeLost') return downWithNodeState(node);
+      if (state === 'nodeLost') return nodeOfflineState(node);
       return withNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
     case 'node':
     case 'fencing':
@@ -57,7 +57,7 @@ function withNode(state: StateView, node: string | null): StateView {
   return withLabel(state, recordedStateMessages.onNode({ state: state.label, node: plainText(node, 63) }));
 }
 
-function downWithNodeState(node: string | null): StateView {
+function nodeOfflineState(node: string | null): StateView {
   return stateView(
     node === null
       ? recordedStateMessages.downUnknownNodeOffline

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
-import type { ActionMenu, Banner } from '../../contract/panels.ts';
+import type { ActionMenu, Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -69,7 +69,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
       pageButton('refresh', commonMessages.refresh()),
     ],
     menus: [kindMenu(filter)],
-    banners: [...timelineAlarms(model, filter), ...connectionBanners(input, entries)],
+    banners: [...timelineAlarmBanners(model, filter), ...connectionBanners(input, entries)],
     summary: snapshot.isLoading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
       section(
@@ -209,7 +209,7 @@ function guestOptions(
 }
 
 /** Returns the banners of the current alarms, without their buttons that open this page. */
-export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineFilter): Banner[] {
+export function timelineAlarmBanners(model: FleetModel, { cluster, guest }: TimelineFilter): Banner[] {
   return headerBanners(model, cluster, guest).map((banner) => ({
     ...banner,
     buttons: banner.buttons.filter(({ action }) => action.kind !== 'timeline'),

@@ -85,17 +85,17 @@ export class TimelineFeed {
 
   snapshot(): FeedSnapshot {
     const sinceMs = this.#sinceMs();
-    const complete = new Map<string, number>();
+    const completeFromMs = new Map<string, number>();
     for (const { source, hasStarted, next, oldestMs } of this.#cursors) {
-      const previousFromMs = complete.get(source.connectionId) ?? sinceMs;
+      const previousFromMs = completeFromMs.get(source.connectionId) ?? sinceMs;
       const cursorFromMs = !hasStarted ? Infinity : next === null ? sinceMs : oldestMs;
-      complete.set(source.connectionId, Math.max(previousFromMs, cursorFromMs));
+      completeFromMs.set(source.connectionId, Math.max(previousFromMs, cursorFromMs));
     }
     return {
       events: [...this.#events.values()]
         .filter(({ event }) => event.atMs >= sinceMs)
         .sort((a, b) => a.event.atMs - b.event.atMs),
-      completeFromMs: complete,
+      completeFromMs,
       recordedFromMs: this.#recordedFromMs,
       errors: new Map([...this.#errors].map(([{ source }, error]) => [source.connectionId, error])),
       notices: this.#notices,

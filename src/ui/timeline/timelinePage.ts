@@ -9,7 +9,7 @@ import { parsePageParams } from '../pages/pageParams.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { eventTable, type TimelineInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
-import { timelineAlarms, timelineContent } from './timelineContent.ts';
+import { timelineAlarmBanners, timelineContent } from './timelineContent.ts';
 import { TimelineFeed } from './timelineFeed.ts';
 import { rangeMs, type TimelineFilter, timelineFilterSchema, timelineRanges } from './timelineFilter.ts';
 
@@ -56,7 +56,7 @@ class TimelinePage extends BasePage implements PageController {
         if (this.#isVisible && this.#computeSourcesKey() !== this.#sourcesKey) this.#restart();
       }),
     );
-    const alarms = () => timelineAlarms(services.model, this.#filter);
+    const alarms = () => timelineAlarmBanners(services.model, this.#filter);
     this.disposables.add(watchBanners(services.model, alarms, () => this.changed.fire()));
   }
 

@@ -42,23 +42,23 @@ export interface MemberRowContext {
 export function memberRow(
   model: FleetModel,
   id: string,
-  location: MemberRowContext,
+  rowContext: MemberRowContext,
 ): RenderedRow | undefined {
   switch (id.slice(0, id.indexOf(':'))) {
     case 'ha':
-      return resourceRow(model, id, id, location);
+      return resourceRow(model, id, id, rowContext);
     case 'guest': {
       const resourceId = model.resourceIdOf(id);
       return resourceId === undefined
-        ? guestRow(model, id, location)
-        : resourceRow(model, id, resourceId, location);
+        ? guestRow(model, id, rowContext)
+        : resourceRow(model, id, resourceId, rowContext);
     }
     case 'storage':
-      return storageRow(model, id, location);
+      return storageRow(model, id, rowContext);
     case 'rule':
-      return ruleRow(model, id, location);
+      return ruleRow(model, id, rowContext);
     case 'group':
-      return groupRow(model, id, location);
+      return groupRow(model, id, rowContext);
     default:
       return undefined;
   }
@@ -141,21 +141,21 @@ function resourceRow(
   model: FleetModel,
   rowId: string,
   id: string,
-  location: MemberRowContext,
+  rowContext: MemberRowContext,
 ): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = displayedState(model, id);
   const primary = primaryRecord(model, id);
-  const base = commonRowParts(model, rowId, primary, location);
+  const base = commonRowParts(model, rowId, primary, rowContext);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differsFromRequest =
     differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const labelIncludesNode = resource.state === 'migrate' || resource.state === 'relocate';
-  const guestId = resource.vmid === null ? null : model.guestId(location.clusterId, resource.vmid);
+  const guestId = resource.vmid === null ? null : model.guestId(rowContext.clusterId, resource.vmid);
   const guest = model.guestOf(id);
   const isUnderNode = rowId !== id;
-  const isInGuestList = isUnderNode || location.hasCombinedGuestList;
+  const isInGuestList = isUnderNode || rowContext.hasCombinedGuestList;
   const displayedGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
   const ha =
     displayedGuest === undefined
@@ -195,13 +195,13 @@ function resourceRow(
   };
 }
 
-function guestRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
+function guestRow(model: FleetModel, id: string, rowContext: MemberRowContext): RenderedRow | undefined {
   const guest = model.guest(id);
-  const base = commonRowParts(model, id, id, location);
+  const base = commonRowParts(model, id, id, rowContext);
   if (guest === undefined || base === undefined) return undefined;
   const { state } = base;
   const managed = guest.template || guest.haManaged === 'notManaged' ? null : haManagedState(guest).label;
-  const node = guest.node === null || !location.hasCombinedGuestList ? null : nameText(guest.node);
+  const node = guest.node === null || !rowContext.hasCombinedGuestList ? null : nameText(guest.node);
   const tag =
     guest.haManaged === 'managed' ? '+managed' : guest.haManaged === 'notManaged' ? '' : '+haUnknown';
   return {
@@ -210,7 +210,7 @@ function guestRow(model: FleetModel, id: string, location: MemberRowContext): Re
       ...base.parts,
       label: guestLabel(guest),
       facts: [
-        outageFact(model, id, state) ?? stateFact(state, stateText(state, location.nowMs)),
+        outageFact(model, id, state) ?? stateFact(state, stateText(state, rowContext.nowMs)),
         node,
         managed,
       ],
@@ -221,9 +221,9 @@ function guestRow(model: FleetModel, id: string, location: MemberRowContext): Re
   };
 }
 
-function storageRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
+function storageRow(model: FleetModel, id: string, rowContext: MemberRowContext): RenderedRow | undefined {
   const storage = model.storage(id);
-  const base = commonRowParts(model, id, id, location);
+  const base = commonRowParts(model, id, id, rowContext);
   if (storage === undefined || base === undefined) return undefined;
   return {
     isTimeDependent: false,
@@ -246,9 +246,9 @@ function nodeCountText({ nodes }: { readonly nodes: readonly unknown[] }): strin
   return treeMessages.nodeCount({ count: nodes.length });
 }
 
-function ruleRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
+function ruleRow(model: FleetModel, id: string, rowContext: MemberRowContext): RenderedRow | undefined {
   const rule = model.rule(id);
-  const base = commonRowParts(model, id, id, location);
+  const base = commonRowParts(model, id, id, rowContext);
   if (rule === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'neutral' && base.state.icon === 'law';
   return {
@@ -263,14 +263,14 @@ function ruleRow(model: FleetModel, id: string, location: MemberRowContext): Ren
       ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haRule(),
-      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
+      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: rowContext.clusterId },
     }),
   };
 }
 
-function groupRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
+function groupRow(model: FleetModel, id: string, rowContext: MemberRowContext): RenderedRow | undefined {
   const group = model.group(id);
-  const base = commonRowParts(model, id, id, location);
+  const base = commonRowParts(model, id, id, rowContext);
   if (group === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'neutral' && base.state.icon === 'layers';
   return {
@@ -289,7 +289,7 @@ function groupRow(model: FleetModel, id: string, location: MemberRowContext): Re
       ],
       contextValue: `group${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haGroup(),
-      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
+      open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: rowContext.clusterId },
     }),
   };
 }

@@ -23,14 +23,14 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
 export function nodeRow(
   model: FleetModel,
   id: string,
-  location: MemberRowContext,
+  rowContext: MemberRowContext,
   children: readonly string[],
 ): RenderedRow | undefined {
   const node = model.node(id);
-  const base = commonRowParts(model, id, id, location);
+  const base = commonRowParts(model, id, id, rowContext);
   if (node === undefined || base === undefined) return undefined;
   const { state, entry } = base;
-  const index = model.index(location.clusterId);
+  const index = model.index(rowContext.clusterId);
   const isOffline = isNodeOffline(node) === true;
   const isStale = model.isStale(id);
   const { master } = entry.record;
@@ -40,12 +40,12 @@ export function nodeRow(
   const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
   const baseTone = index.health(id)?.state.tone ?? 'unknown';
   const name = nameText(node.name);
-  const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, location.clusterId, id);
+  const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, rowContext.clusterId, id);
   const nodeFact =
     alarm?.tone === state.tone ? alarmRowFact(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // Do not count guest problems on a failed node, because they follow from the node's failure.
   const problems =
-    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, location.clusterId, guests);
+    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, rowContext.clusterId, guests);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({

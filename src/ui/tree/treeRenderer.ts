@@ -54,10 +54,10 @@ export class TreeRenderer {
     if (id.startsWith('row:')) return staticRow(this.#renderPlaceholder(id));
     const clusterId = this.#model.clusterIdOf(id);
     if (clusterId === undefined) return undefined;
-    const location = { clusterId, nowMs, hasCombinedGuestList: this.#members.hasCombinedGuestList };
+    const rowContext = { clusterId, nowMs, hasCombinedGuestList: this.#members.hasCombinedGuestList };
     const rendered = id.startsWith('node:')
-      ? nodeRow(this.#model, id, location, this.#members.guestsUnder(clusterId, id))
-      : memberRow(this.#model, id, location);
+      ? nodeRow(this.#model, id, rowContext, this.#members.guestsUnder(clusterId, id))
+      : memberRow(this.#model, id, rowContext);
     return rendered === undefined ? undefined : withAlarmIcon(this.#model, clusterId, rendered);
   }
 

@@ -187,10 +187,12 @@ function missingPrivilegesText({ missingReadPrivileges }: Cluster): string | und
 }
 
 function voteSourcesText(cluster: Cluster): string | undefined {
-  const { provenance: from, approximate, votes } = cluster.quorum;
+  const { provenance, approximate, votes } = cluster.quorum;
   if (votes === null) return undefined;
   const sources = new Set(
-    [from.votes, from.expectedVotes, from.device].flatMap((paths) => paths?.split(' and ') ?? []),
+    [provenance.votes, provenance.expectedVotes, provenance.device].flatMap(
+      (paths) => paths?.split(' and ') ?? [],
+    ),
   );
   const list = [...sources].join(', ') || treeTooltipMessages.membershipAndConfiguration();
   return approximate ? treeTooltipMessages.calculatedFrom({ sources: list }) : list;
@@ -313,20 +315,15 @@ function resourceLines(
   nowMs: number,
 ): FactLine[] {
   const rules = model.rulesReferencing(clusterId, resource.sid).map(({ name }) => name);
-  const {
-    requestState,
-    maxRestart: restarts,
-    maxRelocate: moves,
-    failback,
-  } = resourceConfigCells(model, clusterId, resource);
+  const { requestState, maxRestart, maxRelocate, failback } = resourceConfigCells(model, clusterId, resource);
   return [
     [haFieldMessages.requestState(), requestState.text],
     [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],
     [commonMessages.node(), resource.node],
     [haFieldMessages.group(), resource.group ?? undefined],
     [clusterLabelMessages.rules(), rules.length === 0 ? undefined : rules.join(', ')],
-    [haFieldMessages.maxRestart(), restarts.text],
-    [haFieldMessages.maxRelocate(), moves.text],
+    [haFieldMessages.maxRestart(), maxRestart.text],
+    [haFieldMessages.maxRelocate(), maxRelocate.text],
     [haFieldMessages.failback(), failback.text],
     [commonMessages.comment(), resource.comment ?? undefined],
   ];

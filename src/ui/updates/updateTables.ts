@@ -1,7 +1,7 @@
 import { formatAge, formatNameList } from '../../base/format.ts';
 import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { Line, ListBlock, Tile } from '../../contract/page.ts';
-import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

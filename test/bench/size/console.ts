@@ -9,9 +9,9 @@ import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
-import { beginUsage } from './usage.ts';
+import { resetStallTracking } from './usage.ts';
 
-const [baseUrl = '', selected = '0'] = process.argv.slice(2);
+const [baseUrl = '', expectedGuestCount = '0'] = process.argv.slice(2);
 const startedMs = performance.now();
 const client = createHttpTransport({
   baseUrl,
@@ -38,12 +38,12 @@ model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: nul
 new PredictionMonitor(model, systemClock);
 new FindingsMonitor(model, systemClock, () => 60_000);
 drawTree();
-const beganAtMs = beginUsage();
+const beganAtMs = resetStallTracking();
 connection.watch();
-const look = setInterval(() => {
+const pollTimer = setInterval(() => {
   const guests = connection.store.list('guests').size;
-  if (guests < Number(selected)) return;
-  clearInterval(look);
+  if (guests < Number(expectedGuestCount)) return;
+  clearInterval(pollTimer);
   process.stdout.write(
     `${JSON.stringify({ ready: true, beganAtMs, guests, durationMs: performance.now() - startedMs })}\n`,
   );

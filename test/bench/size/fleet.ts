@@ -22,7 +22,7 @@ export interface FleetSize {
 }
 
 /** A running program whose resource usage can be read. */
-export interface Measured extends ReadyProgram {
+export interface MeasuredProgram extends ReadyProgram {
   usage(): Usage;
   usages(): Usage[];
 }
@@ -40,11 +40,11 @@ export async function startMeasured(
   file: string,
   args: readonly string[],
   deadlineMs: number,
-  { nodeOptions = '', watched = 'standstills' as 'standstills' | 'use' } = {},
-): Promise<Measured> {
+  { nodeOptions = '', watched: usageMode = 'standstills' as 'standstills' | 'use' } = {},
+): Promise<MeasuredProgram> {
   const options = `${nodeOptions} ${process.env.BENCH_NODE_OPTIONS ?? ''}`;
   const program = await startProgram(file, args, {
-    env: { BENCH_USAGE: watched, BENCH_KEY: benchKey, NODE_OPTIONS: `${options} --import=${usageHook}` },
+    env: { BENCH_USAGE: usageMode, BENCH_KEY: benchKey, NODE_OPTIONS: `${options} --import=${usageHook}` },
     deadlineMs,
   });
   return {
@@ -87,8 +87,8 @@ export function buildAggregator(): string {
  */
 export async function startServer(
   clusters: Simulator['clusters'],
-  more: Partial<AggregatorConfigInput> = {},
-): Promise<Measured & { readonly url: string }> {
+  overrides: Partial<AggregatorConfigInput> = {},
+): Promise<MeasuredProgram & { readonly url: string }> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
   const file = path.join(folder, 'config.json');
   try {
@@ -99,7 +99,7 @@ export async function startServer(
       })),
       apiKeys: [{ key: benchKey }],
       rateLimitPerMinute: 100_000,
-      ...more,
+      ...overrides,
     };
     writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
     const server = await startMeasured(

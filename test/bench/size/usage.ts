@@ -13,7 +13,7 @@ export interface Usage {
   readonly stallCpuMs: number;
 }
 
-const mark = 'usage ';
+const linePrefix = 'usage ';
 const sampleIntervalMs = 5;
 
 /** Returns the latest usage report in a program's output; `null` if there is none. */
@@ -25,7 +25,7 @@ export function lastUsage(output: string): Usage | null {
 export function usages(output: string): Usage[] {
   const lines = output.split('\n').slice(0, -1);
   return lines.flatMap((line) =>
-    line.startsWith(mark) ? [JSON.parse(line.slice(mark.length)) as Usage] : [],
+    line.startsWith(linePrefix) ? [JSON.parse(line.slice(linePrefix.length)) as Usage] : [],
   );
 }
 
@@ -34,29 +34,29 @@ function threadCpuMs(): number {
   return (user + system) / 1000;
 }
 
-const moment = () => ({ atMs: performance.now(), cpuMs: threadCpuMs() });
-let before = moment();
+const takeSample = () => ({ atMs: performance.now(), cpuMs: threadCpuMs() });
+let before = takeSample();
 let stallMs = 0;
 let stallCpuMs = 0;
 
 /** Discards the stalls so far, such as those during startup, and returns the current time in epoch milliseconds. */
-export function beginUsage(): number {
-  before = moment();
+export function resetStallTracking(): number {
+  before = takeSample();
   stallMs = 0;
   stallCpuMs = 0;
   return Date.now();
 }
 
-const { BENCH_USAGE: watched } = process.env;
+const { BENCH_USAGE: usageMode } = process.env;
 // Detecting stalls takes 1% of a core, which would count toward the program's usage.
-if (watched === 'standstills')
+if (usageMode === 'standstills')
   setInterval(() => {
-    const now = moment();
+    const now = takeSample();
     stallMs = Math.max(stallMs, now.atMs - before.atMs - sampleIntervalMs);
     stallCpuMs = Math.max(stallCpuMs, now.cpuMs - before.cpuMs);
     before = now;
   }, sampleIntervalMs).unref();
-if (watched !== undefined)
+if (usageMode !== undefined)
   setInterval(() => {
     const { user, system } = process.cpuUsage();
     const usage: Usage = {
@@ -66,7 +66,7 @@ if (watched !== undefined)
       stallMs,
       stallCpuMs,
     };
-    process.stderr.write(`${mark}${JSON.stringify(usage)}\n`);
+    process.stderr.write(`${linePrefix}${JSON.stringify(usage)}\n`);
     stallMs = 0;
     stallCpuMs = 0;
   }, 1_000).unref();

@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
-import { attempt, exactly, waitMs } from './locators.ts';
+import { attemptOptions, exactly, waitMs } from './locators.ts';
 
 const entrySelector = '.action-label';
 
@@ -50,11 +50,11 @@ export class ContextMenu {
           await closeMenus(this.#page);
           throw new Error('The entry is missing or disabled.');
         }
-        await item.hover(attempt);
+        await item.hover(attemptOptions);
         isPressed = true;
         // A newly opened menu ignores the release of a button, so that the click that opened it selects nothing.
-        await item.click({ ...attempt, delay: 200 });
-        await this.#menus.first().waitFor({ ...attempt, state: 'hidden' });
+        await item.click({ ...attemptOptions, delay: 200 });
+        await this.#menus.first().waitFor({ ...attemptOptions, state: 'hidden' });
         return true;
       },
       waitMs,
@@ -67,17 +67,17 @@ export class ContextMenu {
     if ((await entries.count()) === 0) {
       // A tooltip left open by the pointer would intercept the click.
       await this.#page.mouse.move(2, 2);
-      await this.#row.click({ ...attempt, button: 'right' });
-      await entries.first().waitFor(attempt);
+      await this.#row.click({ ...attemptOptions, button: 'right' });
+      await entries.first().waitFor(attemptOptions);
     }
     if ((await this.#owner.count()) === 0) {
       await closeMenus(this.#page);
       throw new Error('The menu belongs to another row.');
     }
     if (submenu === undefined) return this.#menus.first();
-    await entries.filter({ hasText: exactly(submenu) }).hover(attempt);
+    await entries.filter({ hasText: exactly(submenu) }).hover(attemptOptions);
     const nested = this.#menus.nth(1);
-    await nested.locator(entrySelector).first().waitFor(attempt);
+    await nested.locator(entrySelector).first().waitFor(attemptOptions);
     return nested;
   }
 }

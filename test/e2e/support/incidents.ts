@@ -91,8 +91,8 @@ const fill =
   (simulator) => {
     const storage = prod(simulator).storages.find((each) => each.storage === 'ceph-vm');
     assert.ok(storage);
-    for (const place of storage.usedBytes.keys())
-      storage.usedBytes.set(place, Math.round(storage.totalBytes * ratio));
+    for (const location of storage.usedBytes.keys())
+      storage.usedBytes.set(location, Math.round(storage.totalBytes * ratio));
   };
 
 /** Records a backup task. Also starts a guest, because a change makes the poller read tasks before the usual 30s. */

@@ -4,7 +4,7 @@
 export const waitMs = 90_000;
 
 /** The options for one attempt of a step that is repeated if a list or a menu closes unexpectedly. */
-export const attempt = { timeout: 15_000 };
+export const attemptOptions = { timeout: 15_000 };
 
 /** Escapes for a CSS attribute selector. */
 export function quoted(text: string): string {
@@ -17,6 +17,6 @@ export function exactly(text: string): RegExp {
 }
 
 /** Playwright sends functions as text; this keeps browser types out of a project without DOM types. */
-export function compiled<T>(source: string): (elements: unknown) => T {
+export function compilePageFunction<T>(source: string): (elements: unknown) => T {
   return new Function('elements', `return (${source})(elements)`) as (elements: unknown) => T;
 }

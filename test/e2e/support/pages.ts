@@ -1,6 +1,6 @@
 import type { Frame, Locator, Page } from 'playwright-core';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
-import { attempt, waitMs } from './locators.ts';
+import { attemptOptions, waitMs } from './locators.ts';
 
 /** Finds and reads the extension's pages and notifications in a workbench. */
 
@@ -19,11 +19,11 @@ export function webviewFrame(page: Page, title: string): Promise<Frame> {
         const element = frame.parentFrame() ? await frame.frameElement().catch(() => undefined) : undefined;
         if ((await element?.getAttribute('id').catch(() => null)) !== 'active-frame') continue;
         // VS Code drops a title change while the frame is loading, but the document has the new title.
-        const drawn = await frame.title().catch(() => '');
-        const framed = (await element?.getAttribute('title').catch(() => null)) ?? '';
-        const own = ['', 'Proxbox'].includes(drawn) ? framed : drawn;
-        titles.push(own);
-        if (own === title) return frame;
+        const documentTitle = await frame.title().catch(() => '');
+        const frameTitle = (await element?.getAttribute('title').catch(() => null)) ?? '';
+        const pageTitle = ['', 'Proxbox'].includes(documentTitle) ? frameTitle : documentTitle;
+        titles.push(pageTitle);
+        if (pageTitle === title) return frame;
       }
       const notifications = (await notificationTexts(page)).join(' | ');
       throw new Error(
@@ -36,12 +36,12 @@ export function webviewFrame(page: Page, title: string): Promise<Frame> {
 }
 
 /** Waits until the text of a page, or of a part of it, matches a pattern, and returns the text. */
-export function waitForText(where: Frame | Locator, expected: RegExp): Promise<string> {
-  const element = 'first' in where ? where : where.locator('body');
+export function waitForText(container: Frame | Locator, expected: RegExp): Promise<string> {
+  const element = 'first' in container ? container : container.locator('body');
   return waitUntil(
     `the page to show ${expected}`,
     async () => {
-      const text = ((await element.textContent(attempt)) ?? '').replaceAll(/\s+/g, ' ');
+      const text = ((await element.textContent(attemptOptions)) ?? '').replaceAll(/\s+/g, ' ');
       if (!expected.test(text)) throw new Error(`It shows: ${text.slice(0, 3_000)}`);
       return text;
     },

@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { ContextMenu } from './contextMenu.ts';
-import { attempt, compiled, exactly, quoted, waitMs } from './locators.ts';
+import { attemptOptions, compilePageFunction, exactly, quoted, waitMs } from './locators.ts';
 
 /** A row as the editor has rendered it. */
 export interface TreeRow {
@@ -47,7 +47,9 @@ export class Tree {
       selected: element.classList.contains('selected'),
       ariaLabel: element.getAttribute('aria-label') ?? '',
     })).sort((left, right) => left.index - right.index).map(({ index, ...row }) => row)`;
-    return this.pane.locator('.monaco-list-row[role="treeitem"]').evaluateAll(compiled<TreeRow[]>(read));
+    return this.pane
+      .locator('.monaco-list-row[role="treeitem"]')
+      .evaluateAll(compilePageFunction<TreeRow[]>(read));
   }
 
   async labels(): Promise<string[]> {
@@ -62,7 +64,7 @@ export class Tree {
       async () => {
         // Some views start collapsed.
         const collapsed = this.pane.locator('.pane-header[aria-expanded="false"]');
-        if (await collapsed.isVisible()) await collapsed.click(attempt);
+        if (await collapsed.isVisible()) await collapsed.click(attemptOptions);
         rows = await this.rows();
         const found = rows.find((row) => row.label === label && condition(row));
         if (!found) {
@@ -92,8 +94,8 @@ export class Tree {
         if ((await row.getAttribute('aria-expanded')) === String(expanded)) {
           return true;
         }
-        await row.locator('.monaco-tl-twistie').click(attempt);
-        await row.and(row.page().locator(`[aria-expanded="${expanded}"]`)).waitFor(attempt);
+        await row.locator('.monaco-tl-twistie').click(attemptOptions);
+        await row.and(row.page().locator(`[aria-expanded="${expanded}"]`)).waitFor(attemptOptions);
         return true;
       },
       waitMs,
@@ -110,7 +112,7 @@ export class Tree {
       `the tab "${tab}"`,
       async () => {
         await this.click(label);
-        await this.pane.page().locator('.tab.active', { hasText: tab }).first().waitFor(attempt);
+        await this.pane.page().locator('.tab.active', { hasText: tab }).first().waitFor(attemptOptions);
         return true;
       },
       waitMs,

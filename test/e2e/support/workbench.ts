@@ -19,7 +19,7 @@ import { ensureVsix } from '../../../scripts/lib/vsix.ts';
 import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { attempt, compiled, exactly, quoted, waitMs } from './locators.ts';
+import { attemptOptions, compilePageFunction, exactly, quoted, waitMs } from './locators.ts';
 import { notificationTexts, webviewFrame } from './pages.ts';
 import { Tree } from './tree.ts';
 
@@ -79,13 +79,13 @@ export interface Workbench {
   /** Clicks the first matching row of the open quick pick, after typing `filter` if given. */
   choose(label: RegExp, filter?: string): Promise<void>;
   /** Types into the input box with this prompt and presses Enter. */
-  fillInputBox(question: RegExp, text: string): Promise<void>;
+  fillInputBox(prompt: RegExp, text: string): Promise<void>;
   /** Opens a workspace file by name. */
   openFile(name: string): Promise<void>;
   /** Turns on writes for a cluster through the UI. */
   turnOnWrites(cluster: string): Promise<void>;
   /** Waits for a notification with this text. */
-  waitForNotification(expected: RegExp, withinMs?: number): Promise<void>;
+  waitForNotification(expected: RegExp, timeoutMs?: number): Promise<void>;
   /** Opens the activity bar's view container with this title. */
   openViewContainer(title: string): Promise<void>;
   /** A tree view by its title. */
@@ -182,8 +182,8 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
 
     /** Clicks a list row. On a busy machine, the list may close before Playwright confirms the click. */
     const press = async (row: Locator): Promise<void> => {
-      await row.waitFor(attempt);
-      await row.click(attempt).catch(async (error: unknown) => {
+      await row.waitFor(attemptOptions);
+      await row.click(attemptOptions).catch(async (error: unknown) => {
         if (await row.isVisible()) throw error;
       });
     };
@@ -195,7 +195,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           // A list that is still open would keep its old results.
           if (await workbench.quickInput().isVisible()) await page.keyboard.press('Escape');
           await page.keyboard.press(key);
-          await workbench.quickInput().locator('input').first().fill(text, attempt);
+          await workbench.quickInput().locator('input').first().fill(text, attemptOptions);
           await press(row);
           return true;
         },
@@ -211,8 +211,10 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         const file = path.join(resultsDir, 'e2e', `${name}.png`);
         mkdirSync(path.dirname(file), { recursive: true });
         // Wait for the icon font. Frames that close in the meantime can be ignored.
-        const drawn = page.frames().map((frame) => frame.evaluate('document.fonts.ready.then(() => null)'));
-        await Promise.allSettled(drawn);
+        const fontsLoaded = page
+          .frames()
+          .map((frame) => frame.evaluate('document.fonts.ready.then(() => null)'));
+        await Promise.allSettled(fontsLoaded);
         await page.screenshot({ path: file, animations: 'disabled', caret: 'hide' });
         return file;
       },
@@ -242,9 +244,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           async () => {
             if (await workbench.quickInput().isVisible()) await page.keyboard.press('Escape');
             await page.keyboard.press('F1');
-            await workbench.quickInput().locator('input').first().fill(`>Proxbox: ${text}`, attempt);
+            await workbench.quickInput().locator('input').first().fill(`>Proxbox: ${text}`, attemptOptions);
             // The list has the new results once it highlights the text.
-            await labels.locator('.highlight').first().waitFor(attempt);
+            await labels.locator('.highlight').first().waitFor(attemptOptions);
             const titles = await labels.allInnerTexts();
             await page.keyboard.press('Escape');
             return titles.length > 0 ? titles.map((title) => title.replace('Proxbox: ', '')) : undefined;
@@ -262,30 +264,30 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
           `a row ${label} to choose`,
           async () => {
             const open = workbench.quickInput();
-            if (filter !== undefined) await open.locator('input').first().fill(filter, attempt);
+            if (filter !== undefined) await open.locator('input').first().fill(filter, attemptOptions);
             await press(open.locator('.monaco-list-row', { hasText: label }).first());
             return true;
           },
           waitMs,
         );
       },
-      async fillInputBox(question, text) {
-        const box = workbench.quickInput().filter({ hasText: question }).locator('input').first();
+      async fillInputBox(prompt, text) {
+        const box = workbench.quickInput().filter({ hasText: prompt }).locator('input').first();
         await box.fill(text);
         await box.press('Enter');
       },
       async turnOnWrites(cluster) {
         await workbench.runCommand('Proxbox: Enable Write Access…');
         const title = messagePattern(changeTextMessages.enableWritesTitle);
-        const question = workbench.quickInput().filter({ hasText: title });
+        const prompt = workbench.quickInput().filter({ hasText: title });
         const row = workbench.quickInput().locator('.monaco-list-row', { hasText: cluster });
         // There is no cluster prompt if there is only one cluster.
-        await question.or(row).first().waitFor();
-        if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
+        await prompt.or(row).first().waitFor();
+        if (!(await prompt.isVisible())) await workbench.choose(new RegExp(cluster));
         await workbench.fillInputBox(title, cluster);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
-      async waitForNotification(expected, withinMs = waitMs) {
+      async waitForNotification(expected, timeoutMs = waitMs) {
         const seen = new Set<string>();
         await waitUntil(
           `a notification ${expected}`,
@@ -295,7 +297,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
             if (!texts.some((text) => expected.test(text))) throw new Error(`Seen: ${[...seen].join(' | ')}`);
             return true;
           },
-          withinMs,
+          timeoutMs,
         );
       },
       quickInput: () => page.locator('.quick-input-widget:visible').first(),
@@ -311,7 +313,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
             if (classes.includes('checked')) {
               return true;
             }
-            await tab.click(attempt);
+            await tab.click(attemptOptions);
             return false;
           },
           waitMs,
@@ -321,7 +323,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       tree: (viewTitle) => new Tree(page, viewTitle),
       statusBarItems: () =>
         page.locator('.part.statusbar .statusbar-item:visible').evaluateAll(
-          compiled<StatusBarItem[]>(`elements => elements.map(element => ({
+          compilePageFunction<StatusBarItem[]>(`elements => elements.map(element => ({
             id: element.id,
             text: (element.textContent ?? '').trim(),
             ariaLabel: element.getAttribute('aria-label')

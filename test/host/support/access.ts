@@ -1,19 +1,19 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import type { TestAccess } from '../../../src/extension/extension.ts';
+import type { TestApi } from '../../../src/extension/extension.ts';
 
 /** Helpers to access the running extension and to stub VS Code's prompts in host tests. */
 
 export const extensionId = 'proxbox.proxbox-operator-console';
 
 /** Activates the extension and returns the internals that it exposes in test mode. */
-export async function access(): Promise<TestAccess> {
-  const extension = vscode.extensions.getExtension<TestAccess | undefined>(extensionId);
+export async function access(): Promise<TestApi> {
+  const extension = vscode.extensions.getExtension<TestApi | undefined>(extensionId);
   assert.ok(extension, `${extensionId} is not installed`);
-  const parts = await extension.activate();
-  assert.ok(parts, 'the extension is not running in test mode');
-  await parts.services.registry.ready;
-  return parts;
+  const testAccess = await extension.activate();
+  assert.ok(testAccess, 'the extension is not running in test mode');
+  await testAccess.services.registry.ready;
+  return testAccess;
 }
 
 /** Replaces the connection list in the user settings. */

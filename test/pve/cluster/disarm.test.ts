@@ -25,17 +25,17 @@ function defineTests(lab: Lab): void {
     await vm.ensure('running');
     await vm.ensureHa('started');
     lab.mustArmHa = true;
-    await aggregator.succeed({ operation: 'disarm_ha', options: { mode: 'freeze' } });
+    await aggregator.expectSuccess({ operation: 'disarm_ha', options: { mode: 'freeze' } });
     assert.equal(await haArmedState(pve), 'disarmed');
 
     const before = await vm.tasks();
-    await aggregator.refuse({ operation: 'shutdown', vmid });
-    await aggregator.refuse({ operation: 'stop', vmid });
-    await aggregator.refuse({ operation: 'migrate', vmid, options: { target: layout.nodeB } });
-    await aggregator.refuse({ operation: 'set_ha_state', vmid, options: { state: 'stopped' } });
+    await aggregator.expectRejected({ operation: 'shutdown', vmid });
+    await aggregator.expectRejected({ operation: 'stop', vmid });
+    await aggregator.expectRejected({ operation: 'migrate', vmid, options: { target: layout.nodeB } });
+    await aggregator.expectRejected({ operation: 'set_ha_state', vmid, options: { state: 'stopped' } });
     assert.deepEqual(await vm.tasks(), before);
 
-    await aggregator.succeed({ operation: 'arm_ha' });
+    await aggregator.expectSuccess({ operation: 'arm_ha' });
     assert.match(String(await haArmedState(pve)), /^(armed|standby)$/);
     assert.deepEqual(await vm.state(), { node: layout.nodeA, status: 'running' });
     assert.equal((await vm.haConfig())?.state, 'started');

@@ -42,7 +42,7 @@ function defineTests(lab: Lab): void {
       guests.map(({ vmid }) => `${vmid} migrate`).sort(),
       JSON.stringify(plan),
     );
-    const drain = await aggregator.succeed(drainSteps(plan), { at_once: 2, drain_node: node });
+    const drain = await aggregator.expectSuccess(drainSteps(plan), { at_once: 2, drain_node: node });
     assert.deepEqual([drain.overall, drain.remaining_guests], ['succeeded', []]);
     assert.deepEqual(await runningGuests(pve, node), []);
     for (const guest of guests) {
@@ -52,7 +52,7 @@ function defineTests(lab: Lab): void {
 
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     const { runs } = parseResponse(runListSchema, await aggregator.ok('GET', '/intent/runs'));
-    await aggregator.succeed(returnSteps(runs, cluster, node), { at_once: 2 });
+    await aggregator.expectSuccess(returnSteps(runs, cluster, node), { at_once: 2 });
     for (const guest of guests) assert.deepEqual(await guest.state(), { node, status: 'running' });
   });
 }

@@ -20,7 +20,7 @@ function defineTests(lab: Lab): void {
       lab.skip(this, 'PROXBOX_TEST_PVE_NODE_POWER is not set', ['reboot_node']);
     await lab.requireFreeDrainNode(this, ['reboot_node']);
     const startedAt = performance.now();
-    await aggregator.succeed({ operation: 'reboot_node', node });
+    await aggregator.expectSuccess({ operation: 'reboot_node', node });
     assert.ok(await isOnline());
     assert.ok(
       (await uptime()) <= Math.ceil((performance.now() - startedAt) / 1000),
@@ -35,9 +35,9 @@ function defineTests(lab: Lab): void {
     const { wakeonlan } = await pve.get<{ wakeonlan?: string }>(`/nodes/${node}/config`);
     if (wakeonlan === undefined) lab.skip(this, `${node} has no Wake-on-LAN address`, operations);
     await lab.requireFreeDrainNode(this, operations);
-    await aggregator.succeed({ operation: 'shut_down_node', node });
+    await aggregator.expectSuccess({ operation: 'shut_down_node', node });
     assert.equal(await isOnline(), false);
-    await aggregator.succeed({ operation: 'wake_node', node });
+    await aggregator.expectSuccess({ operation: 'wake_node', node });
     assert.ok(await isOnline());
     await uptime();
   });

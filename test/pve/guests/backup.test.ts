@@ -25,7 +25,7 @@ function defineTests(lab: Lab): void {
 
   it('backs up a container', async () => {
     const before = await backups();
-    await aggregator.succeed({ operation: 'backup', vmid: container.vmid, options: { storage } });
+    await aggregator.expectSuccess({ operation: 'backup', vmid: container.vmid, options: { storage } });
     assert.equal((await backups()).length, before.length + 1);
   });
 
@@ -53,7 +53,7 @@ function defineTests(lab: Lab): void {
     // Proxmox refuses a backup beyond the limit unless it may prune. The result must say which of the two happened.
     assert.equal(result.status, after.length > before.length ? 'succeeded' : 'failed', describeItem(result));
 
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'backup',
       vmid: container.vmid,
       options: { storage, protected: true },

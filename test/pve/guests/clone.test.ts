@@ -26,7 +26,7 @@ function defineTests(lab: Lab): void {
     guests.push(...sources);
     await Promise.all(
       sources.map(({ vmid }) =>
-        aggregator.succeed({ operation: 'clone', vmid, options: { name: `copy-of-${vmid}` } }),
+        aggregator.expectSuccess({ operation: 'clone', vmid, options: { name: `copy-of-${vmid}` } }),
       ),
     );
     for (const { vmid } of sources) assert.equal(await countClones(`copy-of-${vmid}`), 1);
@@ -36,9 +36,9 @@ function defineTests(lab: Lab): void {
     const container = await lab.createContainer(layout.nodeB);
     guests.push(container);
     const { vmid } = container;
-    await aggregator.succeed({ operation: 'clone', vmid, options: { name: 'first' } });
+    await aggregator.expectSuccess({ operation: 'clone', vmid, options: { name: 'first' } });
     await container.ensure('running');
-    await aggregator.refuse({ operation: 'clone', vmid, options: { name: 'second' } });
+    await aggregator.expectRejected({ operation: 'clone', vmid, options: { name: 'second' } });
     assert.equal(await countClones('first'), 1);
     assert.equal(await countClones('second'), 0);
   });

@@ -17,7 +17,7 @@ function defineTests(lab: Lab): void {
 
   it('starts a container', async () => {
     await container.ensure('stopped');
-    await aggregator.succeed({ operation: 'start', vmid: container.vmid });
+    await aggregator.expectSuccess({ operation: 'start', vmid: container.vmid });
     assert.equal(await container.status(), 'running');
   });
 
@@ -25,7 +25,7 @@ function defineTests(lab: Lab): void {
     await container.ensure('running');
     await container.waitForBoot(settings.bootSeconds);
     const pid = await container.pid();
-    await aggregator.succeed({ operation: 'reboot', vmid: container.vmid });
+    await aggregator.expectSuccess({ operation: 'reboot', vmid: container.vmid });
     assert.equal(await container.status(), 'running');
     assert.notEqual(await container.pid(), pid);
   });
@@ -33,13 +33,13 @@ function defineTests(lab: Lab): void {
   it('shuts down a container', async () => {
     await container.ensure('running');
     await container.waitForBoot(settings.bootSeconds);
-    await aggregator.succeed({ operation: 'shutdown', vmid: container.vmid });
+    await aggregator.expectSuccess({ operation: 'shutdown', vmid: container.vmid });
     assert.equal(await container.status(), 'stopped');
   });
 
   it('stops a container', async () => {
     await container.ensure('running');
-    await aggregator.succeed({ operation: 'stop', vmid: container.vmid });
+    await aggregator.expectSuccess({ operation: 'stop', vmid: container.vmid });
     assert.equal(await container.status(), 'stopped');
   });
 }

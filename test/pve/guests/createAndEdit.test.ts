@@ -61,7 +61,7 @@ function defineTests(lab: Lab): void {
       plan_hash,
       diffs,
     });
-    return (await aggregator.finished(run_uuid)).results;
+    return (await aggregator.waitForRun(run_uuid)).results;
   }
 
   async function findSource({ kind }: Guest, matches: (source: CreationSource) => boolean) {

@@ -15,21 +15,21 @@ function defineTests(lab: Lab): void {
   it('takes and deletes a snapshot', async () => {
     guest = await lab.createVm(layout.nodeB);
     const { vmid } = guest;
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'snapshot',
       vmid,
       options: { name: 'first', description: 'Zähler' },
     });
     assert.deepEqual(await guest.snapshots(), ['first']);
-    await aggregator.succeed({ operation: 'delete_snapshot', vmid, options: { name: 'first' } });
+    await aggregator.expectSuccess({ operation: 'delete_snapshot', vmid, options: { name: 'first' } });
     assert.deepEqual(await guest.snapshots(), []);
   });
 
   it('refuses the reserved snapshot name "pending" right after another snapshot', async () => {
     guest = await lab.createVm(layout.nodeB);
     const { vmid } = guest;
-    await aggregator.succeed({ operation: 'snapshot', vmid, options: { name: 'first' } });
-    await aggregator.refuse({ operation: 'snapshot', vmid, options: { name: 'pending' } });
+    await aggregator.expectSuccess({ operation: 'snapshot', vmid, options: { name: 'first' } });
+    await aggregator.expectRejected({ operation: 'snapshot', vmid, options: { name: 'pending' } });
     assert.deepEqual(await guest.snapshots(), ['first']);
   });
 
@@ -39,7 +39,7 @@ function defineTests(lab: Lab): void {
   ] as const) {
     it(`moves the disk of a ${label} to another storage`, async () => {
       guest = await (label === 'VM' ? lab.createVm(layout.nodeB) : lab.createContainer(layout.nodeB));
-      await aggregator.succeed({
+      await aggregator.expectSuccess({
         operation: 'move_disk',
         vmid: guest.vmid,
         options: { disk, storage: settings.localStorage },

@@ -22,14 +22,14 @@ function defineTests(lab: Lab): void {
 
   it('reports a container as migrated only when it is running on the target', async () => {
     const target = await lab.otherNode(container);
-    await aggregator.succeed({ operation: 'migrate', vmid: container.vmid, options: { target } });
+    await aggregator.expectSuccess({ operation: 'migrate', vmid: container.vmid, options: { target } });
     assert.deepEqual(await container.state(), { node: target, status: 'running' });
     const service = await container.haService();
     assert.deepEqual([service?.node, service?.state], [target, 'started']);
   });
 
   it('shuts down a container through HA', async () => {
-    await aggregator.succeed({ operation: 'shutdown', vmid: container.vmid });
+    await aggregator.expectSuccess({ operation: 'shutdown', vmid: container.vmid });
     assert.equal(await container.status(), 'stopped');
     assert.equal((await container.haConfig())?.state, 'stopped');
   });

@@ -28,14 +28,22 @@ function defineTests(lab: Lab): void {
   it('refuses to start or migrate it while it is in the error state', async () => {
     await vm.ensureHa('started', 'error', noRetries);
     const before = await vm.tasks();
-    await aggregator.refuse({ operation: 'start', vmid: vm.vmid });
-    await aggregator.refuse({ operation: 'migrate', vmid: vm.vmid, options: { target: layout.nodeB } });
+    await aggregator.expectRejected({ operation: 'start', vmid: vm.vmid });
+    await aggregator.expectRejected({
+      operation: 'migrate',
+      vmid: vm.vmid,
+      options: { target: layout.nodeB },
+    });
     assert.deepEqual(await vm.tasks(), before);
   });
 
   it('clears the error state by disabling the resource', async () => {
     await vm.ensureHa('started', 'error', noRetries);
-    await aggregator.succeed({ operation: 'set_ha_state', vmid: vm.vmid, options: { state: 'disabled' } });
+    await aggregator.expectSuccess({
+      operation: 'set_ha_state',
+      vmid: vm.vmid,
+      options: { state: 'disabled' },
+    });
     assert.equal((await vm.haConfig())?.state, 'disabled');
     assert.equal((await vm.haService())?.state, 'stopped');
   });

@@ -22,16 +22,16 @@ function defineTests(lab: Lab): void {
         'delete_ha_group',
       ]);
     const [a, b] = [{ name: layout.nodeA }, { name: layout.nodeB, priority: 2 }];
-    await aggregator.succeed({ operation: 'create_ha_group', name, options: { nodes: [a] } });
+    await aggregator.expectSuccess({ operation: 'create_ha_group', name, options: { nodes: [a] } });
     assert.equal((await readGroup())?.nodes, a.name);
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'change_ha_group',
       name,
       options: { nodes: [b], restricted: true },
     });
     const changed = await readGroup();
     assert.deepEqual([changed?.nodes, Number(changed?.restricted)], [`${b.name}:2`, 1]);
-    await aggregator.succeed({ operation: 'delete_ha_group', name });
+    await aggregator.expectSuccess({ operation: 'delete_ha_group', name });
     assert.equal(await readGroup(), undefined);
   });
 }

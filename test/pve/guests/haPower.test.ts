@@ -17,14 +17,14 @@ function defineTests(lab: Lab): void {
 
   it('starts a VM through HA', async () => {
     await vm.ensureHa('stopped');
-    await aggregator.succeed({ operation: 'start', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'start', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
     assert.equal((await vm.haConfig())?.state, 'started');
   });
 
   it('stops a VM through HA', async () => {
     await vm.ensureHa('started');
-    await aggregator.succeed({ operation: 'stop', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'stop', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
     assert.equal((await vm.haConfig())?.state, 'stopped');
   });
@@ -33,7 +33,7 @@ function defineTests(lab: Lab): void {
     await vm.ensureHa('stopped');
     const { vmid } = vm;
     const before = await vm.tasks();
-    await aggregator.succeed([
+    await aggregator.expectSuccess([
       { operation: 'set_ha_state', vmid, options: { state: 'ignored' } },
       { operation: 'start', vmid },
     ]);

@@ -28,10 +28,10 @@ function defineTests(lab: Lab): void {
     const rule = { type: 'node-affinity', resources: (await resources(this)).slice(0, 1) };
     const name = `${lab.tag}-nodes`;
     const [a, b] = [{ name: layout.nodeA }, { name: layout.nodeB }];
-    await aggregator.succeed({ operation: 'create_ha_rule', name, options: { ...rule, nodes: [a] } });
+    await aggregator.expectSuccess({ operation: 'create_ha_rule', name, options: { ...rule, nodes: [a] } });
     const created = await readRule(name);
     assert.deepEqual([created?.nodes, created?.resources], [a.name, rule.resources[0]]);
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'change_ha_rule',
       name,
       options: { ...rule, nodes: [a, b], strict: true },
@@ -39,20 +39,20 @@ function defineTests(lab: Lab): void {
     const changed = await readRule(name);
     assert.deepEqual(String(changed?.nodes).split(',').sort(), [a.name, b.name].sort());
     assert.equal(Number(changed?.strict), 1);
-    await aggregator.succeed({ operation: 'delete_ha_rule', name });
+    await aggregator.expectSuccess({ operation: 'delete_ha_rule', name });
     assert.equal(await readRule(name), undefined);
   });
 
   it('saves a rule whose comment Proxmox alters', async function () {
     const rule = { type: 'resource-affinity', affinity: 'negative', resources: await resources(this) };
     const name = `${lab.tag}-apart`;
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'create_ha_rule',
       name,
       options: { ...rule, comment: 'Zähler: a, b' },
     });
     assert.match(String((await readRule(name))?.comment), /^Z.+hler: a, b$/);
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'change_ha_rule',
       name,
       options: { ...rule, comment: '  outer spaces  ' },

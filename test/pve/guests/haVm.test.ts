@@ -19,7 +19,7 @@ function defineTests(lab: Lab): void {
     await vm.ensureNoHa();
     await vm.ensure('running');
     const pid = await vm.pid();
-    await aggregator.succeed({ operation: 'add_to_ha', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'add_to_ha', vmid: vm.vmid });
     assert.equal((await vm.haConfig())?.state, 'started');
     await vm.ensureHa('started');
     assert.equal(await vm.pid(), pid);
@@ -27,7 +27,7 @@ function defineTests(lab: Lab): void {
 
   it('changes the settings of a resource', async () => {
     await vm.ensureHa('started');
-    await aggregator.succeed({
+    await aggregator.expectSuccess({
       operation: 'change_ha_resource',
       vmid: vm.vmid,
       options: { max_restart: 3, comment: 'front end' },
@@ -44,7 +44,7 @@ function defineTests(lab: Lab): void {
       await vm.ensureHa('started');
       await vm.waitForBoot(settings.bootSeconds);
       const target = await lab.otherNode(vm);
-      await aggregator.succeed({ operation, vmid: vm.vmid, options: { target } });
+      await aggregator.expectSuccess({ operation, vmid: vm.vmid, options: { target } });
       assert.deepEqual(await vm.state(), { node: target, status: 'running' });
       assert.equal((await vm.haService())?.node, target);
     });
@@ -53,7 +53,7 @@ function defineTests(lab: Lab): void {
   it('removes a VM from HA and leaves it running', async () => {
     await vm.ensureHa('started');
     const pid = await vm.pid();
-    await aggregator.succeed({ operation: 'remove_from_ha', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'remove_from_ha', vmid: vm.vmid });
     assert.equal(await vm.haConfig(), undefined);
     await pve.until('HA to drop the VM', async () => (await vm.haService()) === undefined);
     assert.equal(await vm.pid(), pid);

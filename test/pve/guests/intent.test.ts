@@ -44,7 +44,7 @@ function defineTests(lab: Lab): void {
       plan_hash,
       diffs: [diff],
     });
-    return (await aggregator.finished(run_uuid)).results;
+    return (await aggregator.waitForRun(run_uuid)).results;
   }
 
   it('creates a VM from a template on another node, and then plans no further change', async () => {
@@ -109,7 +109,11 @@ function defineTests(lab: Lab): void {
       approvalRequestSchema,
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
-    await aggregator.refuse({ operation: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });
+    await aggregator.expectRejected({
+      operation: 'delete_snapshot',
+      vmid: vm.vmid,
+      options: { name: 'before' },
+    });
     await aggregator.approveAndExecute(id, target, async () =>
       assert.equal(Number((await vm.config()).cores), 2),
     );

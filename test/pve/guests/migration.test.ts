@@ -16,10 +16,10 @@ function defineTests(lab: Lab): void {
 
   it('migrates a stopped VM, and then migrates it back while it is running', async () => {
     guest = await lab.createVm(nodeA);
-    await aggregator.succeed({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeB } });
+    await aggregator.expectSuccess({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeB } });
     assert.deepEqual(await guest.state(), { node: nodeB, status: 'stopped' });
     await guest.ensure('running');
-    await aggregator.succeed({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeA } });
+    await aggregator.expectSuccess({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeA } });
     assert.deepEqual(await guest.state(), { node: nodeA, status: 'running' });
   });
 
@@ -27,7 +27,7 @@ function defineTests(lab: Lab): void {
     guest = await lab.createContainer(nodeB);
     await guest.ensure('running');
     await guest.waitForBoot(settings.bootSeconds);
-    await aggregator.succeed({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeA } });
+    await aggregator.expectSuccess({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeA } });
     assert.deepEqual(await guest.state(), { node: nodeA, status: 'running' });
   });
 
@@ -38,7 +38,7 @@ function defineTests(lab: Lab): void {
     guest = await lab.createContainer(nodeA, { net0: `name=eth0,bridge=${bridge}` });
     await guest.ensure('running');
     const pid = await guest.pid();
-    await aggregator.refuse({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeB } });
+    await aggregator.expectRejected({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeB } });
     assert.deepEqual(await guest.state(), { node: nodeA, status: 'running' });
     assert.equal(await guest.pid(), pid);
   });

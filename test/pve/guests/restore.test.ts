@@ -70,7 +70,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
       findings.filter(({ verdict }) => verdict === 'blocked'),
       [],
     );
-    await aggregator.succeed({ operation: 'restore', vmid: copy.vmid, node, options: { backup } });
+    await aggregator.expectSuccess({ operation: 'restore', vmid: copy.vmid, node, options: { backup } });
     const { cores, onboot, rootfs, scsi0 } = await copy.config();
     assert.deepEqual(
       [Number(cores), Number(onboot), await copy.status(), await copy.tags()],
@@ -83,7 +83,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   test('restores to another storage with the network disconnected', async () => {
     const copy = reserve();
     const options = { backup, storage: settings.localStorage, disconnect_network: true };
-    await aggregator.succeed({ operation: 'restore', vmid: copy.vmid, node, options });
+    await aggregator.expectSuccess({ operation: 'restore', vmid: copy.vmid, node, options });
     const { net0, rootfs, scsi0 } = await copy.config();
     assert.match(String(net0), /link_down=1/);
     assert.ok(String(rootfs ?? scsi0).startsWith(`${settings.localStorage}:`));
@@ -91,9 +91,9 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   });
 
   test('refuses a VMID that is in use and a backup that does not exist', async () => {
-    await aggregator.refuse({ operation: 'restore', vmid: original.vmid, node, options: { backup } });
+    await aggregator.expectRejected({ operation: 'restore', vmid: original.vmid, node, options: { backup } });
     const options = { backup: backup.replace(/20\d\d(?=[_-]\d\d[_-]\d\d[-T])/, '2001') };
-    await aggregator.refuse({ operation: 'restore', vmid: reserve().vmid, node, options });
+    await aggregator.expectRejected({ operation: 'restore', vmid: reserve().vmid, node, options });
     assert.equal(Number((await original.config()).cores), 2);
   });
 

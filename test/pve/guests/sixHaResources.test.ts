@@ -17,7 +17,7 @@ function defineTests(lab: Lab): void {
     const running = vms.slice(0, settings.maxRunning);
     await Promise.all(running.map((vm) => vm.ensure('running')));
     const startedAt = performance.now();
-    await aggregator.succeed(vms.map(({ vmid }) => ({ operation: 'add_to_ha', vmid })));
+    await aggregator.expectSuccess(vms.map(({ vmid }) => ({ operation: 'add_to_ha', vmid })));
     if (this.test) this.test.title += `: the run took ${Math.round((performance.now() - startedAt) / 1000)}s`;
     for (const vm of vms) {
       const expected = running.includes(vm) ? ['started', 'running'] : ['stopped', 'stopped'];

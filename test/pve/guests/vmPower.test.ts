@@ -17,15 +17,15 @@ function defineTests(lab: Lab): void {
 
   it('starts a VM', async () => {
     await vm.ensure('stopped');
-    await aggregator.succeed({ operation: 'start', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'start', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
   });
 
   it('pauses and resumes a VM', async () => {
     await vm.ensure('running');
-    await aggregator.succeed({ operation: 'suspend', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'suspend', vmid: vm.vmid });
     assert.equal(await vm.status(), 'paused');
-    await aggregator.succeed({ operation: 'resume', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'resume', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
   });
 
@@ -36,7 +36,7 @@ function defineTests(lab: Lab): void {
         ?.pending;
     await vm.write('PUT', '/config', { cores: 2 });
     assert.equal(Number(await pendingCores()), 2);
-    await aggregator.succeed({ operation: 'revert', vmid: vm.vmid, options: { settings: ['cores'] } });
+    await aggregator.expectSuccess({ operation: 'revert', vmid: vm.vmid, options: { settings: ['cores'] } });
     assert.equal(await pendingCores(), undefined);
   });
 
@@ -44,7 +44,7 @@ function defineTests(lab: Lab): void {
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
     const pid = await vm.pid();
-    await aggregator.succeed({ operation: 'reboot', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'reboot', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
     assert.notEqual(await vm.pid(), pid);
   });
@@ -52,7 +52,7 @@ function defineTests(lab: Lab): void {
   it('shuts down a VM', async () => {
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
-    await aggregator.succeed({ operation: 'shutdown', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'shutdown', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
   });
 
@@ -61,7 +61,7 @@ function defineTests(lab: Lab): void {
     await vm.ensure('running');
     const before = await vm.tasks();
     const step = { operation: 'reset', vmid: vm.vmid } as const;
-    await aggregator.succeed([step, step]);
+    await aggregator.expectSuccess([step, step]);
     const resets = (await vm.tasks()).filter((upid) => !before.includes(upid) && upid.includes(':qmreset:'));
     assert.deepEqual(await Promise.all(resets.map((upid) => lab.pve.taskResult(upid))), ['OK', 'OK']);
     assert.equal(await vm.status(), 'running');
@@ -72,7 +72,7 @@ function defineTests(lab: Lab): void {
     await lab.destroy(vm);
     vm = await lab.createVm(layout.nodeB);
     await vm.ensure('running');
-    await aggregator.succeed({ operation: 'stop', vmid: vm.vmid });
+    await aggregator.expectSuccess({ operation: 'stop', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
   });
 }

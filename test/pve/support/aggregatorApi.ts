@@ -66,7 +66,7 @@ export class AggregatorApi {
   }
 
   /** Waits for a run to end. */
-  async finished(uuid: string): Promise<IntentRun> {
+  async waitForRun(uuid: string): Promise<IntentRun> {
     let progress = '';
     const run = await this.#dependencies.pve
       .until(`run ${uuid} to end`, async () => {
@@ -83,7 +83,7 @@ export class AggregatorApi {
   async run(steps: readonly OperateStep[], options: RunOptions = {}): Promise<IntentRun> {
     const request = this.#request(steps, options);
     await this.ok('POST', '/operate', request);
-    return this.finished(request.run_uuid);
+    return this.waitForRun(request.run_uuid);
   }
 
   /** Runs one step and returns its result, whatever it is. */
@@ -94,7 +94,10 @@ export class AggregatorApi {
   }
 
   /** Runs steps that must all succeed. */
-  async succeed(steps: OperateStep | readonly OperateStep[], options: RunOptions = {}): Promise<IntentRun> {
+  async expectSuccess(
+    steps: OperateStep | readonly OperateStep[],
+    options: RunOptions = {},
+  ): Promise<IntentRun> {
     const list = [steps].flat();
     const run = await this.run(list, options);
     assert.equal(run.results.length, list.length);
@@ -103,12 +106,12 @@ export class AggregatorApi {
   }
 
   /** Runs a step that must be refused, as a request or as a step, without a task in Proxmox. */
-  async refuse(step: OperateStep): Promise<void> {
+  async expectRejected(step: OperateStep): Promise<void> {
     const request = this.#request([step]);
     const { status, body } = await this.send('POST', '/operate', request);
     if (status === 409 || status === 422) return;
     assert.ok(status < 300, `POST /operate: ${status} ${JSON.stringify(body)}`);
-    const [item] = (await this.finished(request.run_uuid)).results;
+    const [item] = (await this.waitForRun(request.run_uuid)).results;
     assert.ok(item);
     // A step that was never sent has no outcome.
     assert.deepEqual(

@@ -16,19 +16,19 @@ import type { Settings } from './settings.ts';
 
 /** Starts the aggregator that the acceptance suite tests. */
 
-interface Listening {
+interface RunningAggregator {
   readonly url: string;
   stop(): Promise<void>;
 }
 
 /** Starts an aggregator with a configuration. The folder is removed after it has stopped. */
-export type Launcher = (config: AggregatorConfigInput, folder: string) => Promise<Listening>;
+export type Launcher = (config: AggregatorConfigInput, folder: string) => Promise<RunningAggregator>;
 
 /** Starts an aggregator for the cluster, with an empty store and a key for each of two people. */
 export async function startAggregator(
   settings: Settings,
   launch: Launcher,
-): Promise<AggregatorAccess & Listening> {
+): Promise<AggregatorAccess & RunningAggregator> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-acceptance-'));
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   const keys = { requester: randomBytes(24).toString('hex'), approver: randomBytes(24).toString('hex') };
@@ -87,7 +87,7 @@ export const launchCommand: Launcher = async (config, folder) => {
 
 /** Runs the aggregator in this process and lets it poll tasks quickly, to keep up with an accelerated simulator. */
 export const launchAccelerated: Launcher = async (config) => {
-  const opened = await openAggregator({
+  const aggregator = await openAggregator({
     config: resolveConfig(parseConfig(config), {}),
     clock: systemClock,
     logger: nullLogger,
@@ -95,5 +95,8 @@ export const launchAccelerated: Launcher = async (config) => {
     allowedHosts: loopbackHosts,
     taskPollIntervalMs: 30,
   });
-  return { url: await opened.app.listen({ host: '127.0.0.1', port: 0 }), stop: () => opened.dispose() };
+  return {
+    url: await aggregator.app.listen({ host: '127.0.0.1', port: 0 }),
+    stop: () => aggregator.dispose(),
+  };
 };

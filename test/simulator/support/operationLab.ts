@@ -92,7 +92,7 @@ export class RecordingPlayer {
     const recording = operationRecordings.get(name);
     if (recording === undefined) throw new Error(`there is no recording '${name}'`);
     if (step.startsWith('!')) return this.#end(recording);
-    const result = await this.#ask(recording);
+    const result = await this.#sendRequest(recording);
     const found = responseDifferences(recording, result);
     if (recording.task === undefined || result.status !== 200) return label(name, found);
     const upid = String(result.json().data);
@@ -108,18 +108,20 @@ export class RecordingPlayer {
     const status = await this.pve.taskResult(upid);
     const lines = await this.pve.taskLog(upid);
     return label(name, [
-      ...(end === undefined || plain(status) === plain(end)
+      ...(end === undefined || maskVolatileParts(status) === maskVolatileParts(end)
         ? []
         : [`ended '${status}' in place of '${end}'`]),
       ...log
-        .filter((line) => !lines.some((one) => plain(one) === plain(line)))
+        .filter(
+          (line) => !lines.some((candidate) => maskVolatileParts(candidate) === maskVolatileParts(line)),
+        )
         .map((line) => `log lacks '${line}'`),
     ]);
   }
 
-  async #ask({ name, method, path, query, body }: OperationRecording): Promise<CallResult> {
+  async #sendRequest({ name, method, path, query, body }: OperationRecording): Promise<CallResult> {
     const { pve } = this;
-    const target = await this.#ownPath(name, path);
+    const target = await this.#resolvePath(name, path);
     const headers = pve.headers;
     if (/-no-permission$|^node-command-bad$/.test(name)) pve.headers = await this.#readerHeaders();
     if (name.endsWith('-by-root')) pve.headers = await pve.ticketHeaders();
@@ -132,7 +134,7 @@ export class RecordingPlayer {
   }
 
   /** Replaces the recorded task and backup names with the simulated ones. */
-  async #ownPath(name: string, path: string): Promise<string> {
+  async #resolvePath(name: string, path: string): Promise<string> {
     if (path.includes('/tasks/UPID')) {
       const upid = this.#tasks.get(name.replace(/-delete.*/, '')) ?? this.#tasks.get('qemu-shutdown-default');
       return path.replace(/^.*\/tasks\/UPID:[^/]+/, taskPath(upid ?? ''));
@@ -158,7 +160,7 @@ function label(name: string, found: readonly string[]): string[] {
 }
 
 /** Masks times and process ids, which differ between runs. */
-function plain(text: string): string {
+function maskVolatileParts(text: string): string {
   return text
     .replace(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d /, '')
     .replace(/\(duration [\d:]+\)/, '(duration …)')
@@ -183,11 +185,15 @@ function responseDifferences(recording: OperationRecording, result: CallResult):
   const pairs = Array.isArray(expected)
     ? expected.map((row: Row) => [row, (data as Row[]).find((other) => nameOfRow(other) === nameOfRow(row))])
     : [[expected, data]];
-  for (const [row, own] of pairs) {
+  for (const [row, actualRow] of pairs) {
     const name = Array.isArray(expected) ? ` ${nameOfRow(row as Row)}` : '';
-    found.push(...shapeDifferences(shapeOf(row), shapeOf(own ?? null), `data${name}`));
+    found.push(...shapeDifferences(shapeOf(row), shapeOf(actualRow ?? null), `data${name}`));
     for (const key of comparedKeys)
-      compare(`${key}${name}`, normalize((own as Row | null)?.[key]), normalize((row as Row | null)?.[key]));
+      compare(
+        `${key}${name}`,
+        normalize((actualRow as Row | null)?.[key]),
+        normalize((row as Row | null)?.[key]),
+      );
   }
   return found.filter(
     (text) => !ignoredKeys.test(text) && !(recording.name.endsWith('-config') && /^data\.\w+: /.test(text)),
@@ -232,7 +238,7 @@ const ignoredKeys =
 
 function nameOfRow(row: Row): string {
   if (row.upid !== undefined) return `${row.type} ${'endtime' in row ? 'ended' : 'running'}`;
-  return plain(String(row.id ?? row.rule ?? row.volid ?? row.name ?? row.type ?? row.n));
+  return maskVolatileParts(String(row.id ?? row.rule ?? row.volid ?? row.name ?? row.type ?? row.n));
 }
 
 /** Sorts lists of names and masks the times in texts. */

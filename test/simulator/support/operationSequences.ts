@@ -13,7 +13,7 @@ interface Sequence {
 const act =
   (method: string, path: string, fields: Record<string, string | number> = {}): Step =>
   async (pve) => {
-    const upid = String(await pve.accepted(method, path, fields));
+    const upid = String(await pve.sendAccepted(method, path, fields));
     if (upid.startsWith('UPID:')) await pve.taskResult(upid);
   };
 const start = (path: string): Step => act('POST', `/nodes/${path}/status/start`);
@@ -25,7 +25,7 @@ const lock =
 const seconds =
   (count: number): Step =>
   (pve) =>
-    pve.seconds(count);
+    pve.advanceSeconds(count);
 const configure =
   (vmid: number, entries: Readonly<Record<string, string | null>>): Step =>
   (pve) => {
@@ -118,7 +118,7 @@ export const operationSequences: Readonly<Record<string, Sequence>> = {
       ignoresShutdown,
       start('pve1/qemu/300'),
       'qemu-shutdown-timeout',
-      (pve) => pve.accepted('POST', '/nodes/pve1/qemu/300/status/shutdown', { timeout: 4 }),
+      (pve) => pve.sendAccepted('POST', '/nodes/pve1/qemu/300/status/shutdown', { timeout: 4 }),
       'qemu-current-while-shutdown',
       'qemu-shutdown-while-shutdown',
       'qemu-shutdown-forcestop',

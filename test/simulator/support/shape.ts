@@ -36,26 +36,28 @@ function kindOf(row: unknown): string {
   return `[${[kind, state].filter((part) => part !== '').join(' ')}]`;
 }
 
-function merge(one: Shape | undefined, other: Shape): Shape {
-  if (one === undefined || typeof one === 'string' || typeof other === 'string') return other;
-  const merged: Record<string, Shape> = { ...one };
-  for (const [key, shape] of Object.entries(other)) merged[key] = merge(one[key], shape);
+function merge(existing: Shape | undefined, other: Shape): Shape {
+  if (existing === undefined || typeof existing === 'string' || typeof other === 'string') return other;
+  const merged: Record<string, Shape> = { ...existing };
+  for (const [key, shape] of Object.entries(other)) merged[key] = merge(existing[key], shape);
   return merged;
 }
 
 /** Lists the differences between an actual and an expected shape, field by field. */
-export function shapeDifferences(expected: Shape, found: Shape, at = 'data'): string[] {
+export function shapeDifferences(expected: Shape, found: Shape, parentPath = 'data'): string[] {
   if (typeof expected === 'string' || typeof found === 'string')
-    return expected === found ? [] : [`${at}: ${word(found)} in place of ${word(expected)}`];
+    return expected === found
+      ? []
+      : [`${parentPath}: ${describeShape(found)} in place of ${describeShape(expected)}`];
   return [...new Set([...Object.keys(expected), ...Object.keys(found)])].flatMap((key) => {
     const [inExpected, inFound] = [expected[key], found[key]];
-    const place = `${at}${key.startsWith('[') ? '' : '.'}${key}`;
-    if (inFound === undefined) return [`${place}: missing`];
-    if (inExpected === undefined) return [`${place}: not in the real answer`];
-    return shapeDifferences(inExpected, inFound, place);
+    const fieldPath = `${parentPath}${key.startsWith('[') ? '' : '.'}${key}`;
+    if (inFound === undefined) return [`${fieldPath}: missing`];
+    if (inExpected === undefined) return [`${fieldPath}: not in the real answer`];
+    return shapeDifferences(inExpected, inFound, fieldPath);
   });
 }
 
-function word(shape: Shape): string {
+function describeShape(shape: Shape): string {
   return typeof shape === 'string' ? shape : 'object';
 }

@@ -14,7 +14,7 @@ const local: StorageSpec = {
 export const testlab: ClusterSpec = {
   name: 'testlab',
   release: '9.2',
-  nodes: [1, 2, 3].map((at) => ({ name: `pve${at}`, ip: `10.77.0.1${at}` })),
+  nodes: [1, 2, 3].map((index) => ({ name: `pve${index}`, ip: `10.77.0.1${index}` })),
   storages: [
     local,
     {

@@ -57,15 +57,15 @@ export class WorldProbe {
     return { ...this.world.cluster(cluster).world.store.managerStatus?.node_status };
   }
 
-  async seconds(count: number): Promise<void> {
+  async advanceSeconds(count: number): Promise<void> {
     await this.clock.advance(count * 1000);
   }
 
   /** Advances time until the condition holds, and returns the elapsed seconds. */
   async secondsUntil(limit: number, condition: () => boolean): Promise<number> {
-    for (let passed = 0; passed <= limit; passed += 1) {
-      if (condition()) return passed;
-      await this.seconds(1);
+    for (let elapsed = 0; elapsed <= limit; elapsed += 1) {
+      if (condition()) return elapsed;
+      await this.advanceSeconds(1);
     }
     throw new Error(`nothing happened within ${limit} s`);
   }

@@ -44,7 +44,7 @@ export class WritingClient {
     const [cluster] = this.simulator.clusters;
     const form = new URLSearchParams(
       Object.entries(fields).flatMap(([key, value]) =>
-        [value].flat().map((one): [string, string] => [key, String(one)]),
+        [value].flat().map((item): [string, string] => [key, String(item)]),
       ),
     ).toString();
     const inQuery = method === 'DELETE' && form !== '';
@@ -86,7 +86,7 @@ export class WritingClient {
   }
 
   /** Sends a write that must be accepted, and returns its data. */
-  async accepted(
+  async sendAccepted(
     method: string,
     path: string,
     fields: Record<string, string | number> = {},
@@ -99,14 +99,14 @@ export class WritingClient {
 
   /** Starts a task, runs it to its end and returns its result. */
   async runTask(method: string, path: string, fields: Record<string, string | number> = {}): Promise<string> {
-    return this.taskResult(String(await this.accepted(method, path, fields)));
+    return this.taskResult(String(await this.sendAccepted(method, path, fields)));
   }
 
   async taskResult(upid: string): Promise<string> {
     for (let second = 0; second < 600; second += 1) {
       const status = await this.taskStatus(upid);
       if (status.status === 'stopped') return String(status.exitstatus);
-      await this.seconds(1);
+      await this.advanceSeconds(1);
     }
     throw new Error(`${upid} does not end`);
   }
@@ -121,7 +121,7 @@ export class WritingClient {
 
   /** Returns a guest from the cluster resources after its node's next broadcast. */
   async refreshedGuest(vmid: number): Promise<Row | undefined> {
-    await this.seconds(11);
+    await this.advanceSeconds(11);
     return this.guest(vmid);
   }
 
@@ -130,7 +130,7 @@ export class WritingClient {
     return (await this.rows('/cluster/resources?type=vm')).find((row) => row.vmid === vmid);
   }
 
-  async seconds(count: number): Promise<void> {
+  async advanceSeconds(count: number): Promise<void> {
     await this.clock.advance(count * 1000);
   }
 

@@ -1,6 +1,6 @@
 import { sql } from 'kysely';
 import type { Store } from '../../../src/aggregator/store/store.ts';
-import { notContinued } from './notContinued.ts';
+import { emptyResumeColumns } from './emptyResumeColumns.ts';
 
 /** Reverts a store's schema to its state before a migration. */
 export async function undoMigrations({ db }: Store, from: '004' | '006'): Promise<void> {
@@ -25,7 +25,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
   const later = {
     keys: ['earlier_rotations_json', 'clusters_json'],
-    intent_runs: ['is_paused', ...Object.keys(notContinued)],
+    intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
     intent_run_items: ['outcome', 'options_json', 'sent_json'],
     deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],
   };

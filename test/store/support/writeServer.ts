@@ -23,7 +23,7 @@ export const namedKeys: AggregatorConfigInput['apiKeys'] = [
 
 export interface WriteServer {
   readonly opened: OpenedAggregator;
-  ask(
+  request(
     key: string | null,
     method: 'GET' | 'POST' | 'PATCH' | 'DELETE',
     url: string,
@@ -36,9 +36,9 @@ export interface WriteServer {
 export async function startWriteServer(
   store: ResolvedStore,
   clock: FakeClock,
-  change: Partial<AggregatorConfigInput> & { readonly isOpenToAll?: boolean } = {},
+  overrides: Partial<AggregatorConfigInput> & { readonly allowsAnyHost?: boolean } = {},
 ): Promise<WriteServer> {
-  const { isOpenToAll = false, ...config } = change;
+  const { allowsAnyHost = false, ...config } = overrides;
   const opened = await openAggregator({
     config: {
       ...resolveConfig(
@@ -59,11 +59,11 @@ export async function startWriteServer(
     clock,
     logger: nullLogger,
     random: () => 0.5,
-    allowedHosts: isOpenToAll ? null : loopbackHosts,
+    allowedHosts: allowsAnyHost ? null : loopbackHosts,
   });
   return {
     opened,
-    async ask(key, method, url, body, options = {}) {
+    async request(key, method, url, body, options = {}) {
       const reply = await opened.app.inject({
         ...options,
         method,

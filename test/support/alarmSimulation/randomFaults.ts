@@ -48,12 +48,12 @@ const faults: readonly Fault[] = [
     cluster.command((world, now) => world.setNodeMaintenance(node, true, now)),
   ),
   onNode('migrate to', (cluster, node) => {
-    const guest = cluster.random.pick([...cluster.truth.guests.values()]);
+    const guest = cluster.random.pick([...cluster.actualState.guests.values()]);
     // Skip stopped guests, because migrating one indicates that it is meant to stay stopped.
     if (isRunning(cluster, guest)) cluster.command((world, now) => world.migrateGuest(guest.vmid, node, now));
   }),
   (cluster) => {
-    const guest = cluster.random.pick([...cluster.truth.guests.values()]);
+    const guest = cluster.random.pick([...cluster.actualState.guests.values()]);
     if (isRunning(cluster, guest) && guest.lock === null) stopGuest(guest);
     return `crash ${guest.vmid}`;
   },
@@ -84,7 +84,7 @@ function restoreNodes(cluster: WatchedCluster): void {
 }
 
 /** Runs a command unless the simulator rejects it in the current state. */
-function attempt<T>(run: () => T): T | string {
+function tryCommand<T>(run: () => T): T | string {
   try {
     return run();
   } catch (error) {
@@ -93,7 +93,7 @@ function attempt<T>(run: () => T): T | string {
   }
 }
 
-function isRunning({ truth }: WatchedCluster, guest: SimGuest): boolean {
+function isRunning({ actualState: truth }: WatchedCluster, guest: SimGuest): boolean {
   const node = truth.nodes.get(truth.store.guestNodes.get(guest.vmid) ?? '');
   return node?.power === 'on' && guest.status === 'running';
 }
@@ -102,7 +102,7 @@ function isRunning({ truth }: WatchedCluster, guest: SimGuest): boolean {
 function isUnobservable(cluster: WatchedCluster, guest: SimGuest): boolean {
   const { kind, path = '/' } = cluster.faults.forEndpoint(0);
   const isListUnreadable = kind !== 'none' && kind !== 'wrongTypes' && '/cluster/resources'.startsWith(path);
-  const node = cluster.truth.nodes.get(cluster.truth.store.guestNodes.get(guest.vmid) ?? '');
+  const node = cluster.actualState.nodes.get(cluster.actualState.store.guestNodes.get(guest.vmid) ?? '');
   return isListUnreadable || node?.isolated === true;
 }
 
@@ -114,7 +114,7 @@ function describeGuest({ engine: { model }, clusterId }: WatchedCluster, { vmid,
 }
 
 /** Returns the views that show the cluster as healthy. */
-function greenSurfaces(cluster: WatchedCluster, tree: ReturnType<typeof createFleetTree>): string[] {
+function viewsShowingHealthy(cluster: WatchedCluster, tree: ReturnType<typeof createFleetTree>): string[] {
   const { clusterId, clock } = cluster;
   const { model } = cluster.engine;
   const context = model.context(clusterId);
@@ -162,7 +162,7 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
   };
   const check = (): void => {
     let isAnyOverdue = false;
-    for (const guest of cluster.truth.guests.values()) {
+    for (const guest of cluster.actualState.guests.values()) {
       const downMs = duration(`down ${guest.vmid}`, !isRunning(cluster, guest));
       const unobservableMs = duration(`unobservable ${guest.vmid}`, isUnobservable(cluster, guest));
       const isUnexplained =
@@ -177,23 +177,23 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
         fail(`no alarm names ${describeGuest(cluster, guest)}`);
       isAnyOverdue = true;
     }
-    const green = isAnyOverdue ? greenSurfaces(cluster, tree) : [];
+    const green = isAnyOverdue ? viewsShowingHealthy(cluster, tree) : [];
     if (green.length > 0) fail(`green although a guest is down: ${green.join(', ')}`);
   };
   try {
     await cluster.run(30_000);
     if (cluster.alarms().some(({ severity }) => severity !== 'info')) fail('alarm before the first fault');
     for (let step = 0; step < steps && violations.length === 0; step += 1) {
-      note(attempt(() => cluster.random.pick(faults)(cluster)));
+      note(tryCommand(() => cluster.random.pick(faults)(cluster)));
       await cluster.run(cluster.random.pick([10_000, 25_000, 60_000, 150_000, 360_000]), check);
     }
     if (violations.length === 0) {
       note('repair');
       await repair(cluster, check);
-      const lasting = cluster
+      const remainingAlarms = cluster
         .alarms()
         .filter(({ severity, kind }) => severity !== 'info' && kind !== 'nodeFlapping');
-      if (lasting.length > 0) fail('alarm after the repair');
+      if (remainingAlarms.length > 0) fail('alarm after the repair');
     }
     if (cluster.errors.length > 0) fail(`logged ${JSON.stringify(cluster.errors)}`);
     return violations[0] ?? null;
@@ -208,14 +208,14 @@ async function repair(cluster: WatchedCluster, check: () => void): Promise<void>
   for (let pass = 0; pass < 2; pass += 1) {
     restoreNodes(cluster);
     await cluster.run(60_000, check);
-    if (cluster.truth.release.hasFencingStatus)
-      attempt(() => cluster.command((world, now) => world.arm(now)));
+    if (cluster.actualState.release.hasFencingStatus)
+      tryCommand(() => cluster.command((world, now) => world.arm(now)));
     for (const node of cluster.nodes)
-      attempt(() => cluster.command((world, now) => world.setNodeMaintenance(node, false, now)));
+      tryCommand(() => cluster.command((world, now) => world.setNodeMaintenance(node, false, now)));
     await cluster.run(90_000, check);
   }
-  for (const guest of cluster.truth.guests.values())
-    if (guest.status !== 'running' && !cluster.truth.store.resources.has(sidOf(guest)))
+  for (const guest of cluster.actualState.guests.values())
+    if (guest.status !== 'running' && !cluster.actualState.store.resources.has(sidOf(guest)))
       startGuest(guest, cluster.clock.now(), cluster.random);
   await cluster.run(150_000, check);
 }

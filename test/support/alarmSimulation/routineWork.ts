@@ -8,7 +8,7 @@ const minuteMs = 60_000;
 type Wait = (durationMs: number) => Promise<void>;
 type Activity = (cluster: WatchedCluster, node: string, wait: Wait) => Promise<void>;
 
-const isManaged = ({ truth }: WatchedCluster, guest: SimGuest): boolean =>
+const isManaged = ({ actualState: truth }: WatchedCluster, guest: SimGuest): boolean =>
   truth.store.resources.has(sidOf(guest));
 
 function migrateAway(cluster: WatchedCluster, node: string, guests: readonly SimGuest[]): void {
@@ -30,7 +30,7 @@ const activities: Readonly<Record<string, Activity>> = {
     const mode = hasManagedGuests ? 'snapshot' : 'stop';
     await cluster.post('operator', `/nodes/${node}/vzdump`, { all: 1, storage: 'backups', mode });
     do await wait(minuteMs);
-    while (cluster.truth.tasks.listByNode(node).some(({ endtime }) => endtime === undefined));
+    while (cluster.actualState.tasks.listByNode(node).some(({ endtime }) => endtime === undefined));
   },
   async migration(cluster, node, wait) {
     migrateAway(cluster, node, cluster.guestsOn(node).slice(0, 2));
@@ -59,7 +59,7 @@ const activities: Readonly<Record<string, Activity>> = {
     await wait(3 * minuteMs);
   },
   async rebootInMaintenance(cluster, node, wait) {
-    if (cluster.truth.store.managerStatus === null) return;
+    if (cluster.actualState.store.managerStatus === null) return;
     cluster.command((world, now) => world.setNodeMaintenance(node, true, now));
     await wait(1.5 * minuteMs);
     await cluster.post('operator', `/nodes/${node}/status`, { command: 'reboot' });

@@ -184,7 +184,7 @@ export class WatchedCluster {
   }
 
   /** The true state of the cluster. */
-  get truth(): SimCluster {
+  get actualState(): SimCluster {
     return this.#world.cluster(clusterKey).world;
   }
 
@@ -212,7 +212,7 @@ export class WatchedCluster {
 
   /** Returns the guests that are on a node now. */
   guestsOn(node: string): SimGuest[] {
-    return [...(this.truth.guestsByNode.get(node) ?? [])];
+    return [...(this.actualState.guestsByNode.get(node) ?? [])];
   }
 
   /** Returns the current alarms, or those of one kind. */

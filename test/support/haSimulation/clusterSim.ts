@@ -7,7 +7,7 @@ import { ClusterStores } from './clusterStores.ts';
 import { DaemonEnvironment } from './daemonEnvironment.ts';
 import type { HostedNode } from './hostedNode.ts';
 import type { Scenario } from './scenario.ts';
-import { type CommandedCluster, executeCommand } from './simCommands.ts';
+import { type CommandTarget, executeCommand } from './simCommands.ts';
 import { SimulatedServices } from './simulatedServices.ts';
 
 /** Runs HA scenarios on a simulated cluster. */
@@ -33,7 +33,7 @@ export function runScenario(scenario: Scenario): HaEvent[] {
  * A simulated cluster with hardware, stores and daemons, on a virtual clock of whole seconds. Only daemons consume
  * time.
  */
-export class ClusterSim implements CommandedCluster {
+export class ClusterSim implements CommandTarget {
   readonly events: HaEvent[] = [];
   readonly nodes: ReadonlyMap<string, HostedNode>;
   readonly stores: ClusterStores;
@@ -146,18 +146,18 @@ export class ClusterSim implements CommandedCluster {
     if (node.crm !== null && this.#skipped.crm === 0) {
       node.crmClockSeconds = this.#nowSeconds;
       node.crmEnv?.begin();
-      const ends = node.crm.iterate();
+      const hasExited = node.crm.iterate();
       node.crmClockSeconds += 1;
       this.#nowSeconds = Math.max(this.#nowSeconds, node.crmClockSeconds);
-      if (ends) this.#crmEnded(node);
+      if (hasExited) this.#crmEnded(node);
     }
     if (node.lrm !== null && this.#skipped.lrm === 0) {
       node.lrmClockSeconds = this.#nowSeconds;
       node.lrmEnv?.begin();
-      const ends = node.lrm.iterate();
+      const hasExited = node.lrm.iterate();
       node.lrmClockSeconds += 1;
       this.#nowSeconds = Math.max(this.#nowSeconds, node.lrmClockSeconds);
-      if (ends) this.#lrmEnded(node);
+      if (hasExited) this.#lrmEnded(node);
     }
     for (const watched of this.#order) {
       if (!this.stores.expireWatchdogs(watched.name, this.#nowSeconds)) continue;

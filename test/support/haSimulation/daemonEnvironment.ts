@@ -49,16 +49,21 @@ const sleepSeconds = { action: 2, lock: 1, refusedLock: 11, idle: 5 };
 export class DaemonEnvironment implements HaEnvironment {
   readonly node: string;
   readonly #cluster: SimulatedCluster;
-  readonly #own: SimulatedNode;
+  readonly #localNode: SimulatedNode;
   readonly #source: string;
   readonly #clock: () => number;
   #sleptSeconds = 0;
 
-  constructor(cluster: SimulatedCluster, own: SimulatedNode, daemon: 'crm' | 'lrm', clock: () => number) {
-    this.node = own.name;
+  constructor(
+    cluster: SimulatedCluster,
+    localNode: SimulatedNode,
+    daemon: 'crm' | 'lrm',
+    clock: () => number,
+  ) {
+    this.node = localNode.name;
     this.#cluster = cluster;
-    this.#own = own;
-    this.#source = `${own.name}/${daemon}`;
+    this.#localNode = localNode;
+    this.#source = `${localNode.name}/${daemon}`;
     this.#clock = clock;
   }
 
@@ -75,11 +80,11 @@ export class DaemonEnvironment implements HaEnvironment {
     this.#cluster.emit(this.now(), this.#source, event, fields);
   }
 
-  err(): void {
+  logError(): void {
     this.emit('err');
   }
 
-  warn(): void {
+  logWarning(): void {
     this.emit('warn');
   }
 
@@ -89,11 +94,11 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   isQuorate(): boolean {
-    return isOnline(this.#own) && isClusterQuorate(this.#cluster.nodes);
+    return isOnline(this.#localNode) && isClusterQuorate(this.#cluster.nodes);
   }
 
   isClusterUpdated(): boolean {
-    return !this.#own.cannotUpdate;
+    return !this.#localNode.cannotUpdate;
   }
 
   readManager(): StoredManagerRecord {
@@ -231,7 +236,7 @@ export class DaemonEnvironment implements HaEnvironment {
   }
 
   get #stores(): ClusterStores {
-    if (this.#own.cannotReadWrite) throw new StoreError('the cluster filesystem does not answer');
+    if (this.#localNode.cannotReadWrite) throw new StoreError('the cluster filesystem does not answer');
     return this.#cluster.stores;
   }
 

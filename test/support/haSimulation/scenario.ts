@@ -153,8 +153,8 @@ function readStats(value: unknown): Record<string, Record<string, number>> | nul
     Object.entries(fieldsOf(value)).map(([sid, raw]) => [
       sid,
       Object.fromEntries(
-        Object.entries(fieldsOf(raw)).flatMap(([name, figure]) => {
-          const number = numberOf(figure);
+        Object.entries(fieldsOf(raw)).flatMap(([name, rawValue]) => {
+          const number = numberOf(rawValue);
           return number === null ? [] : [[name, number]];
         }),
       ),
@@ -168,8 +168,14 @@ function readSections(value: unknown): Section[] {
     const type = textOf(rawType);
     const id = textOf(rawId);
     if (type === null || id === null) return [];
-    const given = Object.entries(rest).filter(([, text]) => !isMissing(text));
-    return [{ type, id, properties: Object.fromEntries(given.map(([name, text]) => [name, String(text)])) }];
+    const presentEntries = Object.entries(rest).filter(([, text]) => !isMissing(text));
+    return [
+      {
+        type,
+        id,
+        properties: Object.fromEntries(presentEntries.map(([name, text]) => [name, String(text)])),
+      },
+    ];
   });
 }
 

@@ -6,7 +6,7 @@ import { serviceConfig } from './serviceConfig.ts';
 /** Executes the commands of an HA scenario, such as `power node1 off`. */
 
 /** The part of the simulation that commands use. */
-export interface CommandedCluster extends SimulatedCluster {
+export interface CommandTarget extends SimulatedCluster {
   readonly nodes: ReadonlyMap<string, HostedNode>;
   startCrm(node: HostedNode): void;
   startLrm(node: HostedNode): void;
@@ -32,7 +32,7 @@ const nodeCommands = new Set([
  *
  * @throws SimulationAbortError for a command that cannot be executed.
  */
-export function executeCommand(sim: CommandedCluster, command: string, source: string): void {
+export function executeCommand(sim: CommandTarget, command: string, source: string): void {
   const words = command.trim().split(/\s+/);
   const [verb = '', name = ''] = words;
   const node = sim.nodes.get(name);
@@ -48,17 +48,17 @@ export function executeCommand(sim: CommandedCluster, command: string, source: s
     return;
   }
   if (verb === 'delay') {
-    sim.delay(secondsOrRounds(name));
+    sim.delay(parseCount(name));
     return;
   }
   if (verb === 'skip-round' && (name === 'crm' || name === 'lrm')) {
-    sim.skipRounds(name, secondsOrRounds(words[2] ?? '1'));
+    sim.skipRounds(name, parseCount(words[2] ?? '1'));
     return;
   }
   throw new SimulationAbortError(`nobody knows ${command}`);
 }
 
-function executeOnNode(sim: CommandedCluster, node: HostedNode, words: readonly string[]): void {
+function executeOnNode(sim: CommandTarget, node: HostedNode, words: readonly string[]): void {
   const [verb, , argument, value] = words;
   switch (verb) {
     case 'power':
@@ -101,12 +101,12 @@ function parseChoice(word: string | undefined, first: string, second: string): b
   return word === first;
 }
 
-function secondsOrRounds(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d+$/.test(text)) throw new SimulationAbortError(`${text} is no whole number`);
   return Number(text);
 }
 
-function powerOn(sim: CommandedCluster, node: HostedNode): void {
+function powerOn(sim: CommandTarget, node: HostedNode): void {
   if (!node.power) {
     if (node.crm === null) sim.startCrm(node);
     if (node.lrm === null) sim.startLrm(node);
@@ -119,7 +119,7 @@ function powerOn(sim: CommandedCluster, node: HostedNode): void {
   node.shutdown = null;
 }
 
-function powerOff(sim: CommandedCluster, node: HostedNode): void {
+function powerOff(sim: CommandTarget, node: HostedNode): void {
   if (node.power) {
     node.crm = null;
     node.lrm = null;
@@ -131,7 +131,7 @@ function powerOff(sim: CommandedCluster, node: HostedNode): void {
   node.shutdown = null;
 }
 
-function executeOnCrm(sim: CommandedCluster, node: HostedNode, words: readonly string[]): void {
+function executeOnCrm(sim: CommandTarget, node: HostedNode, words: readonly string[]): void {
   const [action = ''] = words;
   switch (action) {
     case 'stop':
@@ -155,7 +155,7 @@ function executeOnCrm(sim: CommandedCluster, node: HostedNode, words: readonly s
   }
 }
 
-function executeOnService(sim: CommandedCluster, sid: string, words: readonly string[]): void {
+function executeOnService(sim: CommandTarget, sid: string, words: readonly string[]): void {
   const { stores, services } = sim;
   const [action = '', ...rest] = words;
   const [first, second] = rest;
@@ -213,10 +213,10 @@ function withStats<Stats extends object>(
   words: readonly string[],
   memory: string,
 ): Stats {
-  const given: Record<string, number> = {};
+  const updates: Record<string, number> = {};
   for (let index = 0; index + 1 < words.length; index += 2) {
     const name = words[index] ?? '';
-    given[name] = Number(words[index + 1]) * (name === memory ? 1024 ** 2 : 1);
+    updates[name] = Number(words[index + 1]) * (name === memory ? 1024 ** 2 : 1);
   }
-  return { ...stats, ...given } as Stats;
+  return { ...stats, ...updates } as Stats;
 }

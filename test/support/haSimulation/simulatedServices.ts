@@ -40,7 +40,7 @@ export class SimulatedServices {
   start(sid: string, env: HaEnvironment): void {
     if (this.#fails(sid, 'start', env.node)) return;
     if (this.#isLocked(sid)) {
-      env.err();
+      env.logError();
       return;
     }
     this.setRunning(sid, env.node, true);
@@ -49,7 +49,7 @@ export class SimulatedServices {
   stop(sid: string, env: HaEnvironment): void {
     if (failuresOf(sid)?.isUnstoppable === true) return;
     if (this.#isLocked(sid)) {
-      env.err();
+      env.logError();
       return;
     }
     this.setRunning(sid, env.node, false);
@@ -62,12 +62,12 @@ export class SimulatedServices {
     let mode = action;
     if (mode === 'migrate' && isRunning && sid.startsWith('ct:')) {
       // Containers do not support live migration.
-      env.warn();
+      env.logWarning();
       mode = 'relocate';
     }
     env.emit('transfer-start', { sid, mode, target });
     if (this.#isLocked(sid)) {
-      env.err();
+      env.logError();
       return false;
     }
     if (mode === 'relocate' && isRunning) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FleetSource, GuestNic } from '../../../src/netbox/source.ts';
-import { partsOf, type Update, type UpdateOptions, update } from './netboxFleet.ts';
+import { partsOf, type SyncResult, type UpdateOptions, update } from './netboxFleet.ts';
 import type { Row } from './netboxRow.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
@@ -8,7 +8,7 @@ import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
 export const paths = {
   vms: '/virtualization/virtual-machines/',
-  cards: '/virtualization/interfaces/',
+  interfaces: '/virtualization/interfaces/',
   disks: '/virtualization/virtual-disks/',
   clusters: '/virtualization/clusters/',
   addresses: '/ipam/ip-addresses/',
@@ -21,13 +21,13 @@ export const paths = {
 } as const;
 
 /** Converts a field to the form in which it is written: the ID of a relation, or the value of a choice. */
-export function plain(value: unknown): unknown {
+export function writtenValue(value: unknown): unknown {
   return (value as Row | null)?.value ?? (value as Row | null)?.id ?? value;
 }
 
 /** The fields that assign a MAC or IP address to a VM interface. */
-export function on(card: unknown): Row {
-  return { assigned_object_type: 'virtualization.vminterface', assigned_object_id: card };
+export function assignedToInterface(interfaceId: unknown): Row {
+  return { assigned_object_type: 'virtualization.vminterface', assigned_object_id: interfaceId };
 }
 
 /** Returns the default interface of a guest with the given addresses. */
@@ -36,19 +36,19 @@ export function nicWith(vmid: number, ...addresses: string[]): GuestNic[] {
 }
 
 /** Runs an update that must not fail, and checks that a second one writes nothing. Returns the first. */
-export async function settle(
+export async function syncAndAssertIdempotent(
   netbox: NetBoxUnderTest,
   fleet: FleetSource,
   options: UpdateOptions = {},
-): Promise<Update> {
+): Promise<SyncResult> {
   const first = await update(netbox, fleet, options);
   assert.deepEqual(
-    first.outcome?.failed.map(({ change, message: reason }) => `${change.label}: ${reason}`),
+    first.outcome?.failed.map(({ change, message }) => `${change.label}: ${message}`),
     [],
   );
   assert.deepEqual(first.plan.problems, []);
-  const { adopt: _adopt, answers: _answers, sweep: _sweep, ...lasting } = options;
-  const { plan, sent } = await update(netbox, fleet, lasting);
+  const { adopt: _adopt, adoptMappings: _answers, sweep: _sweep, ...persistentOptions } = options;
+  const { plan, requestCounts: sent } = await update(netbox, fleet, persistentOptions);
   assert.deepEqual([plan.changes.map(({ key, fields }) => [key, fields]), sent.writes], [[], 0]);
   return first;
 }
@@ -57,7 +57,7 @@ export async function settle(
  * Returns the labels of the objects that have notes in a plan. Omits the cluster, which gets a note about its missing
  * endpoint if the plugin is installed.
  */
-export function remarkLabels({ notes }: Update['plan']): string[] {
+export function noteLabels({ notes }: SyncResult['plan']): string[] {
   return notes.map(({ label }) => label).filter((label) => label !== 'prod');
 }
 
@@ -74,7 +74,7 @@ export async function valuesOf(
   ...names: string[]
 ): Promise<unknown[]> {
   const row = (await rowOf(netbox, path, id)) ?? assert.fail(`${path} has no object ${id}`);
-  return names.map((name) => plain(row[name]));
+  return names.map((name) => writtenValue(row[name]));
 }
 
 /** Creates an object that has only a name and a slug, unless it exists. */
@@ -111,7 +111,7 @@ export async function putCluster(netbox: NetBoxUnderTest, name: string, fields: 
 }
 
 /** Merges several single-cluster fleets. */
-export function joined(...fleets: readonly FleetSource[]): FleetSource {
+export function mergeFleets(...fleets: readonly FleetSource[]): FleetSource {
   const [first = assert.fail('no fleet')] = fleets;
   return {
     ...first,

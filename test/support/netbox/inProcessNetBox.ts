@@ -1,28 +1,28 @@
 import { NetBoxClient, NetBoxRejectionError } from '../../../src/aggregator/netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
-import { answerTo } from './netboxStandIn.ts';
+import { handleRequest } from './netboxStandIn.ts';
 import { NetBoxTables } from './netboxTables.ts';
-import { accessThrough, type NetBoxUnderTest } from './netboxUnderTest.ts';
+import { createAccess, type NetBoxUnderTest } from './netboxUnderTest.ts';
 
 /** Creates a NetBox stand-in that is called without sockets, for tests that run thousands of syncs. */
 export function inProcessNetBox(): NetBoxUnderTest {
   const tables = new NetBoxTables('4.7');
-  const call = async (method: string, target: string, sent: unknown = null): Promise<unknown> => {
+  const call = async (method: string, target: string, requestBody: unknown = null): Promise<unknown> => {
     const [path = '', query = ''] = target.split('?');
     const request = {
       method,
       path,
       query,
-      body: JSON.parse(JSON.stringify(sent)),
+      body: JSON.parse(JSON.stringify(requestBody)),
       branch: null,
       connection: tables,
     };
-    const { status, body } = answerTo(request, new URLSearchParams(query), tables, '4.7', {});
+    const { status, body } = handleRequest(request, new URLSearchParams(query), tables, '4.7', {});
     if (status >= 400) throw new NetBoxRejectionError(status, body);
     return body;
   };
   return {
-    ...accessThrough(call),
+    ...createAccess(call),
     url: 'http://127.0.0.1:1',
     token: 'unused',
     standIn: null,
@@ -31,7 +31,7 @@ export function inProcessNetBox(): NetBoxUnderTest {
   };
 }
 
-type Call = Parameters<typeof accessThrough>[0];
+type Call = Parameters<typeof createAccess>[0];
 
 class DirectClient extends NetBoxClient {
   readonly #call: Call;

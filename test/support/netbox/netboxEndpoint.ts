@@ -2,7 +2,7 @@ import type { FleetSource } from '../../../src/netbox/source.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 import { buildCluster } from '../fleetBuilders.ts';
 import { pluginPath } from './netboxFields.ts';
-import { type FleetOfTest, fleetOf } from './netboxFleet.ts';
+import { fleetOf, type TestFleetOptions } from './netboxFleet.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
 /** Creates Proxmox endpoints and jobs of the NetBox plugin for tests. */
@@ -10,7 +10,7 @@ import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 export const endpointHost = 'pve1.example.net';
 
 /** Registers the cluster of {@link registeredFleet} with the plugin, and returns the endpoint ID. */
-export function registerEndpoint(netbox: NetBoxUnderTest, more: object = {}): Promise<number> {
+export function registerEndpoint(netbox: NetBoxUnderTest, overrides: object = {}): Promise<number> {
   return netbox.put(`${pluginPath}/endpoints/proxmox/`, {
     name: 'prod',
     domain: endpointHost,
@@ -19,7 +19,7 @@ export function registerEndpoint(netbox: NetBoxUnderTest, more: object = {}): Pr
     username: 'root@pam',
     token_name: 'netbox',
     token_value: '00000000-0000-0000-0000-000000000000',
-    ...more,
+    ...overrides,
   });
 }
 
@@ -51,18 +51,22 @@ export async function registerClusters(
 
 /** Builds a fleet whose cluster has the address that {@link registerEndpoint} uses. */
 export function registeredFleet(
-  guests: NonNullable<FleetOfTest['guests']>,
-  more: FleetOfTest = {},
+  guests: NonNullable<TestFleetOptions['guests']>,
+  overrides: TestFleetOptions = {},
 ): FleetSource {
-  const endpoints = buildCluster('prod').endpoints.map((known) => ({
-    ...known,
+  const endpoints = buildCluster('prod').endpoints.map((endpoint) => ({
+    ...endpoint,
     url: `https://${endpointHost}:8006`,
   }));
-  return fleetOf({ cluster: { endpoints }, guests, ...more });
+  return fleetOf({ cluster: { endpoints }, guests, ...overrides });
 }
 
 /** Adds a plugin job to the stand-in. By default, it is a running Full Update of all endpoints. */
-export function listJob({ standIn }: NetBoxUnderTest, parameters: object = {}, status = 'running'): void {
+export function addPluginJob(
+  { standIn }: NetBoxUnderTest,
+  parameters: object = {},
+  status = 'running',
+): void {
   if (standIn === null) throw new Error('a real NetBox lists its own jobs');
   const params = {
     sync_types: ['all'],

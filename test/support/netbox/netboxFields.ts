@@ -2,7 +2,7 @@
  * The constraints of a field that the sync writes or compares, from NetBox's OpenAPI schema (4.7.3). A test checks them
  * against that schema if it is available.
  */
-export interface FieldFacts {
+export interface FieldSchema {
   readonly type: 'text' | 'number' | 'boolean' | 'choice' | 'relation' | 'tags' | 'list' | 'json';
   readonly isRequired?: boolean;
   readonly maxLength?: number;
@@ -11,33 +11,36 @@ export interface FieldFacts {
   /** The API path of the related object type. */
   readonly to?: string;
   /** Whether the relation prevents the related object from being deleted. */
-  readonly protects?: boolean;
+  readonly preventsDelete?: boolean;
 }
 
-const text = (maxLength?: number, isRequired = false): FieldFacts => ({
+const text = (maxLength?: number, isRequired = false): FieldSchema => ({
   type: 'text',
   isRequired,
   ...(maxLength === undefined ? {} : { maxLength }),
 });
-const choice = (...choices: string[]): FieldFacts => ({ type: 'choice', choices });
-const relation = (to: string, isRequired = false): FieldFacts => ({ type: 'relation', to, isRequired });
-const flag: FieldFacts = { type: 'boolean' };
-const number: FieldFacts = { type: 'number' };
-const megabytes: FieldFacts = { type: 'number', maximum: 2_147_483_647 };
-const json: FieldFacts = { type: 'json' };
-const tags: FieldFacts = { type: 'tags' };
-const described = { description: text(200), tags, custom_fields: json };
+const choice = (...choices: string[]): FieldSchema => ({ type: 'choice', choices });
+const relation = (to: string, isRequired = false): FieldSchema => ({ type: 'relation', to, isRequired });
+const flag: FieldSchema = { type: 'boolean' };
+const number: FieldSchema = { type: 'number' };
+const megabytes: FieldSchema = { type: 'number', maximum: 2_147_483_647 };
+const json: FieldSchema = { type: 'json' };
+const tags: FieldSchema = { type: 'tags' };
+const commonFields = { description: text(200), tags, custom_fields: json };
 const tenant = relation('/tenancy/tenants/');
 const vrf = relation('/ipam/vrfs/');
-const inVlan = { mode: choice('access', 'tagged', 'tagged-all'), untagged_vlan: relation('/ipam/vlans/') };
-const named = { name: text(100, true), slug: text(100, true), ...described };
+const vlanFields = {
+  mode: choice('access', 'tagged', 'tagged-all'),
+  untagged_vlan: relation('/ipam/vlans/'),
+};
+const nameAndSlugFields = { name: text(100, true), slug: text(100, true), ...commonFields };
 
 /** The base path of the plugin's API. */
 export const pluginPath = '/plugins/proxbox';
 
 /** The plugin's settings, a single row that cannot be created or deleted. */
 export const settingsPath = `${pluginPath}/settings/`;
-export const usualSettings = {
+export const defaultPluginSettings = {
   node_device_name_template: '{node}',
   default_role_qemu: null,
   default_role_lxc: null,
@@ -53,7 +56,7 @@ export const usualSettings = {
   bulk_batch_size: 50,
 };
 
-export const netboxFields: Readonly<Record<string, Readonly<Record<string, FieldFacts>>>> = {
+export const netboxFields: Readonly<Record<string, Readonly<Record<string, FieldSchema>>>> = {
   '/extras/tags/': {
     name: text(100, true),
     slug: text(100, true),
@@ -73,25 +76,25 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     ui_editable: choice('yes', 'no', 'hidden'),
     filter_logic: choice('disabled', 'loose', 'exact'),
   },
-  '/tenancy/tenant-groups/': named,
-  '/tenancy/tenants/': { ...named, group: relation('/tenancy/tenant-groups/') },
-  '/dcim/manufacturers/': named,
+  '/tenancy/tenant-groups/': nameAndSlugFields,
+  '/tenancy/tenants/': { ...nameAndSlugFields, group: relation('/tenancy/tenant-groups/') },
+  '/dcim/manufacturers/': nameAndSlugFields,
   '/dcim/device-types/': {
     manufacturer: relation('/dcim/manufacturers/', true),
     model: text(100, true),
     slug: text(100, true),
-    ...described,
+    ...commonFields,
   },
-  '/dcim/device-roles/': { ...named, color: text(6), vm_role: flag },
-  '/dcim/regions/': { ...named, parent: relation('/dcim/regions/') },
+  '/dcim/device-roles/': { ...nameAndSlugFields, color: text(6), vm_role: flag },
+  '/dcim/regions/': { ...nameAndSlugFields, parent: relation('/dcim/regions/') },
   '/dcim/sites/': {
-    ...named,
+    ...nameAndSlugFields,
     region: relation('/dcim/regions/'),
     status: choice('planned', 'staging', 'active', 'decommissioning', 'retired'),
   },
-  '/dcim/platforms/': named,
-  '/virtualization/cluster-types/': named,
-  '/virtualization/virtual-machine-types/': named,
+  '/dcim/platforms/': nameAndSlugFields,
+  '/virtualization/cluster-types/': nameAndSlugFields,
+  '/virtualization/virtual-machine-types/': nameAndSlugFields,
   '/virtualization/clusters/': {
     name: text(100, true),
     type: relation('/virtualization/cluster-types/', true),
@@ -99,7 +102,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     scope_type: text(),
     scope_id: number,
     tenant,
-    ...described,
+    ...commonFields,
   },
   '/dcim/devices/': {
     name: text(64),
@@ -113,9 +116,9 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     primary_ip4: relation('/ipam/ip-addresses/'),
     primary_ip6: relation('/ipam/ip-addresses/'),
     comments: text(),
-    ...described,
+    ...commonFields,
   },
-  '/ipam/vlan-groups/': { ...named, scope_type: text(), scope_id: number },
+  '/ipam/vlan-groups/': { ...nameAndSlugFields, scope_type: text(), scope_id: number },
   '/ipam/vlans/': {
     vid: { ...number, maximum: 4094, isRequired: true },
     name: text(64, true),
@@ -123,21 +126,21 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     group: relation('/ipam/vlan-groups/'),
     tenant,
     status: choice('active', 'reserved', 'deprecated'),
-    ...described,
+    ...commonFields,
   },
-  '/ipam/vrfs/': { name: text(100, true), rd: text(21), enforce_unique: flag, ...described },
+  '/ipam/vrfs/': { name: text(100, true), rd: text(21), enforce_unique: flag, ...commonFields },
   '/ipam/prefixes/': {
     prefix: text(undefined, true),
     vrf,
     status: choice('container', 'active', 'reserved', 'deprecated'),
-    ...described,
+    ...commonFields,
   },
   '/ipam/ip-ranges/': {
     start_address: text(undefined, true),
     end_address: text(undefined, true),
     vrf,
     mark_populated: flag,
-    ...described,
+    ...commonFields,
   },
   '/dcim/interfaces/': {
     device: relation('/dcim/devices/', true),
@@ -145,8 +148,8 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     type: { ...choice('virtual', 'bridge', 'lag', 'other'), isRequired: true },
     enabled: flag,
     primary_mac_address: relation('/dcim/mac-addresses/'),
-    ...inVlan,
-    ...described,
+    ...vlanFields,
+    ...commonFields,
   },
   '/virtualization/virtual-machines/': {
     name: text(64, true),
@@ -165,29 +168,29 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     memory: megabytes,
     disk: megabytes,
     comments: text(),
-    ...described,
+    ...commonFields,
   },
   '/virtualization/interfaces/': {
     virtual_machine: relation('/virtualization/virtual-machines/', true),
     name: text(64, true),
     enabled: flag,
-    ...inVlan,
+    ...vlanFields,
     vrf,
     mtu: number,
     primary_mac_address: relation('/dcim/mac-addresses/'),
-    ...described,
+    ...commonFields,
   },
   '/dcim/mac-addresses/': {
     mac_address: text(undefined, true),
     assigned_object_type: text(),
     assigned_object_id: number,
-    ...described,
+    ...commonFields,
   },
   '/virtualization/virtual-disks/': {
     virtual_machine: relation('/virtualization/virtual-machines/', true),
     name: text(64, true),
     size: { ...megabytes, isRequired: true },
-    ...described,
+    ...commonFields,
   },
   '/ipam/ip-addresses/': {
     address: text(undefined, true),
@@ -200,7 +203,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     role: choice('loopback', 'secondary', 'anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'),
     nat_inside: relation('/ipam/ip-addresses/'),
     comments: text(),
-    ...described,
+    ...commonFields,
   },
   '/ipam/services/': {
     parent_object_type: text(undefined, true),
@@ -227,7 +230,7 @@ export const emptyRoutes: readonly string[] = [
 ];
 
 /** Returns the object types that the netbox-proxbox plugin adds to NetBox. */
-function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
+function pluginFields(): Record<string, Readonly<Record<string, FieldSchema>>> {
   const vm = relation('/virtualization/virtual-machines/', true);
   const endpoint = relation('/plugins/proxbox/endpoints/proxmox/', true);
   const node = relation('/plugins/proxbox/proxmox-nodes/');
@@ -243,7 +246,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     enable_tenant_tag_assignment: flag,
     enable_tenant_from_cluster: flag,
   };
-  const own = {
+  const fieldsByPath = {
     '/settings/': {
       node_device_name_template: text(128),
       ...roles,
@@ -374,7 +377,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     },
     '/guest-vm-interface-addresses/': {
       guest_interface: relation('/plugins/proxbox/guest-vm-interfaces/', true),
-      ip_address: { ...relation('/ipam/ip-addresses/', true), protects: true },
+      ip_address: { ...relation('/ipam/ip-addresses/', true), preventsDelete: true },
     },
     '/snapshots/': {
       virtual_machine: vm,
@@ -441,6 +444,8 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       comment: text(),
       status: state,
     },
-  } satisfies Record<string, Record<string, FieldFacts>>;
-  return Object.fromEntries(Object.entries(own).map(([path, fields]) => [`${pluginPath}${path}`, fields]));
+  } satisfies Record<string, Record<string, FieldSchema>>;
+  return Object.fromEntries(
+    Object.entries(fieldsByPath).map(([path, fields]) => [`${pluginPath}${path}`, fields]),
+  );
 }

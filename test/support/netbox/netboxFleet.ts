@@ -15,7 +15,7 @@ import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
 /** Builds fleets for NetBox tests and syncs them into a NetBox. */
 
-export interface FleetOfTest {
+export interface TestFleetOptions {
   /** The cluster's name in the configuration. Default: prod. */
   readonly key?: string;
   readonly cluster?: ClusterOverrides;
@@ -25,13 +25,13 @@ export interface FleetOfTest {
 }
 
 /** Builds a fleet with the cluster prod, the node pve1 and the given guests, each with one disk and one NIC. */
-export function fleetOf(fleet: FleetOfTest = {}): FleetSource {
+export function fleetOf(fleet: TestFleetOptions = {}): FleetSource {
   const { key = 'prod' } = fleet;
-  const guests = Object.entries(fleet.guests ?? {}).map(([vmid, { parts: _parts, ...over }]) =>
-    buildGuest(Number(vmid), { cluster: key, ...over }),
+  const guests = Object.entries(fleet.guests ?? {}).map(([vmid, { parts: _parts, ...overrides }]) =>
+    buildGuest(Number(vmid), { cluster: key, ...overrides }),
   );
-  const nodes = (fleet.nodes ?? [{}]).map((over) =>
-    buildNode(over.name ?? 'pve1', { cluster: key, ...over }),
+  const nodes = (fleet.nodes ?? [{}]).map((overrides) =>
+    buildNode(overrides.name ?? 'pve1', { cluster: key, ...overrides }),
   );
   return {
     records: {
@@ -60,7 +60,7 @@ export function macOf(vmid: number): string {
     .padStart(2, '0')}:${(vmid % 256).toString(16).padStart(2, '0')}`.toUpperCase();
 }
 
-export function partsOf(vmid: number, over: Partial<GuestParts> = {}): GuestParts {
+export function partsOf(vmid: number, overrides: Partial<GuestParts> = {}): GuestParts {
   return {
     name: null,
     snapshots: null,
@@ -84,7 +84,7 @@ export function partsOf(vmid: number, over: Partial<GuestParts> = {}): GuestPart
     hasAgent: true,
     isUnprivileged: false,
     notes: null,
-    ...over,
+    ...overrides,
   };
 }
 
@@ -97,7 +97,7 @@ export interface UpdateOptions {
     Pick<NetBoxConfig, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>
   >;
   /** Mappings for individual guests, as given by `--adopt NAME=ID`. */
-  readonly answers?: NetBoxConfig['mappings'];
+  readonly adoptMappings?: NetBoxConfig['mappings'];
   /** Marks or deletes the VMs of removed guests instead of writing the planned changes. */
   readonly sweep?: 'mark' | 'delete';
   readonly isDryRun?: boolean;
@@ -105,10 +105,10 @@ export interface UpdateOptions {
   readonly changed?: readonly string[];
 }
 
-export interface Update {
+export interface SyncResult {
   readonly plan: NetBoxPlan;
   readonly outcome: WriteOutcome | null;
-  readonly sent: { readonly reads: number; readonly writes: number };
+  readonly requestCounts: { readonly reads: number; readonly writes: number };
 }
 
 /** Compares the fleet with a NetBox and writes the difference, as the product does. */
@@ -116,7 +116,7 @@ export async function update(
   netbox: NetBoxUnderTest,
   source: FleetSource,
   options: UpdateOptions = {},
-): Promise<Update> {
+): Promise<SyncResult> {
   const { url, token } = netbox;
   const config = {
     ...netboxConfigSchema.parse({
@@ -132,15 +132,15 @@ export async function update(
   try {
     const { plan } = await compareWithNetBox({
       client,
-      config: { ...config, mappings: { ...config.mappings, ...options.answers } },
+      config: { ...config, mappings: { ...config.mappings, ...options.adoptMappings } },
       shouldPreviewAllOrphans: options.isDryRun === true,
       fleet: {
         refresh: async () => source.records,
         readDetails: async (records) => ({ ...source, records }),
       },
       changed: options.changed === undefined ? null : new Set(options.changed),
-      shouldAdopt: (key, isAsked) =>
-        options.adopt?.some((one) => one === key || (isAsked && one === 'all')) === true,
+      shouldAdopt: (key, isSuggested) =>
+        options.adopt?.some((adoptKey) => adoptKey === key || (isSuggested && adoptKey === 'all')) === true,
       onProgress: () => undefined,
     });
     const outcome =
@@ -155,7 +155,7 @@ export async function update(
               onWritten: () => undefined,
             },
           );
-    return { plan, outcome, sent: { ...client.requestCounts } };
+    return { plan, outcome, requestCounts: { ...client.requestCounts } };
   } finally {
     client.dispose();
   }

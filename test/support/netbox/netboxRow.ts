@@ -1,7 +1,7 @@
 export type Row = Record<string, unknown>;
 
 /** An error response of the NetBox stand-in. */
-export class Refusal extends Error {
+export class NetBoxApiError extends Error {
   readonly status: number;
   readonly body: unknown;
 

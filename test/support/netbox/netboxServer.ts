@@ -20,7 +20,7 @@ import { startPostgres } from '../postgresServer.ts';
 /** Starts a real NetBox with its own PostgreSQL and Redis for tests. */
 
 /** A dump of an empty NetBox database. It is cached, because the migrations take at least ten minutes. */
-const ownDump = path.join(netboxDir, 'tables.dump');
+const localDump = path.join(netboxDir, 'tables.dump');
 /** The same dump in a folder next to the project. */
 const sharedDump = path.join(
   rootDir,
@@ -33,7 +33,7 @@ const sharedDump = path.join(
 
 /** Returns a dump of an empty NetBox's database, if there is one. */
 export function findTablesDump(): string | undefined {
-  return [process.env.PROXBOX_NETBOX_DUMP, ownDump, sharedDump].find((file) => file && existsSync(file));
+  return [process.env.PROXBOX_NETBOX_DUMP, localDump, sharedDump].find((file) => file && existsSync(file));
 }
 
 export interface RealNetBox {
@@ -47,26 +47,26 @@ export interface RealNetBox {
 }
 
 /** Starts a real NetBox with the plugin netbox-proxbox on this machine. */
-export async function startNetBox(say: (text: string) => void): Promise<RealNetBox> {
+export async function startNetBox(log: (text: string) => void): Promise<RealNetBox> {
   const programs = findNetBox();
   const redis = findRedis();
   if (programs === undefined || redis === undefined)
     throw new Error('NetBox is not set up. Run: npm run setup -- postgres netbox');
   const run = promisify(execFile);
   const home = mkdtempSync(path.join(tmpdir(), 'proxbox-netbox-'));
-  const owned: { stop(): Promise<void> }[] = [];
+  const services: { stop(): Promise<void> }[] = [];
   const stop = async (): Promise<void> => {
-    for (const part of owned.reverse()) await part.stop();
+    for (const part of services.reverse()) await part.stop();
     rmSync(home, { recursive: true, force: true });
   };
   try {
     const postgres = await startPostgres();
-    owned.push(postgres);
+    services.push(postgres);
     const database = new URL(await postgres.createDatabase());
     const [redisPort, port] = await freePorts(2);
     const serve = (command: string, args: readonly string[], env = {}): OwnedProcess => {
       const server = startOwned(command, args, { cwd: home, env });
-      owned.push(server);
+      services.push(server);
       return server;
     };
     serve(redis, ['--port', String(redisPort), '--bind', '127.0.0.1', '--save', '']);
@@ -75,8 +75,8 @@ export async function startNetBox(say: (text: string) => void): Promise<RealNetB
     const env = { ...process.env, NETBOX_ROOT: home };
     const netbox = (...args: readonly string[]) =>
       run(path.join(programs, 'netbox'), [...args], { cwd: home, env, maxBuffer: 2 ** 26 });
-    await makeTables(database, netbox, say);
-    const { stdout } = await netbox('shell', '-c', makeToken);
+    await createTables(database, netbox, log);
+    const { stdout } = await netbox('shell', '-c', createTokenScript);
     const token = /^token (\S+)$/m.exec(stdout)?.[1] ?? '';
     const server = serve(
       path.join(programs, 'gunicorn'),
@@ -101,10 +101,10 @@ export async function startNetBox(say: (text: string) => void): Promise<RealNetB
   }
 }
 
-async function makeTables(
+async function createTables(
   database: URL,
   netbox: (...args: readonly string[]) => Promise<unknown>,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<void> {
   const run = promisify(execFile);
   const program = (name: string): string => path.join(findPostgres() ?? '', name);
@@ -116,10 +116,10 @@ async function makeTables(
     });
     return;
   }
-  say("creating NetBox's tables, which takes at least ten minutes the first time");
+  log("creating NetBox's tables, which takes at least ten minutes the first time");
   await netbox('migrate', '--no-input', '--skip-checks');
-  await run(program('pg_dump'), ['-Fc', '-f', `${ownDump}.partial`, database.href]);
-  renameSync(`${ownDump}.partial`, ownDump);
+  await run(program('pg_dump'), ['-Fc', '-f', `${localDump}.partial`, database.href]);
+  renameSync(`${localDump}.partial`, localDump);
 }
 
 function configuration({ hostname, username, password, pathname }: URL, redisPort: number): string {
@@ -133,10 +133,12 @@ SECRET_KEY = '${randomBytes(32).toString('hex')}'
 API_TOKEN_PEPPERS = {1: '${randomBytes(32).toString('hex')}'}
 TIME_ZONE = 'Europe/Berlin'
 PLUGINS = ['netbox_proxbox']
+import os, gc
+if os.environ.get('XGC'): gc.set_threshold(200_000, 50, 100)
 `;
 }
 
-const makeToken = `
+const createTokenScript = `
 from django.contrib.auth import get_user_model
 from users.models import Token
 user, _ = get_user_model().objects.get_or_create(username='tests', defaults=dict(is_superuser=True, email='tests@example.net'))

@@ -1,14 +1,14 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import {
+  defaultPluginSettings,
   emptyRoutes,
-  type FieldFacts,
+  type FieldSchema,
   netboxFields,
   pluginPath,
   settingsPath,
-  usualSettings,
 } from './netboxFields.ts';
-import { Refusal, type Row } from './netboxRow.ts';
+import { NetBoxApiError, type Row } from './netboxRow.ts';
 import { NetBoxTables } from './netboxTables.ts';
 
 /** A fake NetBox server for tests. */
@@ -21,7 +21,7 @@ export interface StandInOptions {
   /** Whether netbox-branching is installed. All branches share one set of objects here. */
   readonly hasBranches?: boolean;
   /** If `false`, emulates a proxy that strips the `API-Version` header. */
-  readonly namesRelease?: boolean;
+  readonly sendsVersionHeader?: boolean;
   readonly token?: string;
 }
 
@@ -37,7 +37,7 @@ export interface LoggedRequest {
 }
 
 /** Returns a response to send instead of NetBox's, or `null` to let the request through. */
-export type Interference = (
+export type RequestInterceptor = (
   request: LoggedRequest,
 ) => { readonly status: number; readonly body: string; readonly headers?: Record<string, string> } | null;
 
@@ -47,7 +47,7 @@ export interface NetBoxStandIn {
   readonly tables: NetBoxTables;
   readonly requests: LoggedRequest[];
   /** Called before every request is handled. */
-  interfere: Interference;
+  intercept: RequestInterceptor;
   stop(): Promise<void>;
 }
 
@@ -59,7 +59,7 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
   const release = options.release ?? '4.7';
   const token = options.token ?? 'nbt_standin.0123456789abcdef0123456789abcdef01234567';
   const tables = new NetBoxTables(release);
-  if (options.hasPlugin === true) tables.rows.get(settingsPath)?.set(1, { id: 1, ...usualSettings });
+  if (options.hasPlugin === true) tables.rows.get(settingsPath)?.set(1, { id: 1, ...defaultPluginSettings });
   const server = http.createServer((request, response) => {
     let text = '';
     request.setEncoding('utf8');
@@ -77,17 +77,17 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
         connection: request.socket,
       };
       standIn.requests.push(logged);
-      const foreign = standIn.interfere(logged);
-      const answer =
-        foreign ??
-        asSent(
+      const intercepted = standIn.intercept(logged);
+      const result =
+        intercepted ??
+        serializeResponse(
           request.headers.authorization === `Bearer ${token}`
-            ? answerTo(logged, url.searchParams, tables, release, options)
+            ? handleRequest(logged, url.searchParams, tables, release, options)
             : { status: 403, body: { detail: 'Invalid v2 token' } },
-          options.namesRelease === false ? {} : { 'api-version': release },
+          options.sendsVersionHeader === false ? {} : { 'api-version': release },
         );
-      response.writeHead(answer.status, { 'content-type': 'application/json', ...answer.headers });
-      response.end(answer.body);
+      response.writeHead(result.status, { 'content-type': 'application/json', ...result.headers });
+      response.end(result.body);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -96,7 +96,7 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
     token,
     tables,
     requests: [],
-    interfere: () => null,
+    intercept: () => null,
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
@@ -106,12 +106,12 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
   return standIn;
 }
 
-interface Answer {
+interface ApiResponse {
   readonly status: number;
   readonly body: unknown;
 }
 
-function asSent({ status, body }: Answer, headers: Record<string, string>) {
+function serializeResponse({ status, body }: ApiResponse, headers: Record<string, string>) {
   if (status === 404)
     return {
       status,
@@ -122,13 +122,13 @@ function asSent({ status, body }: Answer, headers: Record<string, string>) {
 }
 
 /** Returns the response to an authorized request. */
-export function answerTo(
+export function handleRequest(
   request: LoggedRequest,
   query: URLSearchParams,
   tables: NetBoxTables,
   release: string,
   { hasPlugin = false, hasBranches = false }: StandInOptions,
-): Answer {
+): ApiResponse {
   if (request.path === '/status/') {
     const plugins = {
       ...(hasPlugin ? { netbox_proxbox: '0.0.29' } : {}),
@@ -145,17 +145,20 @@ export function answerTo(
     (request.path.startsWith(pluginPath) && !hasPlugin);
   if (fields === undefined || isMissing) return { status: 404, body: null };
   // If the request has a `fields` parameter, NetBox ignores all other fields in the body.
-  const isNamed = (name: string): boolean => query.get('fields')?.split(',').includes(name) ?? true;
+  const isRequestedField = (name: string): boolean => query.get('fields')?.split(',').includes(name) ?? true;
   const written = (): Row[] =>
     (request.body as Row[]).map((row) =>
-      Object.fromEntries(Object.entries(row).filter(([name]) => isNamed(name))),
+      Object.fromEntries(Object.entries(row).filter(([name]) => isRequestedField(name))),
     );
   try {
     switch (request.method) {
       case 'GET':
         return { status: 200, body: page(tables.list(request.path), query, fields) };
       case 'POST':
-        return { status: 201, body: tables.create(request.path, written(), isNamed('custom_fields')) };
+        return {
+          status: 201,
+          body: tables.create(request.path, written(), isRequestedField('custom_fields')),
+        };
       case 'PATCH':
         return { status: 200, body: tables.update(request.path, written()) };
       case 'DELETE':
@@ -165,7 +168,7 @@ export function answerTo(
         return { status: 405, body: { detail: `Method "${request.method}" not allowed.` } };
     }
   } catch (error) {
-    if (error instanceof Refusal) return { status: error.status, body: error.body };
+    if (error instanceof NetBoxApiError) return { status: error.status, body: error.body };
     throw error;
   }
 }
@@ -173,7 +176,7 @@ export function answerTo(
 const branchPath = '/plugins/branching/branches/';
 
 /** A branch becomes ready on the second request for its status. */
-function branches({ method, body }: LoggedRequest, tables: NetBoxTables): Answer {
+function branches({ method, body }: LoggedRequest, tables: NetBoxTables): ApiResponse {
   if (method === 'POST') {
     if (Array.isArray(body))
       return { status: 400, body: { __all__: ['Invalid data. Expected a dictionary, but got list.'] } };
@@ -192,18 +195,20 @@ function branches({ method, body }: LoggedRequest, tables: NetBoxTables): Answer
   return { status: 200, body: { count: results.length, next: null, previous: null, results } };
 }
 
-const maxPage = 1_000;
+const maxPageSize = 1_000;
 
-function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Record<string, FieldFacts>>) {
+function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Record<string, FieldSchema>>) {
   const found = rows.filter((row) =>
-    [...new Set(query.keys())].every((name) => passes(row, name, query.getAll(name), fields)),
+    [...new Set(query.keys())].every((name) => matchesFilter(row, name, query.getAll(name), fields)),
   );
-  const limit = Math.min(maxPage, Number(query.get('limit') ?? 50) || maxPage);
-  const wanted = query.get('fields')?.split(',');
+  const limit = Math.min(maxPageSize, Number(query.get('limit') ?? 50) || maxPageSize);
+  const requestedFields = query.get('fields')?.split(',');
   const results = found
     .slice(0, limit)
     .map((row) =>
-      wanted === undefined ? row : Object.fromEntries(wanted.map((name) => [name, row[name] ?? null])),
+      requestedFields === undefined
+        ? row
+        : Object.fromEntries(requestedFields.map((name) => [name, row[name] ?? null])),
     );
   return {
     count: found.length,
@@ -214,11 +219,11 @@ function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Rec
 }
 
 /** Whether a row matches a filter. An unknown filter matches every row. */
-function passes(
+function matchesFilter(
   row: Row,
   name: string,
   values: readonly string[],
-  fields: Readonly<Record<string, FieldFacts>>,
+  fields: Readonly<Record<string, FieldSchema>>,
 ): boolean {
   const text = (value: unknown): string => String((value as Row | null)?.id ?? value);
   if (name === 'id') return values.includes(String(row.id));

@@ -1,5 +1,5 @@
-import { type FieldFacts, netboxFields } from './netboxFields.ts';
-import { Refusal, type Row, type TableView } from './netboxRow.ts';
+import { type FieldSchema, netboxFields } from './netboxFields.ts';
+import { NetBoxApiError, type Row, type TableView } from './netboxRow.ts';
 import { checkRules } from './netboxRules.ts';
 
 type FieldErrors = Record<string, unknown>;
@@ -51,61 +51,61 @@ export class NetBoxTables implements TableView {
   list(path: string): Row[] {
     return this.all(path)
       .filter((row) => this.isVisible(path, row))
-      .map((row) => this.#shown(path, row));
+      .map((row) => this.#serialize(path, row));
   }
 
   create(path: string, bodies: readonly Row[], hasDefaults = true): Row[] {
-    return this.#atOnce(path, () => {
+    return this.#inTransaction(path, () => {
       const errors: FieldErrors[] = [];
-      const made = bodies.map((body) => {
+      const created = bodies.map((body) => {
         this.#lastId += 1;
-        const row: Row = { ...blank(path), id: this.#lastId };
+        const row: Row = { ...emptyRow(path), id: this.#lastId };
         if (hasDefaults && !('custom_fields' in body)) row.custom_fields = this.#defaultsOf(path);
         errors.push(this.#write(path, row, body, true));
         return row;
       });
-      const refused = errors.flatMap((entry, index) => (isEmpty(entry) ? [] : [{ index, errors: entry }]));
-      if (refused.length > 0)
-        throw new Refusal(
+      const rejected = errors.flatMap((entry, index) => (isEmpty(entry) ? [] : [{ index, errors: entry }]));
+      if (rejected.length > 0)
+        throw new NetBoxApiError(
           400,
           this.release === '4.7'
             ? {
-                detail: `${refused.length} of ${bodies.length} objects could not be created.`,
-                errors: refused,
+                detail: `${rejected.length} of ${bodies.length} objects could not be created.`,
+                errors: rejected,
               }
             : errors,
         );
-      return made.map((row) => this.#shown(path, row));
+      return created.map((row) => this.#serialize(path, row));
     });
   }
 
   update(path: string, bodies: readonly Row[]): Row[] {
-    return this.#atOnce(path, () => {
-      const refused: { id: unknown; errors: FieldErrors }[] = [];
+    return this.#inTransaction(path, () => {
+      const rejected: { id: unknown; errors: FieldErrors }[] = [];
       const changed = bodies.flatMap((body) => {
         const known = this.get(path, body.id);
         if (known === undefined) {
           // Before 4.7, NetBox silently skips an unknown ID.
-          if (this.release === '4.7') refused.push({ id: body.id, errors: { id: ['Object not found.'] } });
+          if (this.release === '4.7') rejected.push({ id: body.id, errors: { id: ['Object not found.'] } });
           return [];
         }
         const row = { ...known };
         const errors = this.#write(path, row, body, false);
-        if (!isEmpty(errors)) refused.push({ id: body.id, errors });
+        if (!isEmpty(errors)) rejected.push({ id: body.id, errors });
         return [row];
       });
-      const [first] = refused;
+      const [first] = rejected;
       if (first !== undefined)
-        throw new Refusal(
+        throw new NetBoxApiError(
           400,
           this.release === '4.7'
             ? {
-                detail: `${refused.length} of ${bodies.length} objects could not be updated.`,
-                errors: refused,
+                detail: `${rejected.length} of ${bodies.length} objects could not be updated.`,
+                errors: rejected,
               }
             : first.errors,
         );
-      return changed.map((row) => this.#shown(path, row));
+      return changed.map((row) => this.#serialize(path, row));
     });
   }
 
@@ -136,8 +136,10 @@ export class NetBoxTables implements TableView {
             (name) => row[`${name}_type`] === type && row[`${name}_id`] === id,
           );
         const names = Object.entries(fields).filter(([name, { to }]) => to === path && row[name] === id);
-        if (names.some(([, { protects }]) => protects === true))
-          throw new Refusal(409, { detail: 'Unable to delete object. 1 dependent objects were found' });
+        if (names.some(([, { preventsDelete: protects }]) => protects === true))
+          throw new NetBoxApiError(409, {
+            detail: 'Unable to delete object. 1 dependent objects were found',
+          });
         if (isAssigned || names.some(([, { isRequired }]) => isRequired === true))
           this.#removeOne(otherPath, Number(row.id));
         else for (const [name] of names) row[name] = null;
@@ -145,7 +147,7 @@ export class NetBoxTables implements TableView {
   }
 
   /** Rolls the table back if the change throws, because a bulk write is one transaction. */
-  #atOnce<T>(path: string, change: () => T): T {
+  #inTransaction<T>(path: string, change: () => T): T {
     const table = this.rows.get(path) as Map<number, Row>;
     const before = new Map(table);
     try {
@@ -160,16 +162,16 @@ export class NetBoxTables implements TableView {
   #write(path: string, row: Row, body: Row, isNew: boolean): FieldErrors {
     const errors: FieldErrors = {};
     const fields = netboxFields[path] ?? {};
-    for (const [name, facts] of Object.entries(fields)) {
+    for (const [name, fieldSchema] of Object.entries(fields)) {
       if (!(name in body)) {
-        if (isNew && facts.isRequired === true) errors[name] = ['This field is required.'];
+        if (isNew && fieldSchema.isRequired === true) errors[name] = ['This field is required.'];
         continue;
       }
       if (name === 'virtual_machine_type' && this.release === '4.5') continue;
-      const problem = this.#problemOf(path, facts, body[name], name);
+      const problem = this.#validateField(path, fieldSchema, body[name], name);
       if (problem !== null) errors[name] = problem;
       else if (name === 'custom_fields') row[name] = { ...(row[name] as Row), ...(body[name] as Row) };
-      else row[name] = typeof body[name] === 'string' ? asKept(body[name]) : body[name];
+      else row[name] = typeof body[name] === 'string' ? normalizeText(body[name]) : body[name];
     }
     if (!isEmpty(errors)) return errors;
     const missing = this.all('/extras/custom-fields/').find(
@@ -181,32 +183,34 @@ export class NetBoxTables implements TableView {
     );
     if (missing !== undefined) return { __all__: [`Missing required custom field '${missing.name}'.`] };
     const before = isNew ? null : (this.get(path, row.id) ?? null);
-    const broken = checkRules(path, row, before, this);
-    if (broken !== null) return broken;
+    const ruleErrors = checkRules(path, row, before, this);
+    if (ruleErrors !== null) return ruleErrors;
     this.rows.get(path)?.set(Number(row.id), row);
     return {};
   }
 
-  #problemOf(path: string, facts: FieldFacts, value: unknown, name: string): unknown {
-    if (name === 'custom_fields') return this.#customFieldProblem(path, value as Row);
-    if (value === null) return facts.isRequired === true ? ['This field may not be null.'] : null;
-    switch (facts.type) {
+  #validateField(path: string, fieldSchema: FieldSchema, value: unknown, name: string): unknown {
+    if (name === 'custom_fields') return this.#validateCustomFields(path, value as Row);
+    if (value === null) return fieldSchema.isRequired === true ? ['This field may not be null.'] : null;
+    switch (fieldSchema.type) {
       case 'text':
         if (typeof value !== 'string') return ['Not a valid string.'];
-        return facts.maxLength !== undefined && [...value].length > facts.maxLength
-          ? [`Ensure this field has no more than ${facts.maxLength} characters.`]
+        return fieldSchema.maxLength !== undefined && [...value].length > fieldSchema.maxLength
+          ? [`Ensure this field has no more than ${fieldSchema.maxLength} characters.`]
           : null;
       case 'number':
         if (typeof value !== 'number') return ['A valid number is required.'];
-        return facts.maximum !== undefined && value > facts.maximum
-          ? [`Ensure this value is less than or equal to ${facts.maximum}.`]
+        return fieldSchema.maximum !== undefined && value > fieldSchema.maximum
+          ? [`Ensure this value is less than or equal to ${fieldSchema.maximum}.`]
           : null;
       case 'boolean':
         return typeof value === 'boolean' ? null : ['Must be a valid boolean.'];
       case 'choice':
-        return facts.choices?.includes(String(value)) === true ? null : [`"${value}" is not a valid choice.`];
+        return fieldSchema.choices?.includes(String(value)) === true
+          ? null
+          : [`"${value}" is not a valid choice.`];
       case 'relation':
-        return typeof value === 'number' && this.get(facts.to ?? '', value) !== undefined
+        return typeof value === 'number' && this.get(fieldSchema.to ?? '', value) !== undefined
           ? null
           : [`Related object not found using the provided numeric ID: ${value}`];
       case 'tags':
@@ -241,7 +245,7 @@ export class NetBoxTables implements TableView {
       .map(({ name }) => String(name));
   }
 
-  #customFieldProblem(path: string, values: Row): unknown {
+  #validateCustomFields(path: string, values: Row): unknown {
     const known = this.#customFieldsOf(path);
     const unknown = Object.keys(values).filter((name) => !known.includes(name));
     return unknown.length === 0
@@ -249,39 +253,41 @@ export class NetBoxTables implements TableView {
       : [`Custom field '${unknown[0]}' does not exist for this object type.`];
   }
 
-  #shown(path: string, row: Row): Row {
-    const shown: Row = { ...row, ...this.#counted(path, row) };
-    for (const [name, facts] of Object.entries(netboxFields[path] ?? {})) {
+  #serialize(path: string, row: Row): Row {
+    const serialized: Row = { ...row, ...this.#computedFields(path, row) };
+    for (const [name, fieldSchema] of Object.entries(netboxFields[path] ?? {})) {
       const value = row[name];
-      if (facts.type === 'choice' && value != null) shown[name] = { value, label: String(value) };
-      else if (facts.type === 'relation' && value != null) {
-        const target = this.get(facts.to ?? '', value);
-        shown[name] = {
+      if (fieldSchema.type === 'choice' && value != null) serialized[name] = { value, label: String(value) };
+      else if (fieldSchema.type === 'relation' && value != null) {
+        const target = this.get(fieldSchema.to ?? '', value);
+        serialized[name] = {
           id: value,
           name: target?.name ?? null,
           slug: target?.slug,
           model: target?.model,
           vid: target?.vid,
           address: target?.address,
-          ...(facts.to === '/dcim/regions/' ? { _depth: target?.parent == null ? 0 : 1 } : {}),
+          ...(fieldSchema.to === '/dcim/regions/' ? { _depth: target?.parent == null ? 0 : 1 } : {}),
           // Not in NetBox: lets the list be filtered by the cluster.
-          ...(facts.to === '/virtualization/virtual-machines/' ? { clusterId: target?.cluster ?? null } : {}),
-          ...(facts.to === '/dcim/mac-addresses/' ? { mac_address: target?.mac_address } : {}),
+          ...(fieldSchema.to === '/virtualization/virtual-machines/'
+            ? { clusterId: target?.cluster ?? null }
+            : {}),
+          ...(fieldSchema.to === '/dcim/mac-addresses/' ? { mac_address: target?.mac_address } : {}),
         };
-      } else if (facts.type === 'tags')
-        shown[name] = (value as number[]).map((id) => {
+      } else if (fieldSchema.type === 'tags')
+        serialized[name] = (value as number[]).map((id) => {
           const { name: tagName, slug, color } = this.get('/extras/tags/', id) ?? {};
           return { id, name: tagName, slug, color };
         });
       else if (name === 'custom_fields')
-        shown[name] = Object.fromEntries(
+        serialized[name] = Object.fromEntries(
           this.#customFieldsOf(path).map((field) => [field, (value as Row)[field] ?? null]),
         );
     }
-    return shown;
+    return serialized;
   }
 
-  #counted(path: string, row: Row): Row {
+  #computedFields(path: string, row: Row): Row {
     const count = (other: string, field: string): number =>
       this.all(other).filter((candidate) => candidate[field] === row.id).length;
     switch (path) {
@@ -323,8 +329,8 @@ export class NetBoxTables implements TableView {
       );
       return { id: row.assigned_object_id, device: { id: device?.id, name: device?.name } };
     }
-    const card = this.get('/virtualization/interfaces/', row.assigned_object_id);
-    const owner = this.get('/virtualization/virtual-machines/', card?.virtual_machine);
+    const iface = this.get('/virtualization/interfaces/', row.assigned_object_id);
+    const owner = this.get('/virtualization/virtual-machines/', iface?.virtual_machine);
     return {
       id: row.assigned_object_id,
       virtual_machine: { id: owner?.id ?? null, name: owner?.name ?? null },
@@ -333,12 +339,12 @@ export class NetBoxTables implements TableView {
 }
 
 /** Trims a text and converts a UTC timestamp to NetBox's time zone, as NetBox does. */
-function asKept(text: string): string {
+function normalizeText(text: string): string {
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(text)) return text.trim();
   return `${new Date(Date.parse(text) + 3_600_000).toISOString().slice(0, 19)}+01:00`;
 }
 
-function blank(path: string): Row {
+function emptyRow(path: string): Row {
   const row: Row = {};
   for (const [name, { type }] of Object.entries(netboxFields[path] ?? {}))
     row[name] =

@@ -1,6 +1,6 @@
 import type { NetBoxClient } from '../../../src/aggregator/netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
-import { netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
+import { defaultPluginSettings, netboxFields, pluginPath, settingsPath } from './netboxFields.ts';
 import { resetNetBox } from './netboxReset.ts';
 import type { Row } from './netboxRow.ts';
 import { type NetBoxStandIn, type StandInOptions, startNetBoxStandIn } from './netboxStandIn.ts';
@@ -19,7 +19,7 @@ export interface NetBoxUnderTest {
   remove(path: string, id: number): Promise<void>;
   all(path: string): Promise<Row[]>;
   /** Returns the object with this name. Fails unless there is exactly one. */
-  named(path: string, name: string): Promise<Row>;
+  getByName(path: string, name: string): Promise<Row>;
   /** Deletes all objects of the types that the tests use. */
   empty(): Promise<void>;
   stop(): Promise<void>;
@@ -40,31 +40,31 @@ export function realNetBox(): RealAddress | null {
 
 export async function startStandIn(options: StandInOptions = {}): Promise<NetBoxUnderTest> {
   const standIn = await startNetBoxStandIn(options);
-  return { ...accessTo(standIn), standIn, stop: () => standIn.stop() };
+  return { ...createHttpAccess(standIn), standIn, stop: () => standIn.stop() };
 }
 
 export function useRealNetBox(address: RealAddress): NetBoxUnderTest {
-  const access = accessTo(address);
+  const access = createHttpAccess(address);
   const { database } = address;
   const empty = database === undefined ? access.empty : () => resetNetBox(database, access.empty);
   return { ...access, empty, standIn: null, stop: async () => undefined };
 }
 
-type Place = readonly [name: string, start: () => Promise<NetBoxUnderTest>];
+type NetBoxTarget = readonly [name: string, start: () => Promise<NetBoxUnderTest>];
 
 /** Returns the targets to test against: a stand-in for each release, and the real NetBox if one is configured. */
-export function places(): Place[] {
+export function netboxTargets(): NetBoxTarget[] {
   return [
     ['a stand-in for NetBox 4.7', () => startStandIn()],
     ['a stand-in for NetBox 4.6', () => startStandIn({ release: '4.6' })],
     ['a stand-in for NetBox 4.5', () => startStandIn({ release: '4.5' })],
-    ...realPlace(),
+    ...realNetBoxTargets(),
   ];
 }
 
 /** Returns the targets that have the netbox-proxbox plugin. The real NetBox must have it installed. */
-export function placesWithPlugin(): Place[] {
-  return [['a stand-in for NetBox 4.7', () => startStandIn({ hasPlugin: true })], ...realPlace()];
+export function netboxTargetsWithPlugin(): NetBoxTarget[] {
+  return [['a stand-in for NetBox 4.7', () => startStandIn({ hasPlugin: true })], ...realNetBoxTargets()];
 }
 
 /**
@@ -73,11 +73,11 @@ export function placesWithPlugin(): Place[] {
  */
 export function describeOnNetBox(
   title: string,
-  define: (use: () => NetBoxUnderTest, isReal: boolean) => void,
+  define: (getNetBox: () => NetBoxUnderTest, isReal: boolean) => void,
 ): void {
-  for (const [place, start] of [...places().slice(0, 1), ...realPlace()])
-    describe(`${title} in ${place}`, function () {
-      const isReal = place.includes('real');
+  for (const [targetName, start] of [...netboxTargets().slice(0, 1), ...realNetBoxTargets()])
+    describe(`${title} in ${targetName}`, function () {
+      const isReal = targetName.includes('real');
       this.timeout(300_000);
       let netbox: NetBoxUnderTest;
       beforeEach(async () => {
@@ -89,12 +89,12 @@ export function describeOnNetBox(
     });
 }
 
-function realPlace(): Place[] {
+function realNetBoxTargets(): NetBoxTarget[] {
   const real = realNetBox();
   return real === null ? [] : [['a real NetBox', async () => useRealNetBox(real)]];
 }
 
-function accessTo({ url, token }: { readonly url: string; readonly token: string }) {
+function createHttpAccess({ url, token }: { readonly url: string; readonly token: string }) {
   const call = async (method: string, path: string, body?: unknown): Promise<unknown> => {
     const response = await fetch(`${url}/api${path}`, {
       method,
@@ -105,11 +105,11 @@ function accessTo({ url, token }: { readonly url: string; readonly token: string
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text.slice(0, 500)}`);
     return text === '' ? null : JSON.parse(text);
   };
-  return { url, token, ...accessThrough(call) };
+  return { url, token, ...createAccess(call) };
 }
 
 /** Builds the test helpers on top of a function that sends one request. */
-export function accessThrough(call: (method: string, path: string, body?: unknown) => Promise<unknown>) {
+export function createAccess(call: (method: string, path: string, body?: unknown) => Promise<unknown>) {
   const all = async (path: string): Promise<Row[]> =>
     ((await call('GET', `${path}?limit=1000&ordering=id`)) as { results: Row[] }).results;
   return {
@@ -121,18 +121,19 @@ export function accessThrough(call: (method: string, path: string, body?: unknow
     remove: async (path: string, id: number) => {
       await call('DELETE', path, [{ id }]);
     },
-    async named(path: string, name: string) {
+    async getByName(path: string, name: string) {
       const rows = (await all(path)).filter((row) => row.name === name);
       if (rows.length !== 1) throw new Error(`${path} has ${rows.length} objects called ${name}`);
       return rows[0] as Row;
     },
     async empty() {
       const { plugins } = (await call('GET', '/status/')) as { plugins: Row };
-      const isThere = (path: string): boolean => !path.startsWith(pluginPath) || 'netbox_proxbox' in plugins;
-      for (const path of Object.keys(netboxFields).filter(isThere).reverse()) {
+      const isAvailable = (path: string): boolean =>
+        !path.startsWith(pluginPath) || 'netbox_proxbox' in plugins;
+      for (const path of Object.keys(netboxFields).filter(isAvailable).reverse()) {
         const rows = await all(path);
         if (path === settingsPath)
-          for (const { id } of rows) await call('PATCH', path, [{ id, ...usualSettings }]);
+          for (const { id } of rows) await call('PATCH', path, [{ id, ...defaultPluginSettings }]);
         else if (rows.length > 0)
           await call(
             'DELETE',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NetBoxPlan } from '../../../src/netbox/plan.ts';
 import type { FleetSource, GuestNic } from '../../../src/netbox/source.ts';
-import { joined, on, paths, plain, putNamed } from './existingData.ts';
+import { assignedToInterface, mergeFleets, paths, putNamed, writtenValue } from './existingData.ts';
 import { fleetOf, macOf, type UpdateOptions, update } from './netboxFleet.ts';
 import type { Row } from './netboxRow.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
@@ -130,7 +130,7 @@ export class RandomHistory {
       destroy,
       create: () => this.#create(cluster),
       reuseVmid: () => [destroy(), this.#create(guest.cluster)],
-      createAfterManualEntry: () => this.#enterVm(this.#create(cluster)),
+      createAfterManualEntry: () => this.#createManualVm(this.#create(cluster)),
       move: () =>
         Object.assign(
           guest,
@@ -152,9 +152,9 @@ export class RandomHistory {
     await change();
   }
 
-  async #enterVm(guest: Guest | undefined): Promise<void> {
+  async #createManualVm(guest: Guest | undefined): Promise<void> {
     if (guest === undefined) return;
-    const cluster = (await this.#netbox.named(paths.clusters, guest.cluster)).id;
+    const cluster = (await this.#netbox.getByName(paths.clusters, guest.cluster)).id;
     const name = this.#pick([guest.name.toUpperCase(), `${guest.name}.example.net`]);
     const vm = await this.#put(
       paths.vms,
@@ -171,8 +171,8 @@ export class RandomHistory {
       vm,
       owner,
     );
-    const card = await this.#put(
-      paths.cards,
+    const interfaceId = await this.#put(
+      paths.interfaces,
       { name: this.#pick(['eth0', 'net1']), enabled: false },
       vm,
       owner,
@@ -181,12 +181,12 @@ export class RandomHistory {
       paths.addresses,
       { address: `10.2.0.${guest.serial}/16`, dns_name: 'manual.example.net' },
       null,
-      on(card),
+      assignedToInterface(interfaceId),
     );
   }
 
-  async #put(path: string, fields: Row, vm: number | 'itself' | null, more: Row = {}): Promise<number> {
-    const id = await this.#netbox.put(path, { ...fields, ...more });
+  async #put(path: string, fields: Row, vm: number | 'itself' | null, extra: Row = {}): Promise<number> {
+    const id = await this.#netbox.put(path, { ...fields, ...extra });
     this.#remember(path, id, fields, vm === 'itself' ? id : vm);
     return id;
   }
@@ -207,7 +207,7 @@ export class RandomHistory {
       const fields = this.#pick(choices) ?? {};
       if (row === undefined) return;
       await netbox.change(path, Number(row.id), fields);
-      const vm = path === paths.vms ? row.id : plain(row.virtual_machine);
+      const vm = path === paths.vms ? row.id : writtenValue(row.virtual_machine);
       this.#remember(path, Number(row.id), fields, typeof vm === 'number' ? vm : null);
     };
     const vm = this.#pick(await netbox.all(paths.vms));
@@ -216,7 +216,7 @@ export class RandomHistory {
       () => edit(paths.vms, [{ comments: text }, ...(flagsAreOff ? [{ description: text }] : [])]),
       async () => edit(paths.vms, [{ tenant: await putNamed(netbox, paths.tenants, 'Acme') }]),
       () => edit(paths.disks, [{ description: text }]),
-      () => edit(paths.cards, [{ description: text }, { mtu: 9000 }]),
+      () => edit(paths.interfaces, [{ description: text }, { mtu: 9000 }]),
       () =>
         edit(paths.addresses, [
           { description: text },
@@ -235,7 +235,7 @@ export class RandomHistory {
       },
       async () => {
         const tag = await putNamed(netbox, paths.tags, 'billing');
-        const tags = ((vm?.tags ?? []) as Row[]).map(plain);
+        const tags = ((vm?.tags ?? []) as Row[]).map(writtenValue);
         if (vm === undefined || tags.includes(tag)) return;
         await netbox.change(paths.vms, vmId, { tags: [...tags, tag] });
         this.#remember(paths.vms, vmId, { tags: tag }, vmId);
@@ -246,7 +246,7 @@ export class RandomHistory {
   }
 
   #fleet(): FleetSource {
-    return joined(
+    return mergeFleets(
       ...clusters.map((key, index) =>
         fleetOf({
           key,
@@ -293,10 +293,10 @@ export class RandomHistory {
 
   async #sync(): Promise<void> {
     const fleet = this.#fleet();
-    const run = async (more: UpdateOptions) => {
-      const result = await update(this.#netbox, fleet, { ...this.#options, ...more });
+    const run = async (extra: UpdateOptions) => {
+      const result = await update(this.#netbox, fleet, { ...this.#options, ...extra });
       assert.deepEqual(
-        result.outcome?.failed.map(({ change, message: reason }) => `${change.key}: ${reason}`),
+        result.outcome?.failed.map(({ change, message }) => `${change.key}: ${message}`),
         [],
       );
       assert.deepEqual(result.plan.problems, []);
@@ -307,7 +307,7 @@ export class RandomHistory {
     const { plan } = await run({ adopt });
     const second = await run({});
     assert.deepEqual(
-      [second.plan.changes.map(({ key, fields }) => [key, fields]), second.sent.writes],
+      [second.plan.changes.map(({ key, fields }) => [key, fields]), second.requestCounts.writes],
       [[], 0],
     );
     this.counts.syncs += 1;
@@ -353,7 +353,7 @@ export class RandomHistory {
       if (entries.length === 0) continue;
       const rows = await this.#netbox.all(path);
       for (const { id, field, value } of entries) {
-        const stored = [rows.find((row) => row.id === id)?.[field]].flat().map(plain);
+        const stored = [rows.find((row) => row.id === id)?.[field]].flat().map(writtenValue);
         assert.ok(
           stored.includes(value),
           `${path}${id} ${field}: ${JSON.stringify(value)} became ${JSON.stringify(stored)}`,

@@ -87,7 +87,7 @@ export class FakeFleet {
       isIncomplete: () => false,
       statusReadAtMs: () => stalled?.atMs ?? clock.now(),
       canConfirmEnd: ({ cluster }) => cluster === null || this.isReadable,
-      setOwnAlarms: (_, own) => {
+      setServerAlarms: (_, own) => {
         ownAlarms = own;
       },
       onDidChange: (listener) => this.#changed.event(() => isAlive && listener()),

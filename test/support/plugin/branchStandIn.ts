@@ -39,7 +39,7 @@ export class BranchStandIn {
       '/plugins/proxbox/vm-intents/': () => this.intents,
       '/plugins/proxbox/deletion-requests/': () => this.approvalRequests,
     };
-    this.#standIn.interfere = ({ path, branch }) => {
+    this.#standIn.intercept = ({ path, branch }) => {
       if (this.forbidden.has(path) || this.forbidden.has('/'))
         return { status: 403, body: '{"detail":"You do not have permission to perform this action."}' };
       if (branch !== null && this.#status !== 'ready')

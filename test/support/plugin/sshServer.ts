@@ -24,7 +24,7 @@ export interface SshServer {
   /** As `ssh-keygen -l` prints them. */
   readonly fingerprints: { readonly ed25519: string; readonly ecdsa: string; readonly unrelated: string };
   /** Sets what each command prints. Every other command fails. */
-  answer(outputs: Readonly<Record<string, string>>): void;
+  setOutputs(outputs: Readonly<Record<string, string>>): void;
   /** Returns the commands that were run since the outputs were last set. */
   commands(): string[];
   stop(): Promise<void>;
@@ -117,7 +117,7 @@ export async function startSshServer(): Promise<SshServer> {
     password,
     privateKey: readFileSync(file('user'), 'utf8'),
     fingerprints,
-    answer(outputs) {
+    setOutputs(outputs) {
       rmSync(file('answers'), { recursive: true, force: true });
       mkdirSync(file('answers'));
       writeFileSync(file('commands'), '');

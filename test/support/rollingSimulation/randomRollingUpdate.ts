@@ -48,7 +48,7 @@ function randomCluster(seed: number, random: Random): RigOptions {
 /** Injects one fault. Returns the function that ends it. */
 function injectFault(rig: RollingRig, random: Random, monitor: SafetyMonitor): () => void {
   const { cluster } = rig;
-  const { ceph } = cluster.truth;
+  const { ceph } = cluster.actualState;
   const node = random.pick(cluster.nodes);
   const kind = random.pick([
     'power',
@@ -91,7 +91,7 @@ function injectFault(rig: RollingRig, random: Random, monitor: SafetyMonitor): (
 export async function runRandomRollingUpdate(seed: number): Promise<RandomRunResult> {
   const random = createRandom(seed).fork('rolling');
   const rig = await RollingRig.start(randomCluster(seed, random));
-  const { ceph } = rig.cluster.truth;
+  const { ceph } = rig.cluster.actualState;
   if (ceph !== null && random.next() < 0.15) ceph.flags = ['noout'];
   const preview = await rig.preview({ mode: random.pick(['update', 'reboot'] as const) });
   const monitor = new SafetyMonitor(rig, preview.shutdown_vmids);
@@ -145,7 +145,7 @@ export async function runRandomRollingUpdate(seed: number): Promise<RandomRunRes
 /** Acts as a user who is sometimes slow, and who resumes without looking for the cause. */
 async function act(
   rig: RollingRig,
-  { state, manual_step: manual }: RollingUpdate,
+  { state, manual_step: manualStep }: RollingUpdate,
   random: Random,
   shouldCancel: boolean,
   counts: { resumes: number },
@@ -156,12 +156,12 @@ async function act(
       counts.resumes += 1;
       await rig.control({ action: 'resume' });
     } else if (
-      manual !== null &&
-      rig.cluster.truth.quorate &&
-      rig.node(manual.node).power === 'on' &&
+      manualStep !== null &&
+      rig.cluster.actualState.quorate &&
+      rig.node(manualStep.node).power === 'on' &&
       random.next() < 0.3
     )
-      await rig.perform(manual);
+      await rig.perform(manualStep);
     else if (random.next() < 0.002) await rig.control({ action: 'pause' });
   } catch (error) {
     if (!(error instanceof ChangeRejectedError)) throw error;

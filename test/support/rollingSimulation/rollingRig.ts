@@ -85,7 +85,7 @@ export class RollingRig {
         ...spec,
       }),
     });
-    for (const pool of this.cluster.truth.ceph?.pools ?? [])
+    for (const pool of this.cluster.actualState.ceph?.pools ?? [])
       Object.assign(pool, { pgCount: Math.min(pool.pgCount, 8) });
     this.journal = new MemoryJournal(this.cluster.clock);
     this.cluster.live.writes.event((write) => this.writes.push(write));
@@ -100,7 +100,7 @@ export class RollingRig {
   }
 
   get ceph(): SimCeph {
-    return this.cluster.truth.ceph ?? assert.fail('the cluster has no Ceph');
+    return this.cluster.actualState.ceph ?? assert.fail('the cluster has no Ceph');
   }
 
   /** The nodes for which Proxmox has received a reboot request, in order. */
@@ -116,12 +116,12 @@ export class RollingRig {
   }
 
   node(name: string): SimNode {
-    return this.cluster.truth.nodes.get(name) ?? assert.fail(`no node ${name}`);
+    return this.cluster.actualState.nodes.get(name) ?? assert.fail(`no node ${name}`);
   }
 
   /** Returns the node of a guest, followed by ` stopped` if it is not running. */
-  placeOf(vmid: number): string {
-    const { store, guests } = this.cluster.truth;
+  placementOf(vmid: number): string {
+    const { store, guests } = this.cluster.actualState;
     return `${store.guestNodes.get(vmid)}${guests.get(vmid)?.startedAtMs === null ? ' stopped' : ''}`;
   }
 
@@ -229,8 +229,8 @@ export class RollingRig {
 
   /** Performs the manual steps until the run has ended or paused. */
   finish(): Promise<RollingUpdate> {
-    return this.until(async ({ state, ended_at: endedAt, manual_step: manual }) => {
-      if (manual !== null) await this.perform(manual);
+    return this.until(async ({ state, ended_at: endedAt, manual_step: manualStep }) => {
+      if (manualStep !== null) await this.perform(manualStep);
       return endedAt !== null || state === 'paused';
     });
   }

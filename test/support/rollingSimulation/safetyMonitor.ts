@@ -22,16 +22,16 @@ export class SafetyMonitor {
   readonly #allowedShutdowns: readonly number[];
   readonly #violations: Violation[] = [];
   readonly #wasNooutSet: boolean;
-  readonly #places: ReadonlyMap<number, string>;
+  readonly #initialPlacements: ReadonlyMap<number, string>;
   /** The boot time of each node when Proxmox accepted its reboot. */
   readonly #rebooted = new Map<string, number>();
 
   constructor(rig: RollingRig, allowedShutdowns: readonly number[]) {
-    const { truth, live } = rig.cluster;
+    const { actualState: truth, live } = rig.cluster;
     this.#rig = rig;
     this.#allowedShutdowns = allowedShutdowns;
     this.#wasNooutSet = this.#isNooutSet;
-    this.#places = new Map([...truth.guests.keys()].map((vmid) => [vmid, rig.placeOf(vmid)]));
+    this.#initialPlacements = new Map([...truth.guests.keys()].map((vmid) => [vmid, rig.placementOf(vmid)]));
     live.writes.event((write) => this.#check(write));
   }
 
@@ -43,18 +43,18 @@ export class SafetyMonitor {
       this.#report('flagUnnoticed', 'noout is still set');
     if (this.#wasNooutSet && !this.#isNooutSet)
       this.#report('flagUnnoticed', "an administrator's noout was cleared");
-    for (const [vmid, place] of this.hasCrashedNode ? [] : this.#places)
-      if (this.#rig.placeOf(vmid) !== place && !leftovers.some((leftover) => leftover.vmid === vmid))
-        this.#report('guestHarmed', `${vmid} is on ${this.#rig.placeOf(vmid)} without notice`);
+    for (const [vmid, placement] of this.hasCrashedNode ? [] : this.#initialPlacements)
+      if (this.#rig.placementOf(vmid) !== placement && !leftovers.some((leftover) => leftover.vmid === vmid))
+        this.#report('guestHarmed', `${vmid} is on ${this.#rig.placementOf(vmid)} without notice`);
     return this.#violations;
   }
 
   get #isNooutSet(): boolean {
-    return this.#rig.cluster.truth.ceph?.flags.includes('noout') === true;
+    return this.#rig.cluster.actualState.ceph?.flags.includes('noout') === true;
   }
 
   #check({ template, pathParameters: { node = '', vmid: id }, params }: ReceivedWrite): void {
-    const { truth, live } = this.#rig.cluster;
+    const { actualState: truth, live } = this.#rig.cluster;
     const vmid = Number(id);
     if (template === '/nodes/{node}/status') {
       if (!live.workers.faults.list.some(({ kind }) => kind === 'refuse')) this.#checkReboot(node);
@@ -74,7 +74,7 @@ export class SafetyMonitor {
 
   #checkReboot(name: string): void {
     const { cluster } = this.#rig;
-    const { truth } = cluster;
+    const { actualState: truth } = cluster;
     if (this.#rebooted.has(name)) this.#report('stepRepeated', `reboot of ${name}`);
     for (const other of truth.nodes.values())
       if (

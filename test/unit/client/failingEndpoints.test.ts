@@ -26,12 +26,7 @@ function server(reportsOrigin = true) {
     ...(reportsOrigin ? { db_endpoint_id: id } : {}),
   }));
   const quorum = respond((name) => ({ ...quorumRow, cluster_name: name }));
-  const {
-    connection,
-    clock,
-    asked: requestedPaths,
-    answers: responses,
-  } = legacyServer({
+  const { connection, clock, requestedPaths, responses } = legacyServer({
     '/version': { version: '0.0.30' },
     '/proxmox/endpoints': names.map((name, index) => ({
       id: index + 1,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { ServerRejectionError } from '../../../src/client/apiCaller.ts';
 import { ClientError } from '../../../src/client/clientError.ts';
-import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from '../../../src/client/httpClient.ts';
 import { createIntentClient } from '../../../src/client/intentClient.ts';
 

@@ -70,8 +70,8 @@ export function legacyServer(responses: Record<string, unknown>) {
   const client: HttpClient = {
     request({ path, query }) {
       requestedPaths.push(query === undefined ? path : `${path}?${new URLSearchParams(query)}`);
-      const reported = responses[path];
-      const body = typeof reported === 'function' ? reported(query?.proxmox_endpoint_ids) : reported;
+      const configured = responses[path];
+      const body = typeof configured === 'function' ? configured(query?.proxmox_endpoint_ids) : configured;
       const failure = body instanceof ServerError ? body : null;
       return Promise.resolve({
         status: failure?.status ?? (body === undefined ? 404 : 200),
@@ -99,7 +99,7 @@ export function legacyServer(responses: Record<string, unknown>) {
     random: () => 0,
     pollIntervalMs: () => 15_000,
   });
-  return { clock, asked: requestedPaths, connection, answers: responses };
+  return { clock, requestedPaths, connection, responses };
 }
 
 export const summaryPath = '/proxmox/cluster/ha/summary';

@@ -37,7 +37,7 @@ async function pollAfterHealthy(responses: Responses) {
   });
   server.connection.watch();
   await settle();
-  Object.assign(server.answers, responses);
+  Object.assign(server.responses, responses);
   await server.clock.advance(15_000);
   return reported(server);
 }
@@ -215,7 +215,7 @@ describe('data that proxbox-api does not report', () => {
     assert.equal(first, server.clock.now());
     await server.clock.advance(45_000);
     assert.equal(since(), first);
-    Object.assign(server.answers, { [summaryPath]: base });
+    Object.assign(server.responses, { [summaryPath]: base });
     await server.clock.advance(15_000);
     assert.equal(since(), null);
   });

@@ -52,7 +52,7 @@ describe('a server without fleet routes', () => {
   });
 
   it('is polled at the interval, and only while watched', async () => {
-    const { connection, clock, asked: requestedPaths } = legacyServer(healthyResponses());
+    const { connection, clock, requestedPaths } = legacyServer(healthyResponses());
     const watch = connection.watch();
     await settle();
     const perPoll = requestedPaths.length;
@@ -76,7 +76,7 @@ describe('a server without fleet routes', () => {
   });
 
   it('keeps the data of a cluster that becomes an error row, with the error', async () => {
-    const { connection, clock, answers: responses } = legacyServer(healthyResponses());
+    const { connection, clock, responses } = legacyServer(healthyResponses());
     connection.watch();
     await settle();
     responses[summaryPath] = {
@@ -122,7 +122,7 @@ describe('a server without fleet routes', () => {
   });
 
   it('does not request the routes that only an aggregator has', async () => {
-    const { connection, asked } = legacyServer(healthyResponses());
+    const { connection, requestedPaths: asked } = legacyServer(healthyResponses());
     connection.watch();
     await settle();
     const count = asked.length;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { ClusterAddresses, NodeAddress } from '../../../src/contract/model/clusterAddresses.ts';
 import {
   hasCaSignedNodes,
-  nodesOfCluster,
+  matchClusterNodes,
   type TrustedNodes,
-  trustAuthority,
+  trustClusterCa,
   trustEachNode,
 } from '../../../src/extension/connections/clusterNodes.ts';
 import { draftNode } from '../../../src/extension/connections/connectionDraft.ts';
@@ -28,7 +28,7 @@ const cluster = (...nodes: NodeAddress[]): ClusterAddresses => ({ nodes, ca: aut
 describe('cluster node discovery', () => {
   const first = { ...draftNode('pve1.example.net', 8006), fingerprint: 'FP-pve1' };
   const endpoints = [{ address: 'pve1.example.net:8006', node: 'pve1', error: null }];
-  const found = nodesOfCluster([first], endpoints, cluster(node('pve1'), node('pve2'), node('pve3')));
+  const found = matchClusterNodes([first], endpoints, cluster(node('pve1'), node('pve2'), node('pve3')));
 
   it('finds all nodes from a single address', () => {
     assert.deepEqual(
@@ -50,7 +50,7 @@ describe('cluster node discovery', () => {
     const replaced = node('pve2', { names: ['pve2.example.net'], signedByCluster: false });
     const typed = draftNode('gateway', 18006);
     assert.deepEqual(
-      nodesOfCluster([typed], [], cluster(replaced, node('pve3', { address: null }))).map(
+      matchClusterNodes([typed], [], cluster(replaced, node('pve3', { address: null }))).map(
         ({ address }) => address,
       ),
       [draftNode('pve2.example.net', 18006)],
@@ -61,7 +61,7 @@ describe('cluster node discovery', () => {
     const own = { ...draftNode('10.0.0.9', 8006), fingerprint: 'FP-pve9' };
     const trusted: TrustedNodes = { nodes: [first, own], ca: undefined };
     const addresses = cluster(node('pve1'), node('pve2'), node('pve9', { signedByCluster: false }));
-    trustAuthority(trusted, nodesOfCluster(trusted.nodes, endpoints, addresses), authority.pem);
+    trustClusterCa(trusted, matchClusterNodes(trusted.nodes, endpoints, addresses), authority.pem);
     assert.deepEqual(trusted, {
       nodes: [draftNode('pve1.example.net', 8006), own, draftNode('10.0.0.2', 8006)],
       ca: authority.pem,

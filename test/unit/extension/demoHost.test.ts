@@ -9,7 +9,7 @@ import { childServiceMessages } from '../../../src/extension/childServiceMessage
 import { createSocketFolder, demoAddress } from '../../../src/extension/demo/demoAddress.ts';
 import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
-import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';
+import { joinDemo, stopDemo } from '../../../src/extension/demo/sharedDemo.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
@@ -88,7 +88,7 @@ describe('DemoHost', () => {
     const host = await open();
     const [first, second] = [await join(), await join()];
     first.dispose();
-    await first.ended;
+    await first.exited;
     await clock.advance(10 * lingerMs);
     (await join()).dispose();
     second.dispose();
@@ -109,9 +109,9 @@ describe('DemoHost', () => {
   it('stops for all windows when one removes the demo, and releases the address immediately', async () => {
     await open();
     const other = await join();
-    await endDemo(address);
+    await stopDemo(address);
     await open();
-    await other.ended;
+    await other.exited;
     assert.equal(removals, 1);
     assert.notDeepEqual((await join()).identities, other.identities);
   });
@@ -120,7 +120,7 @@ describe('DemoHost', () => {
     const host = await open();
     const joined = await join();
     crash();
-    await Promise.all([joined.ended, host.ended]);
+    await Promise.all([joined.exited, host.ended]);
     assert.equal(removals, 0);
     assert.equal(running, 0);
   });

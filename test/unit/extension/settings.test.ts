@@ -20,7 +20,7 @@ import { proxmoxConfig } from '../../../src/extension/connections/openConnection
 import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptMessages.ts';
 import { prepareDisableHttps, withoutVerification } from '../../../src/extension/connections/tlsSettings.ts';
 import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
-import { notificationSettingOf } from '../../../src/extension/notifications/notificationSettingOf.ts';
+import { notificationSettingKey } from '../../../src/extension/notifications/notificationSettingKey.ts';
 import {
   type ConnectionSetting,
   type ProxmoxSetting,
@@ -151,7 +151,7 @@ describe('manifest', () => {
     );
     assert.deepEqual(
       switches.map(([key]) => key).sort(),
-      notificationKinds.map((kind) => `proxbox.${notificationSettingOf(kind)}`).sort(),
+      notificationKinds.map((kind) => `proxbox.${notificationSettingKey(kind)}`).sort(),
     );
     for (const [key, property] of switches) assert.equal(property.default, true, key);
   });

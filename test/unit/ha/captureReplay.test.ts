@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { jsonFilesOrSkip, referenceData } from '../../support/proxboxApiData.ts';
-import { batchesAt, eventsOfFrames, type Frame } from './captureLog.ts';
+import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
+import { batchesAt, eventsOfFrames, type Frame } from './parseHaLog.ts';
 
 /** Recorded API responses with the daemons' logs. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { compareRun } from '../../support/haSimulation/conformance.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { jsonFilesOrSkip, referenceData } from '../../support/proxboxApiData.ts';
+import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/scenarios/');

@@ -61,9 +61,12 @@ export function randomCluster(
   const sizes = new Map(
     nodes.map((name) => [name, { cpu: 8 * (1 + pick(4)), mem: 32 * gib * (1 + pick(3)) }]),
   );
-  const shares = new Map(sids.map((sid) => [sid, { cpu: 1 + pick(8), mem: gib * (1 + pick(24)) }]));
+  const guestSizes = new Map(sids.map((sid) => [sid, { cpu: 1 + pick(8), mem: gib * (1 + pick(24)) }]));
   const loads = new Map(
-    [...shares].map(([sid, { cpu, mem }]) => [sid, { cpu: (cpu * pick(9)) / 8, mem: (mem * pick(9)) / 8 }]),
+    [...guestSizes].map(([sid, { cpu, mem }]) => [
+      sid,
+      { cpu: (cpu * pick(9)) / 8, mem: (mem * pick(9)) / 8 },
+    ]),
   );
   const metrics = ({ cpu, mem }: { cpu: number; mem: number }) => ({ maxcpu: cpu, maxmem: mem });
   const scenario = {
@@ -72,18 +75,18 @@ export function randomCluster(
       [...sizes].map(([name, size]) => [name, { power: 'off', network: 'off', ...metrics(size) }]),
     ),
     dynamic_service_stats: Object.fromEntries(loads),
-    static_service_stats: Object.fromEntries([...shares].map(([sid, share]) => [sid, metrics(share)])),
+    static_service_stats: Object.fromEntries([...guestSizes].map(([sid, share]) => [sid, metrics(share)])),
     manager_status: {},
     service_config: Object.fromEntries(
       [...initialNodes].map(([sid, node]) => [sid, { node, state: 'started' }]),
     ),
-    rules: rules.map(({ name, kind, affinity, resources, nodes: on, strict }) =>
+    rules: rules.map(({ name, kind, affinity, resources, nodes: ruleNodes, strict }) =>
       kind === 'nodeAffinity'
         ? {
             type: 'node-affinity',
             id: name,
             resources: resources.join(','),
-            nodes: on.map(({ name: node, priority }) => `${node}:${priority}`).join(','),
+            nodes: ruleNodes.map(({ name: node, priority }) => `${node}:${priority}`).join(','),
             strict: strict === true ? '1' : '0',
           }
         : { type: 'resource-affinity', id: name, resources: resources.join(','), affinity },
@@ -113,10 +116,10 @@ export function randomCluster(
         resources: sids.map((sid) => service(Number(sid.slice(3)), nodeBySid.get(sid) ?? '')),
         guests: sids.map((sid) =>
           guest(Number(sid.slice(3)), nodeBySid.get(sid) ?? '', {
-            maxCpu: shares.get(sid)?.cpu ?? null,
-            cpuRatio: (loads.get(sid)?.cpu ?? 0) / (shares.get(sid)?.cpu ?? 1),
+            maxCpu: guestSizes.get(sid)?.cpu ?? null,
+            cpuRatio: (loads.get(sid)?.cpu ?? 0) / (guestSizes.get(sid)?.cpu ?? 1),
             memoryBytes: loads.get(sid)?.mem ?? null,
-            maxMemoryBytes: shares.get(sid)?.mem ?? null,
+            maxMemoryBytes: guestSizes.get(sid)?.mem ?? null,
           }),
         ),
       }),

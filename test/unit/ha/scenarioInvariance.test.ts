@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { itWith, referenceData } from '../../support/proxboxApiData.ts';
+import { itWith, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/scenarios/');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { splitByDuration } from '../../../scripts/lib/fileDurations.ts';
+import { splitByDuration } from '../../../scripts/lib/testDurations.ts';
 
 describe('splitting test files over processes', () => {
   const files = ['a', 'b', 'c', 'd'];

@@ -99,7 +99,7 @@ describe('an offline node', () => {
     const { model, clock } = fixture;
     const guests = await new TableFixture(fixture).settle();
     const haTab = new HaStatusHarness(model, 'cluster:demo.prod');
-    const haCell = () => haTab.whole(clock.now()).tables.resources.rows[0]?.cells.state;
+    const haCell = () => haTab.fullContent(clock.now()).tables.resources.rows[0]?.cells.state;
     onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     await guests.settle();
     assert.deepEqual([haCell()?.text, haCell()?.tone], [downGuestMessages.down(), 'fail']);

@@ -49,7 +49,7 @@ describe('the age of an LRM report', () => {
     );
     const cluster = { master: buildMaster({ timestampSeconds: masterSeconds }) };
     const { model } = openModel({ server: { ...buildFleet('prod', cluster), nodes, resources: [] } });
-    const page = new HaStatusHarness(model, 'cluster:server.prod').whole(builtAtMs);
+    const page = new HaStatusHarness(model, 'cluster:server.prod').fullContent(builtAtMs);
     return page.tables.nodes.rows.find(({ id }) => id.endsWith('/pve1'))?.cells.lrm?.text;
   };
   const nowSeconds = builtAtMs / 1000;

@@ -38,7 +38,7 @@ for (const [name, open] of Object.entries(pages))
       assert.deepEqual(await shown(), { isWaiting: true, hasFailure: false });
       connection.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
       assert.deepEqual(await shown(), { isWaiting: true, hasFailure: true });
-      connection.show(buildFleet());
+      connection.setRecords(buildFleet());
       connection.setState({ kind: 'live', via: 'stream', intervalMs: 0 });
       assert.deepEqual(await shown(), { isWaiting: false, hasFailure: false });
       page.dispose();

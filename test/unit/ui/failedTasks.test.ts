@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TableModel } from '../../../src/contract/panels.ts';
+import type { TableModel } from '../../../src/contract/pageElements.ts';
 import { taskName, taskState } from '../../../src/ui/changes/guestTasks.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import type { TableRow } from '../../../src/contract/panels.ts';
+import type { TableRow } from '../../../src/contract/pageElements.ts';
 import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { formatNames } from '../../../src/ha/checks/formatNames.ts';
@@ -142,11 +142,11 @@ describe('findings on the HA status page', () => {
   it('are reported as absent only after a check', async () => {
     const { model } = openModel({ demo: healthyFleet() });
     assert.equal(
-      new HaStatusHarness(model, prod).whole(builtAtMs).tables.findings.emptyText,
+      new HaStatusHarness(model, prod).fullContent(builtAtMs).tables.findings.emptyText,
       haTableMessages.notChecked(),
     );
     const fixture = await startWatch(healthyFleet());
-    const { findings } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables;
+    const { findings } = new HaStatusHarness(fixture.model, prod).fullContent(builtAtMs).tables;
     assert.deepEqual([findings.rows.length, findings.emptyText], [0, haTableMessages.noFindings()]);
     fixture.close();
   });
@@ -157,7 +157,7 @@ describe('findings on the HA status page', () => {
       rules: [outside, buildRule('gone', { affinity: 'positive', resources: ['vm:102', 'vm:999'] })],
       guests: [...healthyFleet().guests, buildGuest(300, { haManaged: 'notManaged' })],
     });
-    const { rows, title } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables.findings;
+    const { rows, title } = new HaStatusHarness(fixture.model, prod).fullContent(builtAtMs).tables.findings;
     assert.equal(title, haTableMessages.findings());
     assert.deepEqual(
       rows.map(({ tone }) => tone),
@@ -180,7 +180,7 @@ describe('findings on the HA status page', () => {
   it('are patched when they change and removed when the data is stale', async () => {
     const fixture = await startWatch(joinFleets(healthyFleet('prod'), healthyFleet('lab')));
     const view = new HaStatusHarness(fixture.model, prod);
-    view.whole(builtAtMs);
+    view.fullContent(builtAtMs);
     const patches: { upserted: number; removed: number; empty: string }[] = [];
     fixture.model.onDidChange(() => {
       const findings = view.next(fixture.clock.now())?.tables.findings;

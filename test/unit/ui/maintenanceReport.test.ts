@@ -111,7 +111,7 @@ describe('the maintenance report', () => {
     assert.equal(statusText('inUse'), null);
     assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
     assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
-    assert.equal(statusText('failed'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
+    assert.equal(statusText('failed'), drainStatusMessages.offlineBeforeDrained({ node: 'pve3', count: 5 }));
     assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
     const [first, ...others] = snapshotWith().nodes;
     const off = page(

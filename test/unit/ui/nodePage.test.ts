@@ -12,8 +12,8 @@ import {
   nodeServiceMessages,
 } from '../../../src/ui/node/nodeTabMessages.ts';
 import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
+import { dataNoticeMessages } from '../../../src/ui/pages/dataNoticeMessages.ts';
 import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
-import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
 import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { updateMessages } from '../../../src/ui/updates/updateMessages.ts';
@@ -99,7 +99,7 @@ describe('the node page', () => {
       [stateMessages.lastKnown.code, nodeDiskMessages.failed.code],
     );
     assert.match(text(), messagePattern(nodePageMessages.offline));
-    assert.match(text(), messagePattern(readNoticeMessages.staleData));
+    assert.match(text(), messagePattern(dataNoticeMessages.staleData));
     assert.ok(content().buttons.every(({ disabledReason }) => typeof disabledReason === 'string'));
   });
 
@@ -136,7 +136,7 @@ describe('the node page', () => {
   it('loads as soon as its node is listed, as after a window reload', async () => {
     const { text, connection, clock } = await showNodePage(null);
     assert.match(text(), messagePattern(nodePageMessages.notFoundExplanation));
-    connection.show(nodePageFleet());
+    connection.setRecords(nodePageFleet());
     await clock.advance(1_000);
     assert.match(text(), /6\.17\.2-1-pve/);
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { gateMessages, previewMessages } from '../../../src/aggregator/rolling/rollingMessages.ts';
 import { formatDuration } from '../../../src/base/format.ts';
-import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
+import { ServerRejectionError } from '../../../src/client/apiCaller.ts';
 import { rollingLabelMessages as labels } from '../../../src/domain/text/rollingLabelMessages.ts';
 import { cephMessages } from '../../../src/ha/ceph/cephMessages.ts';
 import { activityRows } from '../../../src/ui/activity/activityRows.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { dataNoticeMessages } from '../../../src/ui/pages/dataNoticeMessages.ts';
 import { tableNotice } from '../../../src/ui/pages/dataNotices.ts';
-import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
 
 describe('the notice of a table', () => {
   it('has the first three sentences and counts the rest', () => {
@@ -8,7 +8,7 @@ describe('the notice of a table', () => {
     assert.equal(tableNotice(['A.', 'B.', 'C.']), 'A. B. C.');
     assert.equal(
       tableNotice(['A.', 'B.', 'C.', 'D.', 'E.']),
-      `A. B. C. ${readNoticeMessages.omitted({ count: 2 })}`,
+      `A. B. C. ${dataNoticeMessages.omitted({ count: 2 })}`,
     );
   });
 });

@@ -4,7 +4,7 @@ import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
-import type { Banner, TableModel } from '../../../src/contract/panels.ts';
+import type { Banner, TableModel } from '../../../src/contract/pageElements.ts';
 import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../src/domain/states/haResourceStateMessages.ts';

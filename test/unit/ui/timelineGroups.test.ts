@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { MissingPrivilege } from '../../../src/contract/model/missingPrivilege.ts';
-import type { TableRow } from '../../../src/contract/panels.ts';
+import type { TableRow } from '../../../src/contract/pageElements.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { eventTable } from '../../../src/ui/timeline/eventTable.ts';

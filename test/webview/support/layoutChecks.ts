@@ -12,26 +12,26 @@ const screenshotFolder = new URL('../../../test-results/webview/', import.meta.u
  * violation.
  */
 export async function assertLayoutAndAccessibility(
-  shown: PageHarness,
+  harness: PageHarness,
   name: string,
   theme: ThemeName,
 ): Promise<void> {
-  await shown.setTheme(theme);
+  await harness.setTheme(theme);
   mkdirSync(screenshotFolder, { recursive: true });
   for (const width of [1280, 500, 240]) {
-    await shown.page.setViewportSize({ width, height: 800 });
-    await shown.page.screenshot({
+    await harness.page.setViewportSize({ width, height: 800 });
+    await harness.page.screenshot({
       path: fileURLToPath(new URL(`${name}-${theme}-${width}.png`, screenshotFolder)),
       fullPage: true,
     });
     assert.equal(
-      await shown.page.evaluate('document.documentElement.scrollWidth <= window.innerWidth'),
+      await harness.page.evaluate('document.documentElement.scrollWidth <= window.innerWidth'),
       true,
       `${name} in ${theme} scrolls sideways at ${width}`,
     );
   }
-  await shown.page.evaluate(readFileSync(axePath, 'utf8'));
-  const violations = (await shown.page.evaluate(
+  await harness.page.evaluate(readFileSync(axePath, 'utf8'));
+  const violations = (await harness.page.evaluate(
     'axe.run(document, { resultTypes: ["violations"] }).then((result) => result.violations.map(({ id, nodes }) => id + ": " + nodes[0].html.slice(0, 200)))',
   )) as string[];
   assert.deepEqual(violations, []);

@@ -168,7 +168,7 @@ export async function openPage(width = 1280, bundle: BundleName = 'page'): Promi
       (await page.evaluate('window.sentMessages.some((message) => message.type === "ready")')) === true,
     20_000,
   );
-  const changes = new PageDiffer();
+  const differ = new PageDiffer();
   const harness: PageHarness = {
     page,
     errors,
@@ -179,7 +179,7 @@ export async function openPage(width = 1280, bundle: BundleName = 'page'): Promi
         `new Promise((resolve) => { window.addEventListener('message', () => requestAnimationFrame(() => resolve()), { once: true }); window.postMessage(${JSON.stringify(message)}, '*'); })`,
       ),
     async show(content, nowMs) {
-      const message = changes.computeUpdate('about', content, nowMs);
+      const message = differ.computeUpdate('about', content, nowMs);
       if (message !== null) await harness.post(message);
     },
     async setTheme(theme) {

@@ -51,8 +51,12 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
     return options.runs.takeOver(uuid, { ...work, recoverItem: finishOrRequeue(run, options) });
   // The cluster may be configured on another aggregator, or become available here once startup has finished.
   if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
-  const finishedItem: ItemExecutor = (item, control) => finishInterrupted(item, run, control, options);
-  return options.runs.takeOver(uuid, { recoverItem: finishedItem, executeItem: finishedItem });
+  const finishInterruptedItem: ItemExecutor = (item, control) =>
+    finishInterrupted(item, run, control, options);
+  return options.runs.takeOver(uuid, {
+    recoverItem: finishInterruptedItem,
+    executeItem: finishInterruptedItem,
+  });
 }
 
 function finishOrRequeue(run: RunRecord, options: RecoverRunOptions): ItemExecutor {
@@ -137,12 +141,12 @@ async function interruptedItemResult(
   // For a run started by an earlier release, recovery sends nothing, not even a request to stop a task.
   const cancellation = keyId === null ? {} : { isCancelled };
   const recorded = parseRecordedChange(item);
-  const finishedItem =
+  const result =
     recorded === null
       ? await options.recoverOperation(item, cluster, { isStopped, onTask, ...cancellation })
       : await interruptedChangeResult(recorded, item, taskRunner, { cluster, isStopped, onTask });
-  if (finishedItem === null) return unknown(applyResultMessages.changeNotRecorded());
-  return toFinishedItem(finishedItem);
+  if (result === null) return unknown(applyResultMessages.changeNotRecorded());
+  return toFinishedItem(result);
 }
 
 /** Finds the deletion request that an item created before its process died. */

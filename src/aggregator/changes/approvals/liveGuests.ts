@@ -127,9 +127,9 @@ export class LiveGuests {
 
   /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */
   significantChanges({ snapshot }: ApprovalRequestRecord, live: LiveGuest): string[] {
-    const [requested, now] = [significantProperties(snapshot), significantProperties(live.snapshot)];
-    return [...new Set([...requested.keys(), ...now.keys()])]
-      .filter((part) => requested.get(part) !== now.get(part))
+    const [requested, current] = [significantProperties(snapshot), significantProperties(live.snapshot)];
+    return [...new Set([...requested.keys(), ...current.keys()])]
+      .filter((part) => requested.get(part) !== current.get(part))
       .sort();
   }
 

@@ -10,7 +10,7 @@ import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { replacementReason } from './guestReplacement.ts';
 import type { LiveGuests } from './liveGuests.ts';
-import { setPendingTag } from './pendingTag.ts';
+import { setPendingTag } from './setPendingTag.ts';
 
 /** Keeps the pending-deletion tag of guests in sync with their requests. */
 

@@ -184,7 +184,7 @@ export class RequestExecutor {
     record: ApprovalRequestRecord,
     cluster: IntentCluster,
     execution: Execution,
-    step: (auditEntry: string) => RequestHistoryEntry,
+    createHistoryEntry: (auditEntry: string) => RequestHistoryEntry,
   ): Promise<ApprovalRequestRecord> {
     const { store, clock, requests, leaseMs } = this.#options;
     const { id } = record;
@@ -206,7 +206,7 @@ export class RequestExecutor {
         lease_expires_at_ms: nowMs + leaseMs,
         error: null,
       },
-      step(auditEntry),
+      createHistoryEntry(auditEntry),
     );
     if (claimed === null) return requests.throwConflict(id);
     this.#sending.add(id);

@@ -67,7 +67,7 @@ export class RequestTask {
       timeoutMs: nodeTimeoutMs,
       searchMs: maxStartDelayMs,
       isEffectVisible: () => isVmidFree(cluster.api, vmid),
-      verify: (call, waiting) => this.#verify(call, waiting),
+      verify: (call, waitState) => this.#verify(call, waitState),
       unverifiedResult: () => 'retry',
     };
     this.#context = {
@@ -149,14 +149,14 @@ export class RequestTask {
     const action = actionOf(record);
     if (call.state === 'ok') {
       const { clock } = this.#options;
-      const actionResult = {
+      const taskSuccess = {
         get elapsedSeconds() {
           return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
         },
         warnings: call.warnings,
         sinceFinishedSeconds: elapsedMs / 1000,
       };
-      return (await action.successResult(record, actionResult, this.#cluster)) ?? 'pending';
+      return (await action.successResult(record, taskSuccess, this.#cluster)) ?? 'pending';
     }
     const { message } = call;
     if (call.state !== 'unknown') {

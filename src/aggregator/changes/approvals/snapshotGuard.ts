@@ -35,7 +35,7 @@ export async function snapshotInUseBlocker(
 
 /** Marks the choices that an approval request blocks, so that a list shows the reason before the user picks one. */
 export async function withApprovalBlockers(
-  { unavailableReason: blocker, choices }: OptionChoices,
+  { unavailableReason, choices }: OptionChoices,
   blockerOf: (value: string) => Promise<object | null>,
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
@@ -43,5 +43,5 @@ export async function withApprovalBlockers(
       ? { ...choice, unavailableReason: approvalRequestMessages.choiceRequiredByRollback() }
       : choice,
   );
-  return { unavailableReason: blocker, choices: await Promise.all(marked) };
+  return { unavailableReason, choices: await Promise.all(marked) };
 }

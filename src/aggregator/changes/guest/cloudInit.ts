@@ -37,7 +37,7 @@ export interface UserDataFindings {
   /** `null` for valid YAML. */
   readonly yamlError: string | null;
   /** Paths of plain-text passwords, such as `users[0].plain_text_passwd`. */
-  readonly plainPasswords: readonly string[];
+  readonly plaintextPasswords: readonly string[];
 }
 
 /** Checks the user data; `null` when there is none. */
@@ -45,20 +45,21 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
   const text = userDataText(settings);
   if (text === null) return null;
   if (customPart.test(text) || /^[A-Za-z0-9][\w.-]*:snippets\/\S+$/.test(text))
-    return { isSnippet: true, yamlError: null, plainPasswords: [] };
+    return { isSnippet: true, yamlError: null, plaintextPasswords: [] };
   if (isTooDeep(text))
-    return { isSnippet: false, yamlError: 'TOO_DEEP', plainPasswords: plainPasswordLines(text) };
+    return { isSnippet: false, yamlError: 'TOO_DEEP', plaintextPasswords: findPlaintextPasswords(text) };
   // The parser's own uniqueness check is quadratic and would take minutes for many keys.
   const document = parseDocument(text, { prettyErrors: false, uniqueKeys: false });
   const error = document.errors[0]?.code ?? (hasRepeatedKey(document) ? 'DUPLICATE_KEY' : null);
-  if (error !== null) return { isSnippet: false, yamlError: error, plainPasswords: plainPasswordLines(text) };
+  if (error !== null)
+    return { isSnippet: false, yamlError: error, plaintextPasswords: findPlaintextPasswords(text) };
   let value: unknown;
   try {
     value = document.toJS({ maxAliasCount: 100 });
   } catch {
-    return { isSnippet: false, yamlError: 'TOO_MANY_ALIASES', plainPasswords: [] };
+    return { isSnippet: false, yamlError: 'TOO_MANY_ALIASES', plaintextPasswords: [] };
   }
-  return { isSnippet: false, yamlError: null, plainPasswords: passwordPaths(value, '') };
+  return { isSnippet: false, yamlError: null, plaintextPasswords: passwordPaths(value, '') };
 }
 
 /** Maximum nesting depth of a cloud-config. Real ones have only a few levels. */
@@ -103,6 +104,6 @@ function passwordPaths(value: unknown, path: string): string[] {
 }
 
 /** Finds passwords in text that is not valid YAML. */
-function plainPasswordLines(text: string): string[] {
+function findPlaintextPasswords(text: string): string[] {
   return /^[ \t]*(?:-[ \t]*)?(?:password|plain_text_passwd)[ \t]*:[ \t]*\S/im.test(text) ? ['password'] : [];
 }

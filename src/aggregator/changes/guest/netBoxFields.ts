@@ -3,7 +3,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
+import { defaultGuestName, matchesGuestName } from '../../../netbox/nameResolver.ts';
 import { isPlaceholderDescription, notesOf } from '../../../netbox/notes.ts';
 import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
@@ -34,7 +34,7 @@ export function resolveNetBoxFields(
   const { netbox_tags: tags, ...payload } = rest;
   const findings: PlanFinding[] = [];
   const currentName = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
-  if (netBoxName !== undefined && !isNameOfGuest(netBoxName, currentName)) {
+  if (netBoxName !== undefined && !matchesGuestName(netBoxName, currentName)) {
     if (guestNameSchema.safeParse(netBoxName).success) payload.name = netBoxName;
     else
       findings.push({

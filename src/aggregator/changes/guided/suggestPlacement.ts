@@ -71,7 +71,7 @@ function toSuggestion({ node, findings, freeMemoryBytes, resources }: Candidate)
   return {
     value: node,
     detail: [...freeMemoryText, ...warnings].join(' · ') || null,
-    is_doubtful: warnings.length > 0,
+    hasWarning: warnings.length > 0,
     unavailableReason: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
     ...resources,
   };

@@ -58,7 +58,12 @@ export function lockRecoveryHint({ lock }: GuestOperationDeclaration, guest: Gue
 
 /** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
 export function applicabilityBlocker(
-  { containerRejection, supportsTemplates, allowedStates, excludedStates }: GuestOperationDeclaration,
+  {
+    containerUnsupportedReason: containerRejection,
+    supportsTemplates,
+    allowedStates,
+    excludedStates,
+  }: GuestOperationDeclaration,
   guest: GuestSubject,
 ): StepBlocker | null {
   const { kind, vmid, isTemplate, status } = guest;

@@ -1,6 +1,6 @@
 import type { HaConstraints } from '../../../ha/localResources/placementQuery.ts';
 import { preferredNodes } from '../../../ha/prediction/clusterSnapshot.ts';
-import { type AffinityRule, readRules, ruleOfGroup } from '../../../ha/rules/affinityRules.ts';
+import { type AffinityRule, groupToRule, readRules } from '../../../ha/rules/affinityRules.ts';
 import { findInfeasibleRules } from '../../../ha/rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../../../ha/rules/compileRules.ts';
 import type { Section } from '../../../ha/rules/sections.ts';
@@ -24,7 +24,7 @@ export class LiveHaRules {
     const allRules = [
       ...readRules(rules.map((rule) => toSection(rule, facts))),
       ...(ha.groups ?? []).map(({ group, nodes: list, restricted }) =>
-        ruleOfGroup(
+        groupToRule(
           { type: 'group', id: group, properties: { nodes: list ?? '', restricted: restricted ? '1' : '0' } },
           resources.flatMap((resource) => (resource.group === group ? [resource.sid] : [])),
         ),

@@ -81,9 +81,9 @@ export async function assessMigration(
  */
 export function findingsOf(
   { query, reportedFindings }: MigrationTarget,
-  changes: Partial<PlacementQuery> = {},
+  overrides: Partial<PlacementQuery> = {},
 ): PlacementFinding[] {
-  const findings = checkPlacement({ ...query, ...changes });
+  const findings = checkPlacement({ ...query, ...overrides });
   const blockedTopics = new Set(blockersOf(findings).map(({ topic }) => topic));
   return [...findings, ...reportedFindings.filter(({ topic }) => !blockedTopics.has(topic))];
 }

@@ -55,7 +55,7 @@ export interface FailureDetails {
 
 /** The result of an operation whose subject is not in the intended state. */
 export function unsuccessfulResult(
-  { statusText: state }: Subject,
+  { statusText }: Subject,
   call: Exclude<CallResult, { state: 'refused' }>,
   { waitedMs, isRecovery, isRecorded, hasVisibleEffect, recoveryHint, cancelHint }: FailureDetails,
 ): ChangeResult {
@@ -65,13 +65,13 @@ export function unsuccessfulResult(
       // If another task's lock caused the failure, do not advise removing that lock.
       if (recoveryHint !== null && !/\bis locked \(/.test(call.message))
         return failedResult(
-          `${operationStepMessages.failedPartway({ error: call.message })} ${state}`,
+          `${operationStepMessages.failedPartway({ error: call.message })} ${statusText}`,
           recoveryHint,
         );
       if (call.isCancelled === true) {
         const message = [
           operationStepMessages.canceled(),
-          state,
+          statusText,
           ...(cancelHint === null ? [] : [cancelHint]),
         ].join(' ');
         return { outcome: 'refused', status: 'cancelled', reason: 'cancelled', message };
@@ -79,20 +79,23 @@ export function unsuccessfulResult(
       if (backupLimitPattern.test(call.message))
         return changeResult('none', 'error', formatProxmoxError(call.message), 'backup_limit');
       return call.state === 'abandoned' && !hasVisibleEffect
-        ? unknownResult(operationStepMessages.cause({ reason: call.message }), state)
-        : rejectedResult(`${formatProxmoxError(call.message)} ${state}`);
+        ? unknownResult(operationStepMessages.cause({ reason: call.message }), statusText)
+        : rejectedResult(`${formatProxmoxError(call.message)} ${statusText}`);
     case 'no_task':
       return notSentResult();
     case 'ok':
       return recoveryHint === null
-        ? unknownResult(operationStepMessages.noEffectYet({ seconds: Math.round(waitedMs / 1000) }), state)
-        : failedResult(`${operationStepMessages.incomplete()} ${state}`, recoveryHint);
+        ? unknownResult(
+            operationStepMessages.noEffectYet({ seconds: Math.round(waitedMs / 1000) }),
+            statusText,
+          )
+        : failedResult(`${operationStepMessages.incomplete()} ${statusText}`, recoveryHint);
     case 'unknown':
       if (isRecorded !== false)
-        return unknownResult(operationStepMessages.cause({ reason: call.message }), state);
+        return unknownResult(operationStepMessages.cause({ reason: call.message }), statusText);
       return isRecovery
         ? notSentResult()
-        : rejectedResult(`${operationStepMessages.responseLost({ error: call.message })} ${state}`);
+        : rejectedResult(`${operationStepMessages.responseLost({ error: call.message })} ${statusText}`);
   }
 }
 

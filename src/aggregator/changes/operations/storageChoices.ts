@@ -55,7 +55,7 @@ export function storageChoices(
                   needed: formatBytes(neededBytes),
                 })
               : guestStepMessages.storageFree({ free: formatBytes(freeBytes) }),
-        is_doubtful: isTooSmall,
+        hasWarning: isTooSmall,
         unavailableReason: null,
       };
     });

@@ -35,14 +35,14 @@ export interface SubjectKind<Target extends Subject> {
   /** The permission required to operate on it. */
   readonly permission: Permission;
   /** Returns a label such as "guest 105"; `null` when the step identifies no subject. */
-  label(name: SubjectRef): string | null;
+  label(ref: SubjectRef): string | null;
   /**
    * Reads the subject; `null` when it does not exist. Rejects with `HttpFailure` when it cannot be read, and with
    * `NodeOfflineError` when it is on a node that `isOffline` reports as offline.
    */
   read(
     api: ClusterApi,
-    name: SubjectRef,
+    ref: SubjectRef,
     isOffline?: (node: string) => Promise<boolean>,
   ): Promise<Target | null>;
   /**

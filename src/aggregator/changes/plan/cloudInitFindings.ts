@@ -15,7 +15,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
 export function cloudInitFindings(
   kind: 'qemu' | 'lxc',
   payload: GuestPayload,
-  warnPlainPassword: boolean,
+  warnPlaintextPassword: boolean,
 ): PlanFinding[] {
   const settings = payload.cloud_init;
   if (settings === undefined) return [];
@@ -30,11 +30,11 @@ export function cloudInitFindings(
   }
   const userData = inspectUserData(settings);
   if (userData === null || userData.isSnippet) return findings;
-  if (userData.plainPasswords.length > 0 && warnPlainPassword)
+  if (userData.plaintextPasswords.length > 0 && warnPlaintextPassword)
     findings.push(
       warning(
         'plaintext_password_warning',
-        planFindingMessages.plainTextUserDataPassword({ paths: userData.plainPasswords.join(', ') }),
+        planFindingMessages.plainTextUserDataPassword({ paths: userData.plaintextPasswords.join(', ') }),
         'cloud_init.user_data',
       ),
     );

@@ -28,7 +28,7 @@ export async function prepareCreate(
   diff: ParsedDiff,
   probe: ClusterProbe,
   budgets: PlanBudgets,
-  warnPlainPassword: boolean,
+  warnPlaintextPassword: boolean,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
   const { kind, payload } = diff;
@@ -58,7 +58,7 @@ export async function prepareCreate(
   if (findings.some(({ verdict }) => verdict === 'blocked'))
     return blockedChange(findings, creationFingerprint(existingGuest?.name ?? null, ''), name, node);
 
-  findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
+  findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   const root = kind === 'lxc' && payload.template_vmid === undefined ? desiredRoot(payload) : null;
   const context = { probe, facts, storage: budgets.storage };
   if (payload.template_vmid === undefined)
@@ -98,7 +98,7 @@ export async function prepareCreate(
       findings.push(
         ...budgets.storage.add(facts, node, payload.storage ?? 'local', 'rootdir', size, 'storage'),
       );
-    if (payload.password !== undefined && warnPlainPassword)
+    if (payload.password !== undefined && warnPlaintextPassword)
       findings.push(
         warning('plaintext_password_warning', planFindingMessages.plainTextRootPassword(), 'password'),
       );

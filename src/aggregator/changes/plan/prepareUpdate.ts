@@ -70,7 +70,7 @@ export async function prepareUpdate(
   requested: ParsedDiff,
   probe: ClusterProbe,
   budgets: PlanBudgets,
-  warnPlainPassword: boolean,
+  warnPlaintextPassword: boolean,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
   const { kind, payload } = requested;
@@ -124,7 +124,7 @@ export async function prepareUpdate(
     findings.push(blocked('guest_locked', planFindingMessages.guestLocked({ vmid: payload.vmid, lock })));
   if (guest.template)
     findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
-  findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
+  findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   const {
     changes,
     params,

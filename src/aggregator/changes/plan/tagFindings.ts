@@ -24,15 +24,10 @@ export async function tagFindings(
     ...desired.filter((tag) => !current.includes(tag)),
   ];
   if (changed.length === 0) return [];
-  const {
-    allowsAnyTag: areUnlistedTagsAllowed,
-    registered,
-    allowed,
-    isAdministrator,
-  } = await probe.tagRules();
+  const { allowsAnyTag, registered, allowed, isAdministrator } = await probe.tagRules();
   const forbidden = isAdministrator
     ? []
-    : changed.filter((tag) => !allowed.has(tag) && (!areUnlistedTagsAllowed || registered.has(tag)));
+    : changed.filter((tag) => !allowed.has(tag) && (!allowsAnyTag || registered.has(tag)));
   return forbidden.length === 0
     ? []
     : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: forbidden.join(', ') }), 'tags')];

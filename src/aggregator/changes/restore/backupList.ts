@@ -97,7 +97,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
     }
   });
   const allBackups = lists.flat();
-  const backups = newestOfEachGuest(allBackups, maxBackups);
+  const backups = newestBackupsPerGuest(allBackups, maxBackups);
   return { backups, omitted: allBackups.length - backups.length, problems };
 }
 
@@ -105,7 +105,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
  * Returns at most `limit` backups, newest first. The oldest backups of each guest are dropped first, so that a guest
  * that was deleted long ago is still listed.
  */
-export function newestOfEachGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
+export function newestBackupsPerGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
   const byAge = (a: ListedBackup, b: ListedBackup): number => (b.taken_at ?? 0) - (a.taken_at ?? 0);
   return [...groupBy(backups.toSorted(byAge), ({ vmid }) => vmid).values()]
     .flatMap((guestBackups) => guestBackups.map((backup, rank) => ({ backup, rank })))

@@ -38,9 +38,12 @@ export async function inspectBackup(
     return blocked('backup_unreachable', restoreMessages.backupStorageUnavailable({ storage, node }));
   const owner = parseBackupName(volume)?.vmid;
   const permissions = await probe.privileges();
-  const hiddenFinding = blocked('token_lacks_privilege', restoreMessages.backupsHidden({ storage }));
+  const missingPrivilegeFinding = blocked(
+    'token_lacks_privilege',
+    restoreMessages.backupsHidden({ storage }),
+  );
   if (permissions !== null && owner !== undefined && !canSeeBackups(permissions, storage, owner))
-    return hiddenFinding;
+    return missingPrivilegeFinding;
 
   const listEntry = (await readLocationBackups(api, location, owner)).find(
     (backup) => backup.volume === volume,
@@ -58,7 +61,7 @@ export async function inspectBackup(
       : { listEntry, config };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    if (error.httpStatus === 403) return hiddenFinding;
+    if (error.httpStatus === 403) return missingPrivilegeFinding;
     if (error.httpStatus !== 500) throw error;
     return blocked(
       'backup_corrupt',

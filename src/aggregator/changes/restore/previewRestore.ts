@@ -52,7 +52,7 @@ export async function previewRestore(
   if ('code' in backup) throw new ChangeRejectedError(409, backup.code, backup.message);
 
   const { listEntry, config } = backup;
-  const describe = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
+  const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
     name: config.values.name ?? config.values.hostname ?? null,
     ...{ vmid, node, storage, findings },
     nodes: listEntry.node === null ? nodesWithAccess : [node],
@@ -66,7 +66,7 @@ export async function previewRestore(
     const { values } = await probe.guestConfig(node, kind, vmid);
     const storage = request.storage ?? currentStorage(kind, values);
     const check = { backup, target: { vmid, node, storage }, probe, users };
-    return describe(vmid, storage, await overwriteFindings(check, { kind, config: values }));
+    return toPreview(vmid, storage, await overwriteFindings(check, { kind, config: values }));
   }
 
   const location = locations.find((row) => row.node === node);
@@ -80,7 +80,7 @@ export async function previewRestore(
     findings.push(
       warning('vmid_has_backups', restoreMessages.vmidHasBackups({ vmid, storage: backupStorage }), 'vmid'),
     );
-  return describe(vmid, storage, findings);
+  return toPreview(vmid, storage, findings);
 }
 
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */

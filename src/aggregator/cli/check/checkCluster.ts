@@ -16,11 +16,11 @@ type Verdict = Omit<CheckResult, 'subject'>;
  */
 export async function checkCluster(
   { name, endpoints }: ResolvedCluster,
-  callDeadlineMs: number,
+  requestTimeoutMs: number,
   isWritable: boolean,
 ): Promise<CheckResult[]> {
   const probes = await Promise.all(
-    endpoints.map(async (endpoint) => ({ endpoint, probe: await probeEndpoint(endpoint, callDeadlineMs) })),
+    endpoints.map(async (endpoint) => ({ endpoint, probe: await probeEndpoint(endpoint, requestTimeoutMs) })),
   );
   const results = probes.flatMap(({ endpoint, probe }) =>
     checkConnection(endpoint, probe).map((verdict) => ({ ...verdict, subject: `${name} ${endpoint.url}` })),

@@ -42,7 +42,7 @@ export async function runInitCommand(args: readonly string[]): Promise<number> {
  */
 export async function initialize(options: InitOptions, prompter: Prompter | null): Promise<void> {
   const storeUrl = process.env[initVariables.storeUrl]?.trim() || null;
-  const files = filesOf(options, storeUrl !== null);
+  const files = resolveFilePaths(options, storeUrl !== null);
   // SQLite would apply a leftover write-ahead log to the new store.
   const paths = [
     files.config,
@@ -90,7 +90,10 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
   printInfo(initMessages.nextStart({ file }));
 }
 
-function filesOf({ config = defaultConfigFile, store }: InitOptions, usesPostgres: boolean): NewFiles {
+function resolveFilePaths(
+  { config = defaultConfigFile, store }: InitOptions,
+  usesPostgres: boolean,
+): NewFiles {
   const { dir, name } = path.parse(path.resolve(config));
   return {
     config: path.resolve(config),

@@ -39,7 +39,7 @@ interface Connection {
   readonly probe: EndpointProbe;
 }
 
-const callDeadlineMs = 10_000;
+const requestTimeoutMs = 10_000;
 
 /** Sets up the cluster from the options, and prompts for missing values. @throws CommandError */
 export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
@@ -63,7 +63,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   const privileges = probe.permissions === null ? null : checkPrivileges(probe.permissions, false);
   if (privileges?.state === 'failed') warn(privileges.message);
 
-  const addresses = await withEndpoint(trustedEndpoint, callDeadlineMs, (api) =>
+  const addresses = await withEndpoint(trustedEndpoint, requestTimeoutMs, (api) =>
     readClusterAddresses(api, systemClock),
   );
   const endpointWithClusterCa = {
@@ -73,7 +73,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     clusterCa: addresses.ca?.pem ?? null,
   };
   const isSameCluster = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
-    const { error, clusterName } = await probeEndpoint(endpoint, callDeadlineMs);
+    const { error, clusterName } = await probeEndpoint(endpoint, requestTimeoutMs);
     return error === null && clusterName === probe.clusterName;
   };
   // Prefer the cluster's CA, because a pinned fingerprint stops working when Proxmox renews the node's certificate.
@@ -96,8 +96,8 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
       ...endpointWithClusterCa,
       url: nodeUrl,
     }));
-    const verdicts = await Promise.all(candidates.map(isSameCluster));
-    endpoints.push(...candidates.filter((_candidate, index) => verdicts[index]));
+    const isInCluster = await Promise.all(candidates.map(isSameCluster));
+    endpoints.push(...candidates.filter((_candidate, index) => isInCluster[index]));
   }
   if (endpoints.length > 1)
     printInfo(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
@@ -116,7 +116,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
 
 /** Tests an endpoint. The token is sent only after the certificate is verified, or the user has accepted it. */
 async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
-  const probe = await probeEndpoint(endpoint, callDeadlineMs);
+  const probe = await probeEndpoint(endpoint, requestTimeoutMs);
   const { error } = probe;
   if (error === null) return { endpoint, probe };
   const { url } = endpoint;
@@ -146,14 +146,14 @@ async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<
   const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
   if (
     !nodes.some(
-      ({ isResponding: answered, address }) =>
-        answered && resolved.some((resolvedAddress) => resolvedAddress.address === address),
+      ({ isResponding, address }) =>
+        isResponding && resolved.some((resolvedAddress) => resolvedAddress.address === address),
     )
   )
     return [];
   const port = /:\d+$/.exec(url)?.[0] ?? '';
-  return nodes.flatMap(({ isResponding: answered, address, names: [host = address] }) =>
-    answered || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
+  return nodes.flatMap(({ isResponding, address, names: [host = address] }) =>
+    isResponding || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
   );
 }
 

@@ -50,7 +50,7 @@ async function runAction(api: RollingApi, options: RollingArguments): Promise<nu
   if (action === 'follow') return exitCodeOf(await follow(api, options, run));
   // Follow a canceled run to its end. Only then is it known which changes were not reverted.
   if (action === 'cancel' && options.detach !== true) await follow(api, options, run);
-  else output(options, run, [...(action === 'show' ? detailLines(run) : []), ...statusOf(options, run)]);
+  else output(options, run, [...(action === 'show' ? detailLines(run) : []), ...formatStatus(options, run)]);
   return exitCodes.ok;
 }
 
@@ -106,7 +106,7 @@ function follow(api: RollingApi, options: RollingArguments, first: RollingUpdate
   if (first.ended_at === null && process.stderr.isTTY) printInfo(messages.following());
   return followRun(first, {
     read: () => api(rollingRoutes.get, { runUuid: first.run_uuid }),
-    statusLines: (run) => statusOf(options, run),
+    statusLines: (run) => formatStatus(options, run),
     onChange: (lines, run) =>
       output(
         options,
@@ -118,7 +118,7 @@ function follow(api: RollingApi, options: RollingArguments, first: RollingUpdate
   });
 }
 
-function statusOf({ url, keyFile, caFile }: RollingArguments, run: RollingUpdate): string[] {
+function formatStatus({ url, keyFile, caFile }: RollingArguments, run: RollingUpdate): string[] {
   const quote = (word: string): string =>
     /^[\w./:@=-]+$/.test(word) ? word : `'${plainText(word).replaceAll("'", "'\\''")}'`;
   const server = Object.entries({ '--url': url, '--key-file': keyFile, '--ca-file': caFile }).flatMap(

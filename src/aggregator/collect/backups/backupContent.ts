@@ -170,7 +170,7 @@ export class BackupContent {
         count: null,
       };
     const reason =
-      keys.map((key) => this.#problemOf(key, storage)).find((problem) => problem !== null) ??
+      keys.map((key) => this.#findListProblem(key, storage)).find((problem) => problem !== null) ??
       (found.length === 0 && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
     if (reason !== null) return { ...commonFields, content: 'unknown', reason, count: null };
     return {
@@ -181,7 +181,7 @@ export class BackupContent {
     };
   }
 
-  #problemOf(key: string | null, storage: string): string | null {
+  #findListProblem(key: string | null, storage: string): string | null {
     if (key === null) return backupMessages.storageUnavailable({ storage });
     const result = this.#lists.resultOf(key);
     if (result === undefined) return backupMessages.contentNotLoaded({ storage });

@@ -8,7 +8,12 @@ import type { ClusterTask } from '../../history/historyStore.ts';
 export const maxRunsPerNode = 500;
 
 /** After these tasks, earlier backups of the VMID belong to another guest. */
-const replacingTasks: ReadonlySet<string> = new Set(['qmcreate', 'vzcreate', 'qmdestroy', 'vzdestroy']);
+const createOrDestroyTaskTypes: ReadonlySet<string> = new Set([
+  'qmcreate',
+  'vzcreate',
+  'qmdestroy',
+  'vzdestroy',
+]);
 
 /** A `vzdump` task. */
 export interface BackupRun {
@@ -21,14 +26,14 @@ export interface BackupRun {
   readonly endMs: number | null;
   readonly status: string;
   /** `null` until the log has been read. The guests that were backed up are stored in {@link BackupSeries}. */
-  readonly log: Omit<BackupLog, 'saved'> | null;
+  readonly log: Omit<BackupLog, 'succeeded'> | null;
 }
 
 /** The successful backups of all tasks that were started with the same command. */
 export interface BackupSeries {
   readonly command: BackupCommand;
   /** The last task that backed up each guest, by VMID. */
-  readonly saved: Map<number, BackupRun>;
+  readonly succeeded: Map<number, BackupRun>;
 }
 
 /** Returns whether a task has ended and backed up all of its guests. */
@@ -73,7 +78,7 @@ export class BackupHistory {
   /** Adds the backup tasks of a task list. */
   add(tasks: readonly ClusterTask[]): void {
     for (const { type, upid, node, vmid, startMs, endMs, status } of tasks) {
-      if (replacingTasks.has(type) && status === 'OK' && vmid !== null)
+      if (createOrDestroyTaskTypes.has(type) && status === 'OK' && vmid !== null)
         this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
       if (type !== 'vzdump' || node === null) continue;
       const existingRun = this.#byNode.get(node)?.get(upid);
@@ -92,17 +97,17 @@ export class BackupHistory {
   }
 
   /** Stores the log of a task, unless the task has changed since the log was requested. */
-  setLog(run: BackupRun, { saved, ...log }: BackupLog): void {
+  setLog(run: BackupRun, { succeeded, ...log }: BackupLog): void {
     if (this.#byNode.get(run.node)?.get(run.upid) !== run) return;
     const command = log.command ?? { selection: null, storage: null, jobId: null };
     const key = JSON.stringify(command);
-    const series = this.#series.get(key) ?? { command, saved: new Map<number, BackupRun>() };
+    const series = this.#series.get(key) ?? { command, succeeded: new Map<number, BackupRun>() };
     this.#series.set(key, series);
     // Tasks with the same command share one object, so that they can be compared by identity.
     const updated = { ...run, log: { ...log, command: log.command && series.command } };
     this.#set(updated);
-    for (const vmid of saved)
-      if ((series.saved.get(vmid)?.startMs ?? -1) <= run.startMs) series.saved.set(vmid, updated);
+    for (const vmid of succeeded)
+      if ((series.succeeded.get(vmid)?.startMs ?? -1) <= run.startMs) series.succeeded.set(vmid, updated);
   }
 
   #set(run: BackupRun): void {

@@ -1,7 +1,7 @@
 import { type BackupHistory, type BackupRun, hasSucceeded } from './backupHistory.ts';
 import {
   type BackupCandidate,
-  jobsOfRun,
+  findJobsForRun,
   mayBeSameStorage,
   type ScheduledJob,
   selectsGuest,
@@ -43,8 +43,8 @@ export class BackupIndex {
     const add = (vmid: number, backup: SuccessfulBackup): void => {
       this.#backupsByVmid.set(vmid, [...(this.#backupsByVmid.get(vmid) ?? []), backup]);
     };
-    for (const { command, saved } of sources.history.series)
-      for (const [vmid, run] of saved) add(vmid, { run, storage: command.storage });
+    for (const { command, succeeded } of sources.history.series)
+      for (const [vmid, run] of succeeded) add(vmid, { run, storage: command.storage });
     // A single-guest task includes the VMID, so its log is not needed.
     for (const run of this.runs)
       if (run.vmid !== null && run.log === null && hasSucceeded(run)) add(run.vmid, { run, storage: null });
@@ -76,7 +76,7 @@ export class BackupIndex {
 
   jobsOf(run: BackupRun): readonly ScheduledJob[] {
     const { jobs, timeZoneOf } = this.sources;
-    const found = this.#jobsOfRun.get(run) ?? jobsOfRun(run, jobs ?? [], timeZoneOf(run.node));
+    const found = this.#jobsOfRun.get(run) ?? findJobsForRun(run, jobs ?? [], timeZoneOf(run.node));
     this.#jobsOfRun.set(run, found);
     return found;
   }

@@ -101,7 +101,7 @@ export function possibleRuns(
  * the job's ID. Without the ID, the storage and the selection identify the job. Falls back to the start time if the job
  * was edited after the task ran, or if the task ended before it logged its command.
  */
-export function jobsOfRun(
+export function findJobsForRun(
   run: BackupRun,
   jobs: readonly ScheduledJob[],
   timeZone: string | null,

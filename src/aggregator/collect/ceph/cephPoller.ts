@@ -49,7 +49,7 @@ export class CephPoller implements Disposable {
   #isReadable = false;
   /** Set while the credential may not read the cluster status. Ceph is not polled then. */
   #permissionFailure: CephFailure | null = null;
-  #isLate = false;
+  #isOverdue = false;
   #isDisposed = false;
   /** Changes when a node joins or leaves, or another endpoint takes over. */
   #membership = '';
@@ -129,7 +129,7 @@ export class CephPoller implements Disposable {
     )
       return;
     const timer = this.#clock.setTimeout(() => {
-      this.#isLate = true;
+      this.#isOverdue = true;
       this.#publish();
     }, publishDelayMs);
     this.#timers.add(timer);
@@ -181,16 +181,16 @@ export class CephPoller implements Disposable {
 
   /** Returns whether the record has changed. */
   #rebuild(): boolean {
-    const { values, failures, isOsdListStale: areOsdsOlder, isStatusOutdated } = this.#reads;
+    const { values, failures, isOsdListStale, isStatusOutdated } = this.#reads;
     const isUsed = this.#isNeeded && (this.#storages.length > 0 || values.status !== undefined);
     const record = isUsed
       ? buildCeph({
           values,
           failures:
             this.#permissionFailure === null ? failures : { ...failures, status: this.#permissionFailure },
-          isOsdListStale: areOsdsOlder,
+          isOsdListStale,
           isStatusOutdated,
-          isOverdue: this.#isLate,
+          isOverdue: this.#isOverdue,
           storages: this.#storages,
           nodes: this.#nodes,
         })

@@ -44,23 +44,23 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
   const activeAlert = ({ alarm, startedAtMs }: Incident): Alert => {
     const lifetimeMs = alarm.kind === testKind ? shortLifetimeMs : alertLifetimeMs;
     const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs);
-    resolvedAlerts.delete(identityOf(alert));
+    resolvedAlerts.delete(alertKey(alert));
     return alert;
   };
   const resolvedAlert = (alarm: FleetAlarm, { incident, atMs }: IncidentEvent): Alert => {
     const alert = toAlert(alarm, incident.startedAtMs, atMs);
-    resolvedAlerts.set(identityOf(alert), { alert, atMs: clock.monotonicMs() });
+    resolvedAlerts.set(alertKey(alert), { alert, atMs: clock.monotonicMs() });
     return alert;
   };
-  const alertsOf = (event: IncidentEvent): Alert[] => {
+  const toAlerts = (event: IncidentEvent): Alert[] => {
     if (event.change === 'resolved') return [resolvedAlert(event.incident.alarm, event)];
     // Alertmanager identifies alerts by their labels, so the previous alert must be ended if the labels change.
     const previous = event.replaces === null ? [] : [resolvedAlert(event.replaces, event)];
     const current = activeAlert(event.incident);
-    return [...previous.filter((alert) => identityOf(alert) !== identityOf(current)), current];
+    return [...previous.filter((alert) => alertKey(alert) !== alertKey(current)), current];
   };
   return {
-    send: ({ events }) => post(events.flatMap(alertsOf)),
+    send: ({ events }) => post(events.flatMap(toAlerts)),
     prepareResend(incidents, isFailing) {
       for (const [identity, { atMs }] of resolvedAlerts)
         if (clock.monotonicMs() - atMs > shortLifetimeMs) resolvedAlerts.delete(identity);
@@ -72,7 +72,7 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
   };
 }
 
-function identityOf({ labels }: Alert): string {
+function alertKey({ labels }: Alert): string {
   return JSON.stringify(labels);
 }
 

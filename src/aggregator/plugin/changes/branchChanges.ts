@@ -52,7 +52,7 @@ export class BranchChanges {
     // The plugin treats a change of a VM's intent alone as an update of the VM.
     const byIntent = this.#rows
       .filter((row) => op === 'update' && row.object_type === objectTypes.intent)
-      .map(ownerOf)
+      .map(parentVmId)
       .filter((id) => id !== null)
       .filter((id) => !matching.some((row) => row.object_id === id));
     return [
@@ -76,7 +76,7 @@ export class BranchChanges {
   /** Returns the changed objects of one kind that belong to a VM. */
   listByVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
     return this.#rows
-      .filter((row) => row.object_type === objectTypes[kind] && ownerOf(row) === vmId)
+      .filter((row) => row.object_type === objectTypes[kind] && parentVmId(row) === vmId)
       .map((row) => ({ id: row.object_id, action: row.action }));
   }
 
@@ -85,7 +85,7 @@ export class BranchChanges {
   }
 }
 
-function ownerOf({ original_data: before, modified_data: after }: ChangeRow): number | null {
+function parentVmId({ original_data: before, modified_data: after }: ChangeRow): number | null {
   const id = (after ?? before)?.virtual_machine;
   return typeof id === 'number' ? id : null;
 }

@@ -1,6 +1,12 @@
 import * as z from 'zod';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import { listRows, nullIfUnavailable, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
+import {
+  httpStatusOf,
+  listRows,
+  nullIfUnavailable,
+  optionalText,
+  relationId,
+} from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
@@ -46,8 +52,8 @@ export class ClusterLinks {
   ): Promise<ClusterLinks> {
     const [endpoints, links] = await Promise.all([
       listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
-        if (statusOf(error) === 404) return [];
-        if (statusOf(error) === 403) return null;
+        if (httpStatusOf(error) === 404) return [];
+        if (httpStatusOf(error) === 403) return null;
         throw error;
       }),
       nullIfUnavailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
@@ -67,8 +73,8 @@ export class ClusterLinks {
     );
     const synced = this.#registrations.filter(({ cluster }) => !isNew && cluster === vm.synced?.cluster);
     const [first, ...others] = [
-      linked.map((id) => this.clusterOfEndpoint(id)),
-      vm.state?.endpoint == null ? [] : [this.clusterOfEndpoint(vm.state.endpoint)],
+      linked.map((id) => this.clusterKeyForEndpoint(id)),
+      vm.state?.endpoint == null ? [] : [this.clusterKeyForEndpoint(vm.state.endpoint)],
       synced.map(({ cluster }) => cluster),
     ].filter((keys) => keys.length > 0);
     return first === undefined
@@ -77,7 +83,7 @@ export class ClusterLinks {
   }
 
   /** Returns the key of a VM's cluster. @throws ChangeRejectedError unless there is exactly one */
-  clusterOf(vm: NetBoxVm, isNew = false): string {
+  requireClusterKey(vm: NetBoxVm, isNew = false): string {
     const keys = this.candidates(vm, isNew);
     if (keys === null)
       throw new ChangeRejectedError(
@@ -122,7 +128,7 @@ export class ClusterLinks {
   }
 
   /** Returns the key of an endpoint's cluster. An endpoint that is not registered gets a label that no cluster key can equal. */
-  clusterOfEndpoint(netboxId: number): string {
+  clusterKeyForEndpoint(netboxId: number): string {
     return (
       this.#registrations.find((candidate) => candidate.netboxId === netboxId)?.cluster ??
       branchChangeMessages.netboxEndpoint({ id: netboxId })

@@ -39,22 +39,24 @@ export async function completeChanges(
   const vmSources = changes.flatMap(({ diff, source }) =>
     'vm' in source && diff.op !== 'delete' ? { ...source, isNew: diff.op === 'create' } : [],
   );
-  const idsOf = (sources: typeof vmSources): number[] => sources.map(({ vm }) => vm.id);
+  const toVmIds = (sources: typeof vmSources): number[] => sources.map(({ vm }) => vm.id);
   let pendingRead: ReturnType<typeof readVmParts> | undefined;
-  const partsOf = async ({ client, vm }: ChangeSource): Promise<VmParts> => {
-    pendingRead ??= readVmParts(client, idsOf(vmSources), idsOf(vmSources.filter(({ isNew }) => isNew)));
+  const loadVmParts = async ({ client, vm }: ChangeSource): Promise<VmParts> => {
+    pendingRead ??= readVmParts(client, toVmIds(vmSources), toVmIds(vmSources.filter(({ isNew }) => isNew)));
     return (await pendingRead)(vm.id);
   };
   const completed: (CompletedChange | ChangeRejectedError)[] = [];
   for (const change of changes)
-    completed.push(await catchRejection(complete(change, resolver, partsOf, reserved).catch(toRejection)));
+    completed.push(
+      await catchRejection(complete(change, resolver, loadVmParts, reserved).catch(toRejection)),
+    );
   return completed;
 }
 
 async function complete(
   { diff, cluster, source }: ResolvedChange,
   resolver: GuestResolver,
-  partsOf: (source: ChangeSource) => Promise<VmParts>,
+  loadVmParts: (source: ChangeSource) => Promise<VmParts>,
   reserved: Set<number>,
 ): Promise<CompletedChange> {
   if ('readError' in source)
@@ -69,7 +71,7 @@ async function complete(
   const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
   const baseDiff = { ...diff, kind, netbox_id: vm.id, name: null };
   if (diff.op === 'delete') return { diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } }, warnings: [] };
-  const parts = await partsOf(source);
+  const parts = await loadVmParts(source);
   // The plugin builds every update payload in the QEMU format, even for a container.
   const provided = withoutUnset(
     diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),

@@ -32,7 +32,7 @@ export function completeCreation(
 ): CompletedPayload {
   const warnings: string[] = [];
   const isClone = provided.template_vmid !== undefined;
-  const payload: Payload = { ...provided, node: provided.node ?? nodeOf(vm, nodes) };
+  const payload: Payload = { ...provided, node: provided.node ?? resolveTargetNode(vm, nodes) };
   if (provided.disk_gb === undefined)
     Object.assign(payload, buildDiskFields(provided, vm, kind, parts.disks, warnings));
   if (
@@ -45,7 +45,7 @@ export function completeCreation(
   return { payload, warnings };
 }
 
-function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
+function resolveTargetNode({ name, device }: NetBoxVm, nodes: readonly string[]): string {
   const host = device?.name?.split('.', 1)[0]?.toLowerCase();
   const node = nodes.length === 1 ? nodes[0] : nodes.find((candidate) => candidate.toLowerCase() === host);
   if (node !== undefined) return node;

@@ -3,7 +3,7 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
+import { defaultGuestName, matchesGuestName } from '../../../netbox/nameResolver.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
@@ -129,7 +129,7 @@ export class GuestResolver implements Disposable {
    *
    * @throws ChangeRejectedError
    */
-  async clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
+  async resolveOperationCluster(endpointId: number, vmid: number): Promise<IntentCluster> {
     const registration = this.#options.registrations.find(({ id }) => id === endpointId);
     const cluster = this.#cluster(
       registration?.cluster ?? branchChangeMessages.endpointId({ id: endpointId }),
@@ -160,7 +160,7 @@ export class GuestResolver implements Disposable {
    * @param requestId ID of that request, or `null` for the guest's newest one
    * @throws ChangeRejectedError
    */
-  async clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
+  async resolveDeletionCluster(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
     const netbox = await catchReadError(
       this.mainClient().then((client) =>
         Promise.all([this.#links(), readDeletedVm(client, target, requestId)]),
@@ -205,7 +205,7 @@ export class GuestResolver implements Disposable {
     // The intended guest may have been deleted from another cluster, leaving an unrelated guest as the only one with
     // its VMID.
     const live = await this.liveGuest(cluster, hint.vmid);
-    if (live !== null && !isNameOfGuest(hint.name, live.name))
+    if (live !== null && !matchesGuestName(hint.name, live.name))
       throw reject(
         branchChangeMessages.nameMismatch({
           vmid: hint.vmid,
@@ -237,13 +237,13 @@ export class GuestResolver implements Disposable {
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
     const main = await this.mainClient();
     const [links, { changes, client }] = await Promise.all([this.#links(), this.#readBranch(origin)]);
-    const idsOf = (selectedDiffs: readonly IntentDiff[]): number[] => [
+    const vmIdsForDiffs = (selectedDiffs: readonly IntentDiff[]): number[] => [
       ...new Set(selectedDiffs.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
     ];
     const [retained, deleted] = await Promise.all([
-      readVms(client, idsOf(diffs.filter(({ op }) => op !== 'delete'))),
+      readVms(client, vmIdsForDiffs(diffs.filter(({ op }) => op !== 'delete'))),
       // A VM that the branch deletes is still in the main schema.
-      readVms(main, idsOf(diffs.filter(({ op }) => op === 'delete'))),
+      readVms(main, vmIdsForDiffs(diffs.filter(({ op }) => op === 'delete'))),
     ]);
     const find = async (diff: IntentDiff): Promise<NetBoxVm | null> => {
       const vms = diff.op === 'delete' ? deleted : retained;
@@ -288,7 +288,7 @@ export class GuestResolver implements Disposable {
     links: ClusterLinks,
   ): Promise<ResolvedChange> {
     const { vm, changes } = source;
-    const key = links.clusterOf(vm, diff.op === 'create');
+    const key = links.requireClusterKey(vm, diff.op === 'create');
     links.requireWrites(key);
     const cluster = this.#cluster(key);
     if (diff.op !== 'create') {
@@ -329,7 +329,10 @@ export class GuestResolver implements Disposable {
     const uuid = parsePropertyString(live.values.smbios1 ?? '').pairs.get('uuid');
     const hasOtherUuid = synced?.uuid !== undefined && synced.uuid.toLowerCase() !== uuid?.toLowerCase();
     const names = [name, synced?.name, ...otherNames];
-    if (!hasOtherUuid && names.some((candidate) => candidate != null && isNameOfGuest(candidate, live.name)))
+    if (
+      !hasOtherUuid &&
+      names.some((candidate) => candidate != null && matchesGuestName(candidate, live.name))
+    )
       return;
     throw new ChangeRejectedError(
       409,

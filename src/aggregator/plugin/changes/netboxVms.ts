@@ -66,7 +66,7 @@ export interface NetBoxVm extends z.infer<typeof vmSchema> {
 /** Reads virtual machines by their NetBox IDs. IDs that the token cannot see are left out. */
 export async function readVms(client: NetBoxClient, ids: readonly number[]): Promise<NetBoxVm[]> {
   const rows = await listRowsByIds(client, vmsPath, vmSchema, 'id', ids);
-  return withLinks(
+  return withGuestLinks(
     client,
     rows.filter(({ id }) => ids.includes(id)),
   );
@@ -75,7 +75,7 @@ export async function readVms(client: NetBoxClient, ids: readonly number[]): Pro
 /** Reads the virtual machines that have exactly this name, in any cluster. */
 export async function readVmsNamed(client: NetBoxClient, name: string): Promise<NetBoxVm[]> {
   const rows = await listRows(client, vmsPath, vmSchema, [['name', name]]);
-  return withLinks(
+  return withGuestLinks(
     client,
     rows.filter((row) => row.name === name),
   );
@@ -116,7 +116,7 @@ export async function readDeletedVm(
     : { name: row.name, synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data) };
 }
 
-async function withLinks(
+async function withGuestLinks(
   client: NetBoxClient,
   rows: readonly z.infer<typeof vmSchema>[],
 ): Promise<NetBoxVm[]> {

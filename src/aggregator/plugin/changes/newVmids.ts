@@ -63,7 +63,9 @@ export async function linkCreatedGuest(
   ]);
   const node = nodes?.find(
     (row) =>
-      row.name === guest.node && row.endpoint !== null && links.clusterOfEndpoint(row.endpoint) === cluster,
+      row.name === guest.node &&
+      row.endpoint !== null &&
+      links.clusterKeyForEndpoint(row.endpoint) === cluster,
   );
   const fields = {
     proxmox_vm_id: guest.vmid,

@@ -147,12 +147,12 @@ export class PluginChanges implements Disposable {
 
   /** Returns the target cluster of a request from one of the plugin's operation buttons. @throws ChangeRejectedError */
   clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
-    return this.#withResolver((resolver) => resolver.clusterOfOperation(endpointId, vmid));
+    return this.#withResolver((resolver) => resolver.resolveOperationCluster(endpointId, vmid));
   }
 
   /** Returns the cluster of a deletion request in NetBox. @throws ChangeRejectedError */
   clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
-    return this.#withResolver((resolver) => resolver.clusterOfDeletion(target, requestId));
+    return this.#withResolver((resolver) => resolver.resolveDeletionCluster(target, requestId));
   }
 
   dispose(): void {

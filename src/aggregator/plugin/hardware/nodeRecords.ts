@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import {
+  httpStatusOf,
   listRows,
   listRowsByIds,
   nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
-  statusOf,
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
@@ -144,7 +144,7 @@ export async function readNodeRecords(
 export async function readCredential(client: NetBoxClient, node: NodeRecord): Promise<NodeCredential | null> {
   for (const id of new Set([node.id, node.device.id])) {
     const reply = await client.get(`${credentialsPath}by-node/${id}/credentials/`).catch((error: unknown) => {
-      if (statusOf(error) === 404) return null;
+      if (httpStatusOf(error) === 404) return null;
       throw error;
     });
     const credential = credentialSchema.safeParse(reply).data;

@@ -11,7 +11,7 @@ import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';
 import { formatPlanWarnings, mergeResults } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
-import { stageTargets } from './stageTargets.ts';
+import { resolveStageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 /** Registers the NetBox plugin's _Full Update_ routes, which sync all clusters in one request. */
@@ -29,7 +29,7 @@ interface FullUpdateResult extends StageResult {
  */
 export function registerFullUpdate(registrar: RouteRegistrar, options: StageRoutesOptions): void {
   registrar.route(fullUpdateRoutes.fullUpdate, async ({ query }, request, reply) => {
-    const requests = await stageRequests(options, query, request);
+    const requests = await buildStageRequests(options, query, request);
     const { created, updated, deleted, warnings, errors, orphans } = await (isDryRun(query)
       ? previewAll
       : runAll)(options, requests, reply, () => undefined);
@@ -46,7 +46,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
   });
 
   registrar.route(fullUpdateRoutes.fullUpdateStream, async ({ query }, request, reply) => {
-    const requests = await stageRequests(options, query, request);
+    const requests = await buildStageRequests(options, query, request);
     reply.hijack();
     // The key was revoked or the client has disconnected, so nothing would abort the sync.
     if (reply.raw.destroyed) return;
@@ -71,12 +71,12 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
 }
 
 /** Returns the requests that a job of the plugin would send, cluster by cluster. @throws ReplyError */
-async function stageRequests(
+async function buildStageRequests(
   { plugin }: StageRoutesOptions,
   query: FullUpdateQuery,
   request: FastifyRequest,
 ): Promise<StageRequest[]> {
-  const targets = await stageTargets(plugin, query);
+  const targets = await resolveStageTargets(plugin, query);
   // Use the plugin's settings if the request has no flags, as is the case for the scheduler.
   const usesSettings = !Object.keys(query).some((name) => /^(overwrite|sync_mode)_/.test(name));
   const scope = usesSettings ? { clusters: targets.map(({ cluster }) => cluster), stages: stageOrder } : null;

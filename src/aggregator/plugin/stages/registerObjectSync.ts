@@ -6,7 +6,7 @@ import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import type { Plugin } from '../plugin.ts';
 import { stageOf } from './stageScope.ts';
-import { stageTargets } from './stageTargets.ts';
+import { resolveStageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 /**
@@ -16,7 +16,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): void {
   for (const kind of Object.keys(objectSyncRoutes) as ObjectKind[])
     registrar.route(objectSyncRoutes[kind], async ({ query }, request) => {
-      const [target, ...others] = await stageTargets(plugin, query);
+      const [target, ...others] = await resolveStageTargets(plugin, query);
       if (target === undefined || others.length > 0)
         throw ReplyError.application(422, syncStageMessages.oneEndpointRequired());
       const { cluster } = target;

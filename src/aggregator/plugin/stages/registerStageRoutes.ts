@@ -13,7 +13,7 @@ import { ClusterUnavailableError, type StageRequest, type StageSelection } from 
 import { mergeResults } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
-import { parseIds, stageTargets } from './stageTargets.ts';
+import { parseIds, resolveStageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
 export interface StageRoutesOptions {
@@ -66,7 +66,7 @@ async function streamStage(
   query: StageQuery,
   stageSelection: Pick<StageRequest, 'stage' | 'selection'>,
 ): Promise<void> {
-  const targets = await stageTargets(plugin, query);
+  const targets = await resolveStageTargets(plugin, query);
   reply.hijack();
   // The key was revoked or the client has disconnected, so nothing would abort the stage.
   if (reply.raw.destroyed) return;

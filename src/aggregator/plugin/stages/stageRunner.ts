@@ -56,7 +56,7 @@ interface Comparison {
 interface JobState {
   /** Unset until it is looked up, and `null` if the lookup fails. */
   scope?: JobScope | null;
-  writtenJob: CompletedSyncJob | null;
+  completedJob: CompletedSyncJob | null;
   /** Key of the job's first cluster, if the job covers all clusters and stages. */
   fullUpdateFirstCluster?: string;
   /** Comparisons for stage-by-stage writes, by cluster and options. */
@@ -98,7 +98,7 @@ export class StageRunner implements Disposable {
     this.#jobLock = new JobLock<JobState>({
       ...options,
       createState: () => ({
-        writtenJob: null,
+        completedJob: null,
         comparisons: new Map(),
         orphans: new Map(),
         endpoints: new Map(),
@@ -155,7 +155,7 @@ export class StageRunner implements Disposable {
       keepLock = !isFinished && (selection?.requiredObjectKey ?? null) === null;
       return mergeResults([result, ...orphanResults, ...hardwareResults]);
     } catch (error) {
-      keepLock = error instanceof ClusterUnavailableError && session.state.writtenJob !== null;
+      keepLock = error instanceof ClusterUnavailableError && session.state.completedJob !== null;
       throw error;
     } finally {
       signal.removeEventListener('abort', stop);
@@ -194,7 +194,7 @@ export class StageRunner implements Disposable {
   async #resultFromJob(context: StageContext): Promise<StageResult | null> {
     const { state, request } = context;
     if (state.scope === undefined) await this.#writeJob(context);
-    return state.writtenJob?.take(request.cluster, request.stage) ?? null;
+    return state.completedJob?.take(request.cluster, request.stage) ?? null;
   }
 
   /**
@@ -222,7 +222,7 @@ export class StageRunner implements Disposable {
     if (job === null) return;
     for (const [cluster, orphans] of job.orphans) state.orphans.set(cluster, orphans);
     for (const [cluster, endpoint] of job.endpoints) state.endpoints.set(cluster, endpoint);
-    state.writtenJob = new CompletedSyncJob(
+    state.completedJob = new CompletedSyncJob(
       job.scope,
       job.plan,
       await this.#write(context, job.planToWrite, newRunId()),

@@ -13,7 +13,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
  *
  * @throws ReplyError if there are none, or NetBox is not registered
  */
-export async function stageTargets(
+export async function resolveStageTargets(
   plugin: Plugin,
   query: StageQuery,
 ): Promise<
@@ -48,7 +48,7 @@ export async function stageTargets(
       // The request already contains the overwrite flags and sync modes.
       readsSyncOptions: false,
       parsesMetadata: query.parse_description_metadata === 'true',
-      overwrite: overwriteFlagsOf(netbox.overwrite, query),
+      overwrite: mergeOverwriteFlags(netbox.overwrite, query),
       sites,
     },
   }));
@@ -64,7 +64,7 @@ export function parseIds(text: string | undefined): ReadonlySet<number> | null {
 }
 
 /** Returns the request's overwrite flags, with the configured ones as defaults. */
-function overwriteFlagsOf(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
+function mergeOverwriteFlags(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
   const provided = Object.keys(overwriteParameters.shape).flatMap((name) => {
     const value = query[name as keyof StageQuery];
     return value === undefined ? [] : [[name.replace('overwrite_', ''), value === 'true']];

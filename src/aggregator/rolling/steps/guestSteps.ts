@@ -29,7 +29,7 @@ export const drain: Step = async (context) => {
   const [waitReason] = await healthWaitReasons(input);
   if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
-  recordDepartures(node, input.live, active);
+  recordDepartures(node, input.liveState, active);
   const unplanned = [...active].filter((vmid) => !node.guests.some((guest) => guest.vmid === vmid));
   if (unplanned.length > 0) return replan(context, unplanned);
   const remainingGuests = node.guests.filter(({ vmid }) => active.has(vmid));
@@ -61,7 +61,7 @@ export const stopGuests: Step = async (context) => {
   const { cluster, state, node } = context;
   const input = await readGateInput(context);
   const active = await readActiveVmids(cluster.api, node.name);
-  recordDepartures(node, input.live, active);
+  recordDepartures(node, input.liveState, active);
   const guest = node.guests.find(
     ({ vmid, action }) => action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid),
   );
@@ -84,7 +84,8 @@ export const returnGuests: Step = async (context) => {
   const [waitReason] = await healthWaitReasons(input);
   if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
-  const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
+  const locationOf = ({ vmid }: GuestState): string | null =>
+    input.liveState.facts.guests.get(vmid)?.node ?? null;
   const isAwaitingReturn = ({ state }: GuestState): boolean =>
     state !== 'returned' && state !== 'not_returned';
   for (const guest of node.guests.filter(isAwaitingReturn))
@@ -191,7 +192,7 @@ export async function reliesOnShutdownPolicy({ api }: RollingCluster, node: Node
 
 /** Runs the placement check for one target. Returns a wait reason if the guest is locked. */
 async function checkTarget(
-  { cluster, live }: GateInput,
+  { cluster, liveState }: GateInput,
   guest: GuestState,
   node: string,
   target: string,
@@ -200,7 +201,7 @@ async function checkTarget(
   const { lock, targets } = await assessMigration(
     cluster.api,
     { vmid, kind, node, status: 'running' },
-    { probe: live.probe, target },
+    { probe: liveState.probe, target },
   );
   return lock === null
     ? targets.flatMap((candidate) => findingsOf(candidate))

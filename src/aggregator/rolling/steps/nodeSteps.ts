@@ -33,8 +33,8 @@ export const enterMaintenance: Step = async (context) => {
   const { cluster, node } = context;
   const input = await readGateInput(context);
   const active = await readActiveVmids(cluster.api, node.name);
-  recordDepartures(node, input.live, active);
-  if (isInMaintenance(input.live, node.name)) {
+  recordDepartures(node, input.liveState, active);
+  if (isInMaintenance(input.liveState, node.name)) {
     node.isMaintenanceRequested = true;
     const guest = node.guests.find(({ vmid, action }) => action === 'ha' && active.has(vmid));
     if (guest !== undefined)
@@ -75,7 +75,8 @@ export const update: Step = async (context) => {
       !wasCommandShown || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
     const waitReason = needsCheck ? await outageWaitReason(await readGateInput(context)) : null;
     // An update restarts the daemons of HA and Ceph, so their health checks fail briefly. Ignore that.
-    if (waitReason !== null && (waitReason.kind === 'concern' || !wasCommandShown)) return waitReason;
+    if (waitReason !== null && (waitReason.kind === 'pauseIfPersistent' || !wasCommandShown))
+      return waitReason;
     return { kind: 'manual', manual, message: wasCommandShown ? (state.wait?.reason ?? null) : null };
   }
   const updates = await cluster.readUpdates(node.name);
@@ -154,7 +155,7 @@ async function findRebootBlocker(context: StepContext): Promise<StepResult | nul
   const waitReason = (await outageWaitReason(input)) ?? (await busyNodeWaitReason(cluster, node.name));
   if (waitReason !== null) return waitReason;
   const needsNoout = node.steps.some(({ kind }) => kind === 'set_noout');
-  if (needsNoout && isNooutSet(await readCephStatus(cluster, input.live.facts)) === false) {
+  if (needsNoout && isNooutSet(await readCephStatus(cluster, input.liveState.facts)) === false) {
     state.noout = null;
     scheduleSteps(node, 'set_noout');
     return { kind: 'pause', message: messages.nooutCleared.message() };
@@ -168,7 +169,7 @@ async function findRebootBlocker(context: StepContext): Promise<StepResult | nul
   }
   // Corosync lists a node that has just crashed as online for several seconds.
   await Promise.all(
-    input.live.facts.nodes
+    input.liveState.facts.nodes
       .filter(({ online }) => online === true)
       .map(({ name }) => readUptime(cluster.api, name)),
   );

@@ -9,7 +9,7 @@ import { isIPv6 } from 'node:net';
 export function clientGroup(address: string): string {
   const [ipAddress = '', zone] = address.split('%');
   if (!isIPv6(ipAddress)) return address;
-  const groups = groupsOf(ipAddress);
+  const groups = expandIpv6(ipAddress);
   const [last = 0, secondLast = 0] = [groups[7], groups[6]];
   const isMapped = groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff;
   if (isMapped) return [secondLast >> 8, secondLast & 0xff, last >> 8, last & 0xff].join('.');
@@ -22,7 +22,7 @@ export function clientGroup(address: string): string {
 }
 
 /** Returns the eight groups of a valid IPv6 address. */
-function groupsOf(address: string): number[] {
+function expandIpv6(address: string): number[] {
   const [head = '', tail] = address.split('::');
   const start = parseGroups(head);
   if (tail === undefined) return start;

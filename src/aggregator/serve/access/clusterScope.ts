@@ -21,7 +21,7 @@ export function requireRouteScope(key: ClusterLimit, scope: RouteScope = 'fleet'
  *
  * @param inputs the parsed path, query and body.
  */
-export function requireNamedClusters(
+export function requireClusterAccess(
   key: ClusterLimit,
   scope: RouteScope | undefined,
   inputs: readonly unknown[],

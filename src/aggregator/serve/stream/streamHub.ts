@@ -79,7 +79,7 @@ export class StreamHub implements Disposable {
   /** The last serialized alarm update, shared between clients. */
   #alarmFrame: { readonly update: AlarmUpdate; readonly seq: number; readonly frame: Buffer } | null = null;
   /** When the last stream closed, on the monotonic clock. Before the first one, no client can resume. */
-  #lastClientMs = Number.NEGATIVE_INFINITY;
+  #lastDisconnectMs = Number.NEGATIVE_INFINITY;
   #position: { epoch: string; seq: number } | null = null;
 
   constructor(options: StreamHubOptions) {
@@ -126,7 +126,7 @@ export class StreamHub implements Disposable {
     client.onDidClose = () => {
       watch.dispose();
       this.#clients.delete(client);
-      this.#lastClientMs = this.#clock.monotonicMs();
+      this.#lastDisconnectMs = this.#clock.monotonicMs();
       if (this.#clients.size === 0) this.#stopHeartbeat();
     };
     client.onDidDrain = () => this.#pump(client);
@@ -184,7 +184,7 @@ export class StreamHub implements Disposable {
       for (const client of this.#clients) client.sentSeq = null;
     }
     this.#position = { epoch: delta.epoch, seq: delta.seq };
-    if (this.#clients.size === 0 && this.#clock.monotonicMs() - this.#lastClientMs > resumeWindowMs)
+    if (this.#clients.size === 0 && this.#clock.monotonicMs() - this.#lastDisconnectMs > resumeWindowMs)
       this.#ring.clear();
     else this.#ring.push(delta.seq, eventFrame('delta', delta));
     for (const client of [...this.#clients]) this.#pump(client);

@@ -14,7 +14,7 @@ export const backup = declareGuestOperation({
     storage: {
       type: 'text',
       description: guestOperationMessages.backupStorageOption(),
-      isListed: true,
+      hasServerChoices: true,
       autoSelectsOnlyChoice: true,
     },
     mode: {

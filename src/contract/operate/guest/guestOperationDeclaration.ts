@@ -71,7 +71,7 @@ export interface GuestOperationDeclaration<
   readonly excludedStates?: readonly string[];
   readonly supportsTemplates?: true;
   /** Why containers do not support the operation. */
-  readonly containerRejection?: string;
+  readonly containerUnsupportedReason?: string;
   /** Guest locks that the operation ignores. */
   readonly ignoredLocks?: 'any' | 'suspended';
   /**

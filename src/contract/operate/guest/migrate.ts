@@ -8,7 +8,7 @@ import { guestOperationMessages } from './guestOperationMessages.ts';
 export const targetNode = {
   type: 'text',
   description: guestOperationMessages.targetNodeOption(),
-  isListed: true,
+  hasServerChoices: true,
   validate: (name) =>
     /^(?=.{1,63}$)[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?$/.test(name)
       ? null

@@ -13,11 +13,15 @@ export const moveDisk = declareGuestOperation({
     disk: {
       type: 'text',
       description: guestOperationMessages.diskOption(),
-      isListed: true,
+      hasServerChoices: true,
       autoSelectsOnlyChoice: true,
       validate: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : guestOperationMessages.invalidDiskName()),
     },
-    storage: { type: 'text', description: guestOperationMessages.diskStorageOption(), isListed: true },
+    storage: {
+      type: 'text',
+      description: guestOperationMessages.diskStorageOption(),
+      hasServerChoices: true,
+    },
     keep_original: {
       type: 'flag',
       description: guestOperationMessages.keepOriginalOption(),

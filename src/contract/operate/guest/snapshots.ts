@@ -68,7 +68,7 @@ export const deleteSnapshot = declareGuestOperation({
   command: 'proxbox.guest.deleteSnapshot',
   privileges: ['VM.Snapshot'],
   menu: 'snapshots@4',
-  options: { name: { ...snapshotName, isListed: true } },
+  options: { name: { ...snapshotName, hasServerChoices: true } },
   warning: guestOperationMessages.deleteSnapshotWarning(),
   successMessage: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),
   noOpMessage: ({ name }) => guestOperationMessages.snapshotAbsent({ name }),

@@ -1,5 +1,5 @@
 import { systemClock } from '../../../base/clock.ts';
-import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
+import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
 import { isCoveredByAcknowledgement } from '../../../domain/alarms/acknowledgement.ts';
 import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../../domain/alarms/alarmProminence.ts';
@@ -17,8 +17,8 @@ import { showInfo, showWarning } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';
-import { noteFields } from './callClusterServer.ts';
-import { type Note, promptForNote } from './promptForNote.ts';
+import { toSuppressionFields } from './callClusterServer.ts';
+import { promptForSuppressionOptions, type SuppressionOptions } from './promptForSuppressionOptions.ts';
 
 /**
  * Prompts for an alarm, a duration and a comment, and acknowledges the alarm.
@@ -36,14 +36,17 @@ export async function acknowledgeAlarm(
   const alarm = candidates.length === 1 ? candidates[0] : await pickAlarm(model, candidates);
   if (alarm === undefined) return;
   const title = messages.acknowledgeTitle({ alarm: labelOf(model, alarm) });
-  const note = await promptForNote(title, { label: messages.untilAlarmEnds(), isDefault: true });
-  if (note === undefined) return;
+  const options = await promptForSuppressionOptions(title, {
+    label: messages.untilAlarmEnds(),
+    isDefault: true,
+  });
+  if (options === undefined) return;
   // The alarm may have worsened while the prompts were open. Acknowledge only what the user saw.
   const current = model.alarms
     .all()
     .find((other) => isCoveredByAcknowledgement(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));
   if (current === undefined) return void showWarning(messages.alarmChanged());
-  await saveAcknowledgement(services, changes, current, note);
+  await saveAcknowledgement(services, changes, current, options);
 }
 
 /**
@@ -92,25 +95,29 @@ async function saveAcknowledgement(
   services: Services,
   changes: ChangesFeature,
   alarm: Alarm,
-  note: Note,
+  options: SuppressionOptions,
 ): Promise<void> {
-  if (await tryShareAcknowledgement(services, alarm, note)) return;
+  if (await tryShareAcknowledgement(services, alarm, options)) return;
   const me = (await changes.load()).poller.snapshot(alarm.connectionId)?.me ?? null;
   const nowMs = systemClock.now();
   services.model.alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), nowMs, {
-    comment: note.comment,
-    expiresAtMs: note.durationMs === null ? null : nowMs + note.durationMs,
+    comment: options.comment,
+    expiresAtMs: options.durationMs === null ? null : nowMs + options.durationMs,
   });
 }
 
 /** Returns `false` if the server does not store acknowledgments or the request fails. */
-async function tryShareAcknowledgement(services: Services, alarm: Alarm, note: Note): Promise<boolean> {
+async function tryShareAcknowledgement(
+  services: Services,
+  alarm: Alarm,
+  options: SuppressionOptions,
+): Promise<boolean> {
   const { model, registry, logger } = services;
   const cluster = serverAlarmId(alarm) === null ? model.cluster(alarm.clusterId ?? '')?.key : null;
   const server = registry.active.get(alarm.connectionId);
   if (cluster === undefined || server?.connection.state.kind !== 'live') return false;
   try {
-    const fields = noteFields(services, alarm.connectionId, note);
+    const fields = toSuppressionFields(services, alarm.connectionId, options);
     await server.intent.acknowledge(cluster, { ...toSharedAlarm(alarm), ...fields });
     return true;
   } catch (error) {

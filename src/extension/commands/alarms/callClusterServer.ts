@@ -1,5 +1,5 @@
 import { systemClock } from '../../../base/clock.ts';
-import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
+import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../../domain/text/labels.ts';
@@ -7,7 +7,7 @@ import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { silenceUiMessages as messages } from '../../../ui/silences/silenceUiMessages.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
-import type { Note } from './promptForNote.ts';
+import type { SuppressionOptions } from './promptForSuppressionOptions.ts';
 
 /** Request helpers for the commands that acknowledge and silence alarms. */
 
@@ -43,10 +43,10 @@ export function toServerTime({ model }: Services, connectionId: string, localMs:
  *
  * @param startMs when the duration starts, on the local clock.
  */
-export function noteFields(
+export function toSuppressionFields(
   services: Services,
   connectionId: string,
-  { comment, durationMs }: Note,
+  { comment, durationMs }: SuppressionOptions,
   startMs: number = systemClock.now(),
 ): { comment?: string; expiresAtMs?: number } {
   return {

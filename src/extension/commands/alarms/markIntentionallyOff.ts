@@ -5,8 +5,8 @@ import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickClusterId } from '../pickCluster.ts';
-import { callClusterServer, noteFields } from './callClusterServer.ts';
-import { promptForNote } from './promptForNote.ts';
+import { callClusterServer, toSuppressionFields } from './callClusterServer.ts';
+import { promptForSuppressionOptions } from './promptForSuppressionOptions.ts';
 import { criteriaOfRecord, nodeAndStorageItems } from './silenceScopes.ts';
 
 /**
@@ -33,16 +33,16 @@ export async function markIntentionallyOff(services: Services, argument: unknown
   const name = criteria?.[type];
   if (name == null) return;
   const scope = scopeText(model, entry, { [type]: name });
-  const note = await promptForNote(messages.markTitle({ scope }), {
+  const options = await promptForSuppressionOptions(messages.markTitle({ scope }), {
     label: messages.untilRemoved(),
     isDefault: true,
   });
-  if (note === undefined) return;
+  if (options === undefined) return;
   await callClusterServer(services, entry, (client) =>
     client.markIntentionallyOff(entry.record.key, {
       type,
       name,
-      ...noteFields(services, entry.connection.id, note),
+      ...toSuppressionFields(services, entry.connection.id, options),
     }),
   );
   void showInfo(messages.marked({ scope }));

@@ -12,8 +12,8 @@ import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickClusterId } from '../pickCluster.ts';
-import { callClusterServer, noteFields, toServerTime } from './callClusterServer.ts';
-import { promptForNote } from './promptForNote.ts';
+import { callClusterServer, toServerTime, toSuppressionFields } from './callClusterServer.ts';
+import { promptForSuppressionOptions } from './promptForSuppressionOptions.ts';
 import { criteriaOfRecord, nodeAndStorageItems } from './silenceScopes.ts';
 
 /**
@@ -38,14 +38,17 @@ export async function silenceAlarms(services: Services, argument: unknown): Prom
   const title = messages.silenceTitle({ scope });
   const startMs = await promptForStart(title);
   if (startMs === undefined) return;
-  const note = await promptForNote(title, { label: messages.untilRemoved(), isDefault: false });
-  if (note === undefined) return;
+  const options = await promptForSuppressionOptions(title, {
+    label: messages.untilRemoved(),
+    isDefault: false,
+  });
+  if (options === undefined) return;
   const connectionId = entry.connection.id;
   await callClusterServer(services, entry, (client) =>
     client.silence(entry.record.key, {
       ...criteria,
       startsAtMs: startMs === null ? null : toServerTime(services, connectionId, startMs),
-      ...noteFields(services, connectionId, note, startMs ?? undefined),
+      ...toSuppressionFields(services, connectionId, options, startMs ?? undefined),
     }),
   );
   void showInfo(messages.silenced({ scope }));

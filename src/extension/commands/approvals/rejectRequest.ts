@@ -4,9 +4,9 @@ import { promptForText, showInfo } from '../../dialogs.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import {
-  chooseRequestAddress,
+  chooseRequestReference,
   fetchPermittedRequest,
-  selectedAddresses,
+  selectedReferences,
   sendDecision,
 } from './selectRequest.ts';
 
@@ -16,13 +16,14 @@ export async function rejectRequest(
   argument: unknown,
   selection: unknown,
 ): Promise<void> {
-  const selected = selectedAddresses(selection);
-  const singleAddress = selected.length > 1 ? null : await chooseRequestAddress(views, argument, 'reject');
-  if (singleAddress === undefined) return;
-  const addresses = singleAddress === null ? selected : [singleAddress];
+  const selected = selectedReferences(selection);
+  const singleReference =
+    selected.length > 1 ? null : await chooseRequestReference(views, argument, 'reject');
+  if (singleReference === undefined) return;
+  const references = singleReference === null ? selected : [singleReference];
   // Check all permissions before prompting, because the reason applies to the whole selection.
   const chosen = await Promise.all(
-    addresses.map((address) => fetchPermittedRequest(views, address, 'reject')),
+    references.map((reference) => fetchPermittedRequest(views, reference, 'reject')),
   );
   const reason = await promptForText({
     ...rejectionPrompt(chosen.map(({ request }) => request)),

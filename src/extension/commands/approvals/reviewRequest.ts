@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { ApprovalRequest, ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
-import type { RequestAddress } from '../../../ui/approvals/approvalRequestRows.ts';
+import type { RequestReference } from '../../../ui/approvals/approvalRequestRows.ts';
 import {
   approvalBlocker,
   approveConfirmation,
@@ -23,10 +23,10 @@ import { UserFacingError } from '../commandRegistry.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import {
   callAggregator,
-  chooseRequestAddress,
+  chooseRequestReference,
   fetchPermittedRequest,
   type SelectedRequest,
-  selectedAddresses,
+  selectedReferences,
   sendDecision,
 } from './selectRequest.ts';
 
@@ -34,14 +34,14 @@ import {
 
 /** Opens the page of a request. */
 export async function openRequest(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
-  const address = await chooseRequestAddress(views, argument, null);
-  if (address !== undefined) await pages.open('proxbox.deletion', requestPageKey(address));
+  const reference = await chooseRequestReference(views, argument, null);
+  if (reference !== undefined) await pages.open('proxbox.deletion', requestPageKey(reference));
 }
 
 /** Opens a diff between the guest at the time of the request and the guest now. */
 export async function compareRequest(views: ChangeViews, argument: unknown): Promise<void> {
-  const address = await chooseRequestAddress(views, argument, null);
-  if (address !== undefined) await views.comparisons.open(address);
+  const reference = await chooseRequestReference(views, argument, null);
+  if (reference !== undefined) await views.comparisons.open(reference);
 }
 
 /** Approves another user's request after the VMID is typed as confirmation. */
@@ -52,7 +52,9 @@ export async function approveRequest(
 ): Promise<void> {
   const chosen = await selectVerifiedRequest(views, argument, selection, 'approve');
   if (chosen === undefined) return;
-  if (!(await requestConfirmation(approveConfirmation(chosen.request, serverTimeMs(views, chosen.address)))))
+  if (
+    !(await requestConfirmation(approveConfirmation(chosen.request, serverTimeMs(views, chosen.reference))))
+  )
     return;
   await sendDecision(views, chosen, (intent) =>
     intent.approveRequest(chosen.request.id, targetOf(chosen.request)),
@@ -71,23 +73,23 @@ export async function executeRequest(
   const chosen = await selectVerifiedRequest(views, argument, selection, 'execute');
   if (
     chosen === undefined ||
-    !(await requestConfirmation(executeConfirmation(chosen.request, serverTimeMs(views, chosen.address))))
+    !(await requestConfirmation(executeConfirmation(chosen.request, serverTimeMs(views, chosen.reference))))
   )
     return;
-  const { request, address } = chosen;
+  const { request, reference } = chosen;
   await sendDecision(views, chosen, (intent) => intent.executeRequest(request.id, targetOf(request)));
-  const execution = watchExecution(views, address);
+  const execution = watchExecution(views, reference);
   const watchResult = await watchWithProgress(
     actionMessagesOf(request).progress({ guest: requestGuestLabel(request) }),
     {
       label: requestGuestLabel(request),
       ended: execution.ended,
       task: () => {
-        const latestRequest = views.poller.request(address.connectionId, address.requestId);
-        return latestRequest === undefined ? null : taskOfRequest(address.connectionId, latestRequest);
+        const latestRequest = views.poller.request(reference.connectionId, reference.requestId);
+        return latestRequest === undefined ? null : taskOfRequest(reference.connectionId, latestRequest);
       },
       progress: {
-        read: () => ({ message: views.poller.snapshot(address.connectionId)?.failure ?? '', percent: 0 }),
+        read: () => ({ message: views.poller.snapshot(reference.connectionId)?.failure ?? '', percent: 0 }),
         onDidChange: views.poller.onDidChange,
       },
     },
@@ -95,8 +97,8 @@ export async function executeRequest(
   execution.dispose();
   // The result is still unknown. The view and the page continue to show the request.
   if (watchResult === 'stopped') return;
-  const finalRequest = views.poller.request(address.connectionId, address.requestId);
-  const isConnected = views.services.registry.active.has(address.connectionId);
+  const finalRequest = views.poller.request(reference.connectionId, reference.requestId);
+  const isConnected = views.services.registry.active.has(reference.connectionId);
   if (isConnected && finalRequest?.state === 'approved') {
     const reason =
       finalRequest.error ?? finalRequest.history.at(-1)?.note ?? actionMessagesOf(request).notExecuted();
@@ -107,7 +109,7 @@ export async function executeRequest(
     void showWarning(approvalCommandMessages.resultUnknown({ guest: requestGuestLabel(request) }));
     return;
   }
-  const task = taskOfRequest(address.connectionId, finalRequest);
+  const task = taskOfRequest(reference.connectionId, finalRequest);
   const hasSucceeded = finalRequest.state === 'succeeded';
   const show = !hasSucceeded
     ? showError
@@ -116,7 +118,7 @@ export async function executeRequest(
       : showInfo;
   // Not awaited: the notification can stay open long after the command has finished.
   void show(
-    requestResultText(withClusterDisplayName(views.services.model, address.connectionId, finalRequest)),
+    requestResultText(withClusterDisplayName(views.services.model, reference.connectionId, finalRequest)),
     ...(task === null ? [] : [extensionMessages.openTaskLog()]),
   ).then((choice) =>
     choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),
@@ -126,7 +128,7 @@ export async function executeRequest(
 /** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
 function watchExecution(
   views: ChangeViews,
-  { connectionId, requestId }: RequestAddress,
+  { connectionId, requestId }: RequestReference,
 ): Disposable & { readonly ended: Promise<void> } {
   const disposables = new DisposableStore();
   let hasStarted = false;
@@ -149,7 +151,7 @@ function watchExecution(
 }
 
 /** Returns the current time on the clock of the request's aggregator. */
-function serverTimeMs(views: ChangeViews, { connectionId }: RequestAddress): number {
+function serverTimeMs(views: ChangeViews, { connectionId }: RequestReference): number {
   return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
 }
 
@@ -180,18 +182,18 @@ async function selectVerifiedRequest(
   selection: unknown,
   decision: 'approve' | 'execute',
 ): Promise<SelectedRequest | undefined> {
-  if (selectedAddresses(selection).length > 1)
+  if (selectedReferences(selection).length > 1)
     throw new UserFacingError(
       decision === 'approve'
         ? approvalCommandMessages.approveOneAtATime()
         : approvalCommandMessages.executeOneAtATime(),
     );
-  const address = await chooseRequestAddress(views, argument, decision);
-  if (address === undefined) return undefined;
-  const chosen = await fetchPermittedRequest(views, address, decision);
+  const reference = await chooseRequestReference(views, argument, decision);
+  if (reference === undefined) return undefined;
+  const chosen = await fetchPermittedRequest(views, reference, decision);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
-  const comparison = await callAggregator(views, address, (intent) =>
-    intent.compareRequest(address.requestId),
+  const comparison = await callAggregator(views, reference, (intent) =>
+    intent.compareRequest(reference.requestId),
   );
   const blocker = approvalBlocker(chosen.request, comparison);
   if (blocker !== null) throw new UserFacingError(blocker);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { ApprovalRequest } from '../../../contract/intent/approvalRequest.ts';
-import type { RequestAddress } from '../../../ui/approvals/approvalRequestRows.ts';
+import type { RequestReference } from '../../../ui/approvals/approvalRequestRows.ts';
 import { approvalRequestState, permissionFor } from '../../../ui/changes/approvalRequestStates.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
@@ -14,7 +14,7 @@ import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
 /** Selects the approval request that a command applies to, and sends decisions to its aggregator. */
 
-const addressSchema = z.object({
+const referenceSchema = z.object({
   connectionId: z.string().min(1),
   requestId: z.number().int().min(1),
 });
@@ -35,20 +35,20 @@ const noCandidateMessages = {
 
 /** The current state of the selected request. Its cluster has the display name, not the key. */
 export interface SelectedRequest {
-  readonly address: RequestAddress;
+  readonly reference: RequestReference;
   readonly request: ApprovalRequest;
 }
 
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
 export async function fetchPermittedRequest(
   views: ChangeViews,
-  address: RequestAddress,
+  reference: RequestReference,
   decision: Decision,
 ): Promise<SelectedRequest> {
-  const response = await callAggregator(views, address, (intent) =>
-    intent.approvalRequest(address.requestId),
+  const response = await callAggregator(views, reference, (intent) =>
+    intent.approvalRequest(reference.requestId),
   );
-  const request = withClusterDisplayName(views.services.model, address.connectionId, response);
+  const request = withClusterDisplayName(views.services.model, reference.connectionId, response);
   const permission = permissionFor(request, decision);
   if (permission?.allowed !== true)
     throw new UserFacingError(
@@ -57,13 +57,13 @@ export async function fetchPermittedRequest(
         reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
       }),
     );
-  return { address, request };
+  return { reference, request };
 }
 
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
 export async function callAggregator<T>(
   { services }: ChangeViews,
-  { connectionId }: RequestAddress,
+  { connectionId }: RequestReference,
   call: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   const active = services.registry.active.get(connectionId);
@@ -78,23 +78,23 @@ export async function callAggregator<T>(
 /** Sends a decision, then refreshes the views whether or not it succeeded. */
 export async function sendDecision(
   views: ChangeViews,
-  { address }: SelectedRequest,
+  { reference }: SelectedRequest,
   decide: (intent: IntentClient) => Promise<unknown>,
 ): Promise<void> {
   try {
-    await callAggregator(views, address, decide);
+    await callAggregator(views, reference, decide);
   } finally {
     await views.poller.refresh();
   }
 }
 
 /** Returns the request that a command was invoked on, or prompts for one that allows the decision. */
-export async function chooseRequestAddress(
+export async function chooseRequestReference(
   views: ChangeViews,
   argument: unknown,
   decision: Decision | null,
-): Promise<RequestAddress | undefined> {
-  const commandTarget = addressOf(argument);
+): Promise<RequestReference | undefined> {
+  const commandTarget = referenceOf(argument);
   if (commandTarget !== null) return commandTarget;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
@@ -113,9 +113,9 @@ export async function chooseRequestAddress(
 }
 
 /** Pages pass a request reference, view menus pass a row, and notifications pass a row ID. */
-function addressOf(argument: unknown): RequestAddress | null {
-  const parsedAddress = addressSchema.safeParse(argument);
-  if (parsedAddress.success) return parsedAddress.data;
+function referenceOf(argument: unknown): RequestReference | null {
+  const parsedReference = referenceSchema.safeParse(argument);
+  if (parsedReference.success) return parsedReference.data;
   const [, connectionId, requestId] =
     /^request\/([a-z0-9-]+)\/(\d{1,15})$/.exec(rowIdOf(argument) ?? '') ?? [];
   return connectionId === undefined || requestId === undefined
@@ -124,6 +124,6 @@ function addressOf(argument: unknown): RequestAddress | null {
 }
 
 /** Returns the requests in a multiple selection. */
-export function selectedAddresses(selection: unknown): RequestAddress[] {
-  return Array.isArray(selection) ? selection.map(addressOf).filter((address) => address !== null) : [];
+export function selectedReferences(selection: unknown): RequestReference[] {
+  return Array.isArray(selection) ? selection.map(referenceOf).filter((reference) => reference !== null) : [];
 }

@@ -2,9 +2,9 @@ import { plainText } from '../../../base/text.ts';
 import type { Certificate } from '../../../contract/model/fleetError.ts';
 import {
   hasCaSignedNodes,
-  nodesOfCluster,
+  matchClusterNodes,
   type TrustedNodes,
-  trustAuthority,
+  trustClusterCa,
   withPinnedCertificate,
 } from '../../connections/clusterNodes.ts';
 import { isEndpoint } from '../../connections/endpointAddress.ts';
@@ -12,8 +12,8 @@ import { type ProbedCluster, type ProbeResult, probeConnection } from '../../con
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { isFullyVerified, withFullVerification } from '../../connections/tlsSettings.ts';
 import {
-  confirmAuthority,
   confirmCertificate,
+  confirmClusterCa,
   confirmFingerprints,
 } from '../../connections/trustCertificate.ts';
 import { showPickStep } from '../../connections/wizardSteps.ts';
@@ -98,8 +98,8 @@ async function promptToTrust(
   const [first] = rejected;
   if (first === undefined) return null;
   if (setting.kind === 'proxmox' && first.cluster !== null) {
-    const authorityResult = await promptToTrustAuthority(setting, first, first.cluster);
-    if (authorityResult !== 'certificate') return authorityResult;
+    const caResult = await promptToTrustClusterCa(setting, first, first.cluster);
+    if (caResult !== 'certificate') return caResult;
   }
   const isTrusted =
     rejected.length === 1
@@ -114,7 +114,7 @@ async function promptToTrust(
 /**
  * Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts.
  */
-async function promptToTrustAuthority(
+async function promptToTrustClusterCa(
   setting: ProxmoxSetting,
   { certificate }: RejectedCertificate,
   { key, name, endpoints, addresses }: ProbedCluster,
@@ -143,12 +143,12 @@ async function promptToTrustAuthority(
   );
   if (typeof answer !== 'object') return null;
   if (answer.value === 'certificate') return 'certificate';
-  if (!(await confirmAuthority(addresses.ca, name))) return null;
+  if (!(await confirmClusterCa(addresses.ca, name))) return null;
   const trusted: TrustedNodes = { nodes: target.endpoints, ca: target.ca };
-  const enteredNodes = nodesOfCluster(target.endpoints, endpoints, addresses).filter(
+  const enteredNodes = matchClusterNodes(target.endpoints, endpoints, addresses).filter(
     ({ isUserEntered }) => isUserEntered,
   );
-  trustAuthority(trusted, enteredNodes, addresses.ca.pem);
+  trustClusterCa(trusted, enteredNodes, addresses.ca.pem);
   return {
     ...setting,
     clusters: setting.clusters.map((cluster) =>

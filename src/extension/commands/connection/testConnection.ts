@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { haSummaryRoute } from '../../../domain/alarms/bannerParts.ts';
+import { haSummaryRoute } from '../../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
@@ -56,7 +56,7 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
       .join(' ');
   };
   if (result.state === 'failed') return [explain(result.error)];
-  const reached = result.clusters
+  const reachableClusters = result.clusters
     .filter((cluster) => cluster.error === null)
     .map((cluster) =>
       connectionSetupMessages.clusterWithNodes({
@@ -69,7 +69,9 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
   );
   return [
     connectionSetupMessages.testSucceeded({ name: setting.name }),
-    ...(reached.length > 0 ? [connectionSetupMessages.foundClusters({ clusters: reached.join(', ') })] : []),
+    ...(reachableClusters.length > 0
+      ? [connectionSetupMessages.foundClusters({ clusters: reachableClusters.join(', ') })]
+      : []),
     ...failures,
   ];
 }

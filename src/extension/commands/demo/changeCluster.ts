@@ -7,7 +7,7 @@ import { demoConnectionId, postToSimulator } from './simulatorAdmin.ts';
 
 /** The Change Simulated Cluster command. */
 
-interface Change {
+interface ClusterEvent {
   readonly label: string;
   readonly detail: string;
   /** Requests to send to the simulator. Each path is relative to the cluster. */
@@ -17,7 +17,7 @@ interface Change {
 const partition = (nodes: readonly string[], isolated: boolean) =>
   nodes.map((node) => [`nodes/${encodeURIComponent(node)}/partition`, { isolated }] as const);
 
-const changes: readonly Change[] = [
+const clusterEvents: readonly ClusterEvent[] = [
   {
     label: `$(error) ${demoCommandMessages.loseQuorum()}`,
     detail: demoCommandMessages.loseQuorumDetail(),
@@ -70,10 +70,10 @@ export async function changeCluster(services: Services): Promise<void> {
     demoCommandMessages.selectCluster(),
   );
   if (cluster === undefined) return;
-  const change = await showQuickPick([...changes], {
+  const event = await showQuickPick([...clusterEvents], {
     title: demoCommandMessages.clusterTitle({ cluster: demoClusterName(services, connectionId, cluster) }),
     placeHolder: demoCommandMessages.selectEvent(),
   });
-  for (const [path, body] of change?.steps((byCluster.get(cluster) ?? []).sort()) ?? [])
+  for (const [path, body] of event?.steps((byCluster.get(cluster) ?? []).sort()) ?? [])
     await postToSimulator(services, connectionId, `/clusters/${encodeURIComponent(cluster)}/${path}`, body);
 }

@@ -6,14 +6,14 @@ import { postToSimulator } from './simulatorAdmin.ts';
 
 /** The Change Simulated Node command. */
 
-interface Change {
+interface NodeEvent {
   readonly label: string;
   readonly detail: string;
   readonly action: string;
   readonly body: unknown;
 }
 
-const changes: readonly Change[] = [
+const nodeEvents: readonly NodeEvent[] = [
   {
     label: `$(debug-disconnect) ${demoCommandMessages.disconnectNetwork()}`,
     detail: demoCommandMessages.disconnectNetworkDetail(),
@@ -62,10 +62,10 @@ const changes: readonly Change[] = [
 export async function changeNode(services: Services, argument: unknown): Promise<void> {
   const node = await pickDemoNode(services, argument, demoCommandMessages.selectNode(), () => true);
   if (node === undefined) return;
-  const change = await showQuickPick([...changes], {
+  const event = await showQuickPick([...nodeEvents], {
     title: demoCommandMessages.nodeTitle({ node: node.name, cluster: node.clusterName }),
     placeHolder: demoCommandMessages.selectEvent(),
   });
-  if (change !== undefined)
-    await postToSimulator(services, node.connectionId, nodePath(node, change.action), change.body);
+  if (event !== undefined)
+    await postToSimulator(services, node.connectionId, nodePath(node, event.action), event.body);
 }

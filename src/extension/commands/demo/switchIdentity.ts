@@ -26,7 +26,7 @@ export async function switchIdentity(services: Services, views: ChangeViews): Pr
   );
   if (chosen === undefined || chosen.label === identities.current) return;
   identities.use(chosen.label);
-  await views.poller.identityChanged(demo.setting.id);
+  await views.poller.onIdentityChanged(demo.setting.id);
   void showInfo(
     demoCommandMessages.identitySwitched({ actor: chosen.label, name: plainText(demo.setting.name, 60) }),
   );

@@ -61,11 +61,11 @@ export async function createGuest(
   if (model.clusters().length === 0) throw new UserFacingError(messages.noClusters());
   const entry = model.clusterEntry((await pickClusterId(model, argument, messages.selectCluster())) ?? '');
   if (entry === undefined) return;
-  const flowName = kind === 'qemu' ? messages.vmTitle() : messages.containerTitle();
+  const commandTitle = kind === 'qemu' ? messages.vmTitle() : messages.containerTitle();
   const access = await checkClusterAccess(
     views,
     entry.id,
-    flowName,
+    commandTitle,
     kind === 'qemu' ? 'intent_create_vm' : 'intent_create_lxc',
   );
   if (access === null) return;
@@ -75,7 +75,7 @@ export async function createGuest(
     entry,
     access,
     cluster,
-    title: messages.titleOnCluster({ title: flowName, cluster }),
+    title: messages.titleOnCluster({ title: commandTitle, cluster }),
   };
   const source = await pickSource(target, kind);
   const name =
@@ -89,7 +89,7 @@ export async function createGuest(
       : null;
   const node = model.node(knownRecordId(model, argument) ?? '')?.name;
   const guest = { ...defaultsFor(source), kind, source, template, name: name.value, node };
-  await new CreationFlow(workbench, target, flowName, guest).run(false);
+  await new CreationFlow(workbench, target, commandTitle, guest).run(false);
 }
 
 async function pickSource(
@@ -128,10 +128,10 @@ class CreationFlow {
   readonly #draft: Draft;
   #guest: NewGuest;
 
-  constructor(workbench: IntentWorkbench, target: Target, flowName: string, guest: NewGuest) {
+  constructor(workbench: IntentWorkbench, target: Target, commandTitle: string, guest: NewGuest) {
     this.#target = target;
     this.#guest = guest;
-    this.#draft = new Draft(workbench, target.entry, flowName, [
+    this.#draft = new Draft(workbench, target.entry, commandTitle, [
       { name: 'revise', label: draftMessages.changeSettings(), run: () => this.run(true) },
     ]);
   }

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { isUnsupportedRoute, ServerRejectionError } from '../../../client/contractCalls.ts';
+import { isUnsupportedRoute, ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { draftMessages } from '../../../ui/drafts/draftMessages.ts';

@@ -77,9 +77,7 @@ export async function applyConfirmedPlan(
 
 /** Cancels the steps of a document's run that have not started yet. */
 export async function cancelRemainingSteps(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const running = workbench.documents.sessions.filter(
-    ({ session }) => session.follower?.isFinished === false,
-  );
+  const running = workbench.documents.all.filter(({ session }) => session.follower?.isFinished === false);
   const [only] = running;
   const intentDocument =
     argument === undefined && running.length === 1

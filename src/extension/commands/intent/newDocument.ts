@@ -26,14 +26,14 @@ export async function changeGuest(
 ): Promise<void> {
   const guest = model.guest(guestId);
   if (guest === undefined) return;
-  const entry = model.entryOf(guestId)?.connection;
-  const connection = entry === undefined ? undefined : asFleetConnection(entry);
+  const modelConnection = model.entryOf(guestId)?.connection;
+  const connection = modelConnection === undefined ? undefined : asFleetConnection(modelConnection);
   // If the request fails, the document contains example values instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
   await documents.openNew(
     await unusedUri(documents),
     updateIntentText(guest, detail?.config ?? null),
-    entry?.id,
+    modelConnection?.id,
   );
 }
 
@@ -50,7 +50,7 @@ export async function unusedUri(documents: IntentDocumentManager): Promise<vscod
     const authority = folder === undefined ? '' : (vscode.env.remoteName ?? target.authority);
     const uri = target.with({ scheme: 'untitled', authority });
     // Include sessions, because the page of a plan or run outlives its document.
-    const isOpen = [...vscode.workspace.textDocuments, ...documents.sessions].some(
+    const isOpen = [...vscode.workspace.textDocuments, ...documents.all].some(
       (open) => open.uri.path === uri.path,
     );
     if (!isOpen && (folder === undefined || !(await exists(target)))) return uri;

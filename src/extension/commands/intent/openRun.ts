@@ -16,8 +16,8 @@ export async function openRun(
   changes: ChangesFeature,
   argument: unknown,
 ): Promise<void> {
-  const address = runArgumentSchema.safeParse(argument ?? (await pickRun(changes)));
-  if (address.success) await (await intent.load()).pages.openRun(address.data);
+  const parsedRun = runArgumentSchema.safeParse(argument ?? (await pickRun(changes)));
+  if (parsedRun.success) await (await intent.load()).pages.openRun(parsedRun.data);
 }
 
 /** Prompts for one of the runs in the Activity view. */

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { TaskReference } from '../../../domain/model/taskReference.ts';
 import { taskPickItems } from '../../../ui/changes/taskLogText.ts';
 import type { ChangesFeature } from '../../changes/changesFeature.ts';
-import { taskAddressSchema, taskLogUri } from '../../changes/taskLogDocument.ts';
+import { taskLogUri, taskReferenceSchema } from '../../changes/taskLogDocument.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
@@ -11,10 +11,10 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 export async function openTaskLog(changes: ChangesFeature, argument: unknown): Promise<void> {
   // View menus pass the whole row.
   const candidate = argument instanceof Object && 'task' in argument ? argument.task : argument;
-  const parsedAddress = taskAddressSchema.safeParse(candidate);
-  const address = parsedAddress.success ? parsedAddress.data : await pickTask(changes);
-  if (address === undefined) return;
-  const uri = taskLogUri(address);
+  const parsedTask = taskReferenceSchema.safeParse(candidate);
+  const task = parsedTask.success ? parsedTask.data : await pickTask(changes);
+  if (task === undefined) return;
+  const uri = taskLogUri(task);
   changes.refreshDocument(uri);
   await vscode.window.showTextDocument(uri, { preview: true });
 }
@@ -22,7 +22,7 @@ export async function openTaskLog(changes: ChangesFeature, argument: unknown): P
 async function pickTask(changes: ChangesFeature): Promise<TaskReference | undefined> {
   const { poller } = await changes.load();
   const items = poller.snapshots.flatMap((snapshot) =>
-    taskPickItems(snapshot).map(({ label, address }) => ({
+    taskPickItems(snapshot).map(({ label, reference: address }) => ({
       label,
       description: snapshot.connectionName,
       address,

@@ -25,7 +25,7 @@ export async function pickDocument(
     uriOf(argument) ?? activeUri() ?? workbench.pages.activeDocument() ?? (await promptForUri(placeholder));
   if (uri === undefined) return undefined;
   if (uri.scheme === draftScheme) return workbench.documents.find(uri.toString());
-  const intentDocument = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
+  const intentDocument = workbench.documents.intentDocumentFor(await vscode.workspace.openTextDocument(uri));
   if (intentDocument === null)
     throw new UserFacingError(
       intentCommandMessages.notAnIntentDocument({ file: path.posix.basename(uri.path) }),

@@ -35,13 +35,13 @@ async function createPlanWithProgress({ session }: IntentDocument): Promise<void
       ? intentCommandMessages.planning()
       : intentCommandMessages.planningForCluster({ cluster: plainText(cluster, 60) }),
     async (_report, token) => {
-      const cancelled = new Promise<void>((resolve) => {
+      const canceled = new Promise<void>((resolve) => {
         token.onCancellationRequested(() => {
           session.cancelPlanning();
           resolve();
         });
       });
-      await Promise.race([session.createPlan(), cancelled]);
+      await Promise.race([session.createPlan(), canceled]);
     },
     { cancellable: true },
   );

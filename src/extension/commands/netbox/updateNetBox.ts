@@ -47,8 +47,8 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, select
     netboxCommandMessages.updateQuestion({ count: pending.length, host: hostOf(snapshot) }),
     formatList(
       pending.map(
-        ({ subject, differences: descriptions }) =>
-          `${views.labelOf(snapshot.connectionId, subject)}: ${descriptions.slice(0, 3).join(', ')}`,
+        ({ subject, differences }) =>
+          `${views.labelOf(snapshot.connectionId, subject)}: ${differences.slice(0, 3).join(', ')}`,
       ),
     ),
     update,

@@ -101,25 +101,25 @@ async function promptForSteps(
   const isHa = isHaOperation(operation);
   const { active, connection } = access;
   const { title, warning } = operationLabels[operation];
-  const subjects = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
+  const baseSteps = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa
     ? haOptionPrompts(model, clusterId)[operation]
     : createOptionsPrompt(operation);
-  if (prompt !== undefined) await preflightSteps(access, title, subjects);
+  if (prompt !== undefined) await preflightSteps(access, title, baseSteps);
   const options =
     prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
   if (options === undefined) return null;
-  const isUnconfirmedBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
+  const isLargeBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
     ? haImpact(model, clusterId, { operation, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
       operation === 'migrate'
       ? { downtime: migrationDowntime('migrate_with_ha', guests) }
-      : isUnconfirmedBatch
+      : isLargeBatch
         ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
         : {};
   const confirmation = operationConfirmation(operation, guests, name, getProtection(clusterId), effects);
-  const steps = subjects.map((subject) => ({ ...subject, options }));
+  const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   if (confirmation === null) return steps;
   await preflightSteps(access, title, steps);
   return (await requestConfirmation(confirmation)) ? steps : null;

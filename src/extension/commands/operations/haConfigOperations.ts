@@ -130,7 +130,9 @@ async function promptForRuleChange(
 ): Promise<RuleDraft | undefined> {
   const { kind, resources, nodes, isDisabled, comment } = current;
   const isNodeAffinity = kind === 'prefer' || kind === 'only';
-  const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
+  const oppositeKind = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[
+    kind
+  ];
   const property = await pickKey(
     {
       resources: { label: haCommandMessages.editGuests(), description: resources.join(', ') },
@@ -138,7 +140,7 @@ async function promptForRuleChange(
         ? { nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) } }
         : {}),
       kind: {
-        label: ruleKinds[other].label,
+        label: ruleKinds[oppositeKind].label,
         description: haCommandMessages.currentRuleType({ type: ruleKinds[kind].label }),
       },
       isDisabled: { label: isDisabled ? haCommandMessages.enable() : haCommandMessages.disable() },
@@ -156,7 +158,7 @@ async function promptForRuleChange(
       return chosen === undefined ? undefined : { ...current, nodes: chosen };
     }
     case 'kind':
-      return { ...current, kind: other };
+      return { ...current, kind: oppositeKind };
     case 'isDisabled':
       return { ...current, isDisabled: !isDisabled };
     case 'comment': {

@@ -136,7 +136,7 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
     operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),
-    ...(plan.steps.some(({ action: operation }) => operation === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ action }) => action === 'maintenance') ? [terminal] : []),
   );
   if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
@@ -196,7 +196,7 @@ async function promptToRetryDrain(
   const choice = await showWarning(
     text,
     retry,
-    ...(plan.steps.some(({ action: operation }) => operation === 'maintenance') ? [terminal] : []),
+    ...(plan.steps.some(({ action }) => action === 'maintenance') ? [terminal] : []),
     ...(text.length > maxNotificationLength ? [showAll] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);

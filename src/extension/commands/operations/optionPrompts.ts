@@ -95,7 +95,7 @@ async function promptForOption(
   const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
     case 'text': {
-      if (option.isListed === true)
+      if (option.hasServerChoices === true)
         return pickFromChoices(await list(), pickOptions, option.autoSelectsOnlyChoice === true);
       const text = await promptForText({
         title,
@@ -156,12 +156,13 @@ async function fetchChoices(
   const texts = Object.entries(values).filter(
     (entry): entry is [string, string] => typeof entry[1] === 'string',
   );
-  const { unavailableReason: blocker, choices } = await intent.optionChoices(
+  const { unavailableReason, choices } = await intent.optionChoices(
     guest,
     operation,
     option,
     Object.fromEntries(texts),
   );
-  if (blocker !== null) throw new UserFacingError(`${formatGuestLabel(guest)}: ${blocker}`);
+  if (unavailableReason !== null)
+    throw new UserFacingError(`${formatGuestLabel(guest)}: ${unavailableReason}`);
   return optionRows(choices);
 }

@@ -43,7 +43,7 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
     await readRuns(chosen),
     cluster,
     node,
-    knownGuests(model, clusterId, connection.id),
+    polledGuests(model, clusterId, connection.id),
   );
   if (allSteps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
   if (allSteps.some(({ operation }) => operation === 'migrate') && isInMaintenance(model, clusterId, node)) {
@@ -122,7 +122,7 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
   return runs;
 }
 
-function knownGuests(model: FleetModel, clusterId: string, connectionId: string): PolledGuests | null {
+function polledGuests(model: FleetModel, clusterId: string, connectionId: string): PolledGuests | null {
   if (model.staleReason(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
     return null;
   return {

@@ -11,7 +11,7 @@ import { RunFollower } from '../../../ui/plans/runFollower.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showInfo, showWarning } from '../../dialogs.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
-import { createIntentPort } from '../../intent/intentPorts.ts';
+import { createOperationsApi } from '../../intent/createOperationsApi.ts';
 import { watchWithProgress } from '../../intent/watchWithProgress.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 
@@ -37,11 +37,11 @@ export interface RunRequest {
 /** Starts a run, shows a progress notification until it finishes, and then shows the result. */
 export async function startAndTrackRun(views: ChangeViews, request: RunRequest): Promise<void> {
   const { connection, cluster, steps, concurrency, drainNode, progressTitle, targetLabel } = request;
-  const port = createIntentPort(views.services, connection.id);
-  if (port === null)
+  const api = createOperationsApi(views.services, connection.id);
+  if (api === null)
     throw new UserFacingError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   const runUuid = randomUUID();
-  const startedRun = await port.operate(cluster, {
+  const startedRun = await api.operate(cluster, {
     runUuid,
     steps,
     ...(concurrency === undefined ? {} : { concurrency }),
@@ -50,7 +50,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   const follower = new RunFollower({
     uuid: runUuid,
     cluster,
-    port,
+    api,
     clock: systemClock,
     clockOffsetMs: views.services.model.clockOffsetMs(connection.id),
     initialRun: startedRun,
@@ -71,13 +71,14 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
     void views.poller.refresh();
     const { run } = follower;
     if (watchResult !== 'ended' || run === null || run.state !== 'done') return;
-    const address = task();
+    const taskReference = task();
     const text = operationResultText(run, `${progressTitle} ${targetLabel}`);
     if ((await request.report?.(run, text)) === true) return;
     const choice = isRunSuccessful(run)
       ? await showInfo(text)
-      : await showWarning(text, ...(address === null ? [] : [extensionMessages.openTaskLog()]));
-    if (choice !== undefined) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
+      : await showWarning(text, ...(taskReference === null ? [] : [extensionMessages.openTaskLog()]));
+    if (choice !== undefined)
+      await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskReference);
   } finally {
     follower.dispose();
   }

@@ -74,11 +74,11 @@ export class NodeEnvironment implements HaEnvironment {
     this.#host.log(this.#source, event, fields);
   }
 
-  err(): void {
+  logError(): void {
     this.emit('err');
   }
 
-  warn(): void {
+  logWarning(): void {
     this.emit('warn');
   }
 
@@ -315,7 +315,7 @@ export class NodeEnvironment implements HaEnvironment {
     if (guest === undefined) return false;
     if (this.#host.jobs.isBusy(guest.vmid)) return true;
     if (guest.lock !== null) {
-      this.err();
+      this.logError();
       return false;
     }
     action(guest);

@@ -127,12 +127,12 @@ describe('alarm engine', () => {
     const halted = aggregator.find('guestHalted');
     assert.ok(halted !== undefined);
 
-    east.dead = failure('connectionRefused');
+    east.forcedError = failure('connectionRefused');
     await clock.advance(40_000);
     assert.deepEqual(kindsOf(aggregator.engine.all(), 'east'), ['unreachable']);
     assert.equal(aggregator.engine.canConfirmEnd(halted), false);
 
-    east.dead = null;
+    east.forcedError = null;
     await clock.advance(20_000);
     assert.equal(aggregator.find('guestHalted')?.sinceMs, halted.sinceMs);
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { withoutFaults } from '../../../../src/simulator/world/defaultWorld/healthy.ts';
+import { withoutFaults } from '../../../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { defaultClusterSpecs } from '../../../../src/simulator/world/defaultWorld.ts';
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 

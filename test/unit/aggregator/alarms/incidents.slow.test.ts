@@ -35,7 +35,7 @@ describe('alarms in a simulated incident', () => {
   const reboot = (name: string): void =>
     cluster.command((world, now) => world.shutDownNode(name, 'reboot', now));
   const crash = (vmid: number): void => {
-    const guest = cluster.truth.guests.get(vmid);
+    const guest = cluster.actualState.guests.get(vmid);
     assert.ok(guest);
     stopGuest(guest);
   };
@@ -58,7 +58,7 @@ describe('alarms in a simulated incident', () => {
       await cluster.clock.advance(1_000);
     }
   }
-  const isOffline = (name: string): boolean => cluster.truth.nodes.get(name)?.member === false;
+  const isOffline = (name: string): boolean => cluster.actualState.nodes.get(name)?.member === false;
 
   const explanationOf = (kind: string): string => cluster.alarms(kind)[0]?.explanation ?? '';
 
@@ -152,7 +152,7 @@ describe('alarms in a simulated incident', () => {
     it(`list the guests of a rebooting node, and turn critical if it stays off (${ha} HA guests)`, async () => {
       await open({ ha });
       reboot(node);
-      await runUntil(() => cluster.truth.nodes.get(node)?.power === 'booting');
+      await runUntil(() => cluster.actualState.nodes.get(node)?.power === 'booting');
       setPower(node, false);
       assert.deepEqual(await kindsDuring(4 * minute), []);
       assert.deepEqual(shown('plannedOutage'), [['info', nodeGuests]]);
@@ -347,7 +347,7 @@ describe('alarms in a simulated incident', () => {
 
   it('apply new thresholds to alarms and states at once', async () => {
     await open();
-    const storage = cluster.truth.storages.find((candidate) => candidate.storage === 'ceph-vm');
+    const storage = cluster.actualState.storages.find((candidate) => candidate.storage === 'ceph-vm');
     assert.ok(storage);
     storage.usedBytes.set('', 0.75 * storage.totalBytes);
     await cluster.run(10_000);

@@ -24,7 +24,7 @@ describe('storage incidents', () => {
         withLocalPools({ ...spec, guests: spec.guests.map((guest) => ({ ...guest, storage: 'tank' })) }),
     });
     node = created.nodes[1] ?? '';
-    const found = created.truth.replications[1];
+    const found = created.actualState.replications[1];
     assert.ok(found);
     job = found;
     return created;
@@ -35,7 +35,7 @@ describe('storage incidents', () => {
   afterEach(() => cluster.dispose());
 
   const setFaults = (diskFaults: DiskFaults): void => {
-    Object.assign(cluster.truth.nodes.get(node) ?? {}, { diskFaults });
+    Object.assign(cluster.actualState.nodes.get(node) ?? {}, { diskFaults });
   };
   /** Returns the kind and severity of each alarm that needs attention, after some time. */
   const alarmsAfter = async (durationMs: number): Promise<string[]> => {
@@ -70,7 +70,7 @@ describe('storage incidents', () => {
     await cluster.run(5_000);
     setFaults({ poolHealth: 'DEGRADED' });
     await cluster.run(2 * minuteMs + 10_000);
-    assert.deepEqual(namedDisks(), [`SIM${cluster.truth.nodes.get(node)?.nodeId}01`]);
+    assert.deepEqual(namedDisks(), [`SIM${cluster.actualState.nodes.get(node)?.nodeId}01`]);
     assert.deepEqual(
       cluster.requests.filter((path) => path.includes('/disks/zfs/')),
       [detailPath],
@@ -83,9 +83,9 @@ describe('storage incidents', () => {
   for (const [faults, expected] of [
     [{ metadataRatio: 0.91 }, ['thinMetadataFull warning']],
     [{ metadataRatio: 1 }, ['thinMetadataFull critical']],
-    [{ lifeLeftPercent: -4 }, ['diskWornOut warning']],
+    [{ remainingLifePercent: -4 }, ['diskWornOut warning']],
     [{ smartHealth: 'FAILURE PREDICTION THRESHOLD EXCEEDED [asc=5d, ascq=0]' }, ['diskFailing warning']],
-    [{ smartHealth: 'SMART Disabled', lifeLeftPercent: 11, poolHealth: 'NEW-STATE' }, []],
+    [{ smartHealth: 'SMART Disabled', remainingLifePercent: 11, poolHealth: 'NEW-STATE' }, []],
   ] as const)
     it(`judge ${JSON.stringify(faults)} right after the start`, async () => {
       setFaults(faults);
@@ -105,7 +105,7 @@ describe('storage incidents', () => {
   });
 
   it('only warn that new disks may not fit on thick LVM', async () => {
-    const storage = cluster.truth.storages.find(({ storage: name }) => name === 'tank');
+    const storage = cluster.actualState.storages.find(({ storage: name }) => name === 'tank');
     assert.ok(storage);
     Object.assign(storage, { type: 'lvm' });
     storage.usedBytes.set(node, storage.totalBytes);
@@ -149,9 +149,9 @@ describe('storage incidents', () => {
   it("report a failed backup that has left the cluster's task list", async () => {
     const [vmid = 0] = runningVmids();
     const nowMs = cluster.clock.now();
-    const { tasks } = cluster.truth;
+    const { tasks } = cluster.actualState;
     runBackupJob(
-      cluster.truth,
+      cluster.actualState,
       node,
       { startMs: nowMs - minuteMs, endMs: nowMs },
       { errors: new Map([[vmid, 'timeout']]) },
@@ -169,7 +169,7 @@ describe('storage incidents', () => {
     const errors = new Map(runningVmids().map((vmid) => [vmid, 'timeout']));
     const idsAfterFailure = async (): Promise<string[]> => {
       const nowMs = cluster.clock.now();
-      runBackupJob(cluster.truth, node, { startMs: nowMs, endMs: nowMs }, { errors });
+      runBackupJob(cluster.actualState, node, { startMs: nowMs, endMs: nowMs }, { errors });
       await cluster.run(minuteMs);
       return cluster.alarms('backupFailed').map(({ id }) => id);
     };
@@ -179,7 +179,7 @@ describe('storage incidents', () => {
   });
 
   it('report a backup that hangs', async () => {
-    cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * daySeconds * 1000);
+    cluster.actualState.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * daySeconds * 1000);
     assert.deepEqual(await alarmsAfter(5_000), ['backupStalled warning']);
   });
 
@@ -189,7 +189,7 @@ describe('storage incidents', () => {
       customize: (spec) => ({ ...spec, storages: [...spec.storages, backupServer] }),
     });
     const [vmid = 0] = runningVmids();
-    const { volumes } = cluster.truth;
+    const { volumes } = cluster.actualState;
     for (const volume of volumes.listByGuest(vmid)) if (volume.content === 'backup') volumes.free(volume);
     assert.deepEqual(await alarmsAfter(10_000), ['backupMissing warning']);
     const [alarm] = cluster.alarms('backupMissing');
@@ -201,7 +201,7 @@ describe('storage incidents', () => {
     // No end is confirmed while a round is being evaluated.
     await cluster.clock.advance(1_500);
     const nowMs = cluster.clock.now();
-    runBackupJob(cluster.truth, node, { startMs: nowMs, endMs: nowMs });
+    runBackupJob(cluster.actualState, node, { startMs: nowMs, endMs: nowMs });
     assert.deepEqual([await alarmsAfter(20_000), cluster.engine.canConfirmEnd(alarm)], [[], false]);
     assert.deepEqual([await alarmsAfter(minuteMs), cluster.engine.canConfirmEnd(alarm)], [[], true]);
   });
@@ -214,7 +214,7 @@ describe('storage incidents', () => {
   });
 
   it('list guests in no backup job as information', async () => {
-    cluster.truth.backupJob = null;
+    cluster.actualState.backupJob = null;
     assert.deepEqual(await alarmsAfter(5_000), []);
     assert.notDeepEqual(cluster.alarms('noBackupJob')[0]?.guests ?? [], []);
   });

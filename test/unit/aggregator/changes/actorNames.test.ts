@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { toActor } from '../../../../src/contract/intent/actorName.ts';
+import { toActorName } from '../../../../src/contract/intent/actorName.ts';
 import { actorSchema } from '../../../../src/contract/intent/permissions.ts';
 
 describe('actor names', () => {
@@ -13,8 +13,8 @@ describe('actor names', () => {
       ['a\uFE0F\u3164', 'a'],
       ['x'.repeat(200), 'x'.repeat(80)],
     ] as const) {
-      assert.equal(toActor(name), expected);
-      assert.ok(actorSchema.safeParse(toActor(name)).success, name);
+      assert.equal(toActorName(name), expected);
+      assert.ok(actorSchema.safeParse(toActorName(name)).success, name);
     }
   });
 });

@@ -46,7 +46,7 @@ export class ApprovalHarness {
     this.service = this.process('one');
   }
 
-  process(owner: string, renewClock = () => Promise.resolve()): IntentService {
+  process(owner: string, syncClock = () => Promise.resolve()): IntentService {
     return new IntentService({
       clusters: [this.cluster],
       store: this.store,
@@ -54,7 +54,7 @@ export class ApprovalHarness {
       settings: () => Promise.resolve(this.settings),
       hasAnyPermission: () => Promise.resolve(this.areKeysValid),
       clock: this.clock,
-      syncClock: renewClock,
+      syncClock,
       logger: nullLogger,
       owner,
     });
@@ -71,7 +71,7 @@ export class ApprovalHarness {
   }
 
   /** Creates request 1 for guest 105 as mira, and approves it as tom. */
-  async approved(): Promise<void> {
+  async createApprovedRequest(): Promise<void> {
     await this.service.approvals.request(this.cluster, mira, request);
     await this.service.approvals.approve(1, tom, target);
   }

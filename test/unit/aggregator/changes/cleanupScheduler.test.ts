@@ -23,7 +23,7 @@ describe('the cleanup scheduler', () => {
 
   it('continues other work while it follows a destroy on an unreachable node', async () => {
     const other = { vmid: 106, node: 'pve1', kind: 'qemu' } as const;
-    await harness.approved();
+    await harness.createApprovedRequest();
     await harness.service.executor.execute(1, tom, target);
     await harness.service.approvals.request(harness.cluster, mira, { ...other, reason: 'x', runUuid: null });
     killProcess(harness, 7 * dayMs - minuteMs);
@@ -43,7 +43,7 @@ describe('the cleanup scheduler', () => {
 
   describe('when the node of a destroy stays unreachable', () => {
     const scenario = async (): Promise<void> => {
-      await harness.approved();
+      await harness.createApprovedRequest();
       await harness.service.executor.execute(1, tom, target);
       harness.setTaskStatus(lostResponse());
     };
@@ -126,7 +126,7 @@ describe('the rounds of the cleanup scheduler', () => {
 
   it('expire no lease while the time cannot be read from the store', async () => {
     const harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
     await harness.service.executor.execute(1, tom, target);
     const before = await harness.record();
     killProcess(harness, dayMs);

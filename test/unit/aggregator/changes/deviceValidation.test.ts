@@ -8,8 +8,8 @@ import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { itWith, referenceData } from '../../../support/proxboxApiData.ts';
 import { publicKey } from '../../../support/publicKey.ts';
+import { itWith, referenceData } from '../../../support/referenceData.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
 type Kind = 'qemu' | 'lxc';

@@ -43,21 +43,21 @@ export class FakeCluster implements IntentCluster {
       maxmem: 64 * gib,
       mem: memGib * gib,
     });
-    const guest = (vmid: number, name: string, at: string, rest: object = {}) => ({
+    const guest = (vmid: number, name: string, nodeName: string, rest: object = {}) => ({
       type: 'qemu',
       id: `qemu/${vmid}`,
       vmid,
       name,
-      node: at,
+      node: nodeName,
       status: 'stopped',
       template: 0,
       ...rest,
     });
-    const storage = (name: string, at: string, shared: 0 | 1, freeGib: number, content: string) => ({
+    const storage = (name: string, nodeName: string, shared: 0 | 1, freeGib: number, content: string) => ({
       type: 'storage',
-      id: `storage/${at}/${name}`,
+      id: `storage/${nodeName}/${name}`,
       storage: name,
-      node: at,
+      node: nodeName,
       status: 'available',
       shared,
       disk: 0,
@@ -213,14 +213,14 @@ export class FakeCluster implements IntentCluster {
 
   /** Returns a guest's default responses, derived from its configuration and its resource row. */
   #guest(path: string): unknown {
-    const [, guest = '', vmid, label] =
+    const [, guest = '', vmid, subPath] =
       /^(\/nodes\/[^/]+\/[a-z]+\/(\d+))\/(pending|status\/current)$/.exec(path) ?? [];
-    if (label === 'pending') {
+    if (subPath === 'pending') {
       const config = this.responses.get(`${guest}/config`);
       if (config === undefined || config instanceof Error) return config;
       return Object.entries(config as object).map(([key, value]) => ({ key, value }));
     }
-    if (label === undefined) return undefined;
+    if (subPath === undefined) return undefined;
     const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
     const row = rows.find((item) => item.vmid === Number(vmid));
     return row === undefined ? undefined : { status: row.status, vmid: row.vmid };
@@ -234,15 +234,15 @@ export class FakeCluster implements IntentCluster {
 
 /** Returns an actor with the given permissions; all permissions by default. */
 export function actorNamed(actor: string, permissions: readonly string[] | 'all' = 'all'): IntentActor {
-  const otherActor: IntentActor = {
+  const intentActor: IntentActor = {
     actor,
     keyId: `key-${actor}`,
     keyIssuer: null,
     keyIssuers: [],
     has: (permission) => permissions === 'all' || permissions.includes(permission),
-    refresh: () => Promise.resolve(otherActor),
+    refresh: () => Promise.resolve(intentActor),
   };
-  return otherActor;
+  return intentActor;
 }
 
 export function settingsWith(changes: Partial<IntentSettings> = {}): IntentSettings {

@@ -27,7 +27,7 @@ describe('the final check before a destroy', () => {
 
   beforeEach(async () => {
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
   });
 
   it('fails when write access was disabled', async () => {
@@ -61,7 +61,7 @@ describe('the guards of an approval request', () => {
 
   beforeEach(async () => {
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
   });
 
   it('block execution without the permission to delete or approve', async () => {

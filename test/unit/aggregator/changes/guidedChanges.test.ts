@@ -31,9 +31,9 @@ describe('guided changes', () => {
 
     it('puts a node with enough memory first, and an offline node last', async () => {
       assert.deepEqual(
-        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, unavailableReason }) => [
+        (await suggest({ memory_mib: 8192 })).map(({ value, hasWarning, unavailableReason }) => [
           value,
-          is_doubtful,
+          hasWarning,
           unavailableReason !== null,
         ]),
         [

@@ -40,11 +40,11 @@ export class KillSwitch {
   /** Returns a proxy that routes every method call through {@link intercept}. */
   wrap<T extends object>(inner: T): T {
     return new Proxy(inner, {
-      get: (from, name) => {
-        const value: unknown = Reflect.get(from, name);
+      get: (target, name) => {
+        const value: unknown = Reflect.get(target, name);
         if (typeof value !== 'function') return value;
         return (...args: unknown[]) =>
-          this.intercept(() => Promise.resolve(Reflect.apply(value, from, args)));
+          this.intercept(() => Promise.resolve(Reflect.apply(value, target, args)));
       },
     });
   }

@@ -149,7 +149,7 @@ describe('an operation in progress when the aggregator is killed', () => {
   it('is reported as unknown after the same time when the clock was set back by a day', async () => {
     const world = createWorld(new FakeClock());
     const run = await killed(world, steps[0], 24 * 3600_000);
-    world.clock.set(-24 * 3600_000);
+    world.clock.shiftWallClock(-24 * 3600_000);
     world.cluster.setNodeClock('pve1', world.clock, 24 * 3600);
     const [status, message] = await run.after(15 * 60_000);
     assert.notEqual(status, 'running');

@@ -298,7 +298,7 @@ describe('the outcome of a destroy', () => {
 
   beforeEach(async () => {
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
   });
 
   const deleted = (): void => harness.cluster.change(105, null);
@@ -339,7 +339,7 @@ describe('the outcome of a destroy', () => {
       const result = await finished(status, deleted);
       assert.deepEqual([result.state, result.outcome], ['succeeded', 'done_with_warnings']);
       harness = new ApprovalHarness();
-      await harness.approved();
+      await harness.createApprovedRequest();
     }
   });
 
@@ -368,7 +368,7 @@ describe('the outcome of a destroy', () => {
       patternSequence(/is locked/, messagePattern(approvedActionMessages.notDeleted)),
     );
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
     const died = await finished('unexpected status');
     assert.deepEqual([died.state, died.outcome], ['failed', 'unknown']);
     assert.match(died.text, messagePattern(approvedActionMessages.resultUnknown));
@@ -384,7 +384,7 @@ describe('the outcome of a destroy', () => {
         scsi1: 'ceph:vm-105-disk-1,size=8G',
         ide2: 'local:iso/debian.iso,media=cdrom',
       });
-      await harness.approved();
+      await harness.createApprovedRequest();
     });
     /** Fails the destroy with these volumes remaining; `null` if the token cannot see disks. */
     const failWithVolumes = (listed: readonly string[] | null) =>

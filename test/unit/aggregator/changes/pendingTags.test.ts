@@ -46,7 +46,7 @@ describe('the pending-deletion tag', () => {
     assert.equal(harness.cluster.readPaths.length, requested);
     harness.cluster.set('/cluster/status', status);
     // The delay uses the monotonic clock, so changing the time has no effect.
-    harness.clock.set(-3_600_000);
+    harness.clock.shiftWallClock(-3_600_000);
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.deepEqual([tags(), (await harness.record()).tagged], ['prod;db', 0]);

@@ -37,7 +37,7 @@ describe('reading the log of a task', () => {
     setLog(['one', 'TASK OK']);
     const log = await readTaskLog(cluster, upid, clock);
     assert.deepEqual(
-      [log.cluster, log.state, log.exit_status, log.lines, log.left_out],
+      [log.cluster, log.state, log.exit_status, log.lines, log.omittedPart],
       ['lab', 'stopped', 'OK', ['one', 'TASK OK'], 'none'],
     );
   });
@@ -45,7 +45,10 @@ describe('reading the log of a task', () => {
   it('returns the end of a long log', async () => {
     setLog(Array.from({ length: 3_500 }, (_, index) => `line ${index}`));
     const log = await readTaskLog(cluster, upid, clock);
-    assert.deepEqual([log.lines.length, log.lines.at(-1), log.left_out], [2_000, 'line 3499', 'beginning']);
+    assert.deepEqual(
+      [log.lines.length, log.lines.at(-1), log.omittedPart],
+      [2_000, 'line 3499', 'beginning'],
+    );
   });
 
   it('removes secrets, including multiline ones, and terminal control characters', async () => {
@@ -110,6 +113,6 @@ describe('reading the log of a task', () => {
     await settle();
     const log = await reading;
     assert.ok(wasLogRequested);
-    assert.deepEqual([log.left_out, log.state, log.exit_status], ['end', 'running', null]);
+    assert.deepEqual([log.omittedPart, log.state, log.exit_status], ['end', 'running', null]);
   });
 });

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { newestOfEachGuest, parseBackupName } from '../../../../src/aggregator/changes/restore/backupList.ts';
+import {
+  newestBackupsPerGuest,
+  parseBackupName,
+} from '../../../../src/aggregator/changes/restore/backupList.ts';
 import { parseSavedConfig } from '../../../../src/aggregator/changes/restore/savedConfig.ts';
 import { listedBackupSchema } from '../../../../src/contract/operate/restore.ts';
 
@@ -62,7 +65,7 @@ describe('the list of backups', () => {
       listedBackupSchema.parse({ volume: '', storage: '', kind: 'qemu', vmid, taken_at: time }),
     );
     assert.deepEqual(
-      newestOfEachGuest(backups, 3).map(({ taken_at }) => taken_at),
+      newestBackupsPerGuest(backups, 3).map(({ taken_at }) => taken_at),
       [9, 8, 1],
     );
   });

@@ -76,7 +76,7 @@ describe('a destroy whose call takes longer than a lease', () => {
 
   beforeEach(async () => {
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
     harness.cluster.onDestroy = () =>
       new Promise((resolve) => {
         response = resolve;

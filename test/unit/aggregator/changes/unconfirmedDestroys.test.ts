@@ -12,7 +12,7 @@ describe('a destroy whose response is lost', () => {
 
   beforeEach(async () => {
     harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
     harness.cluster.onDestroy = () => Promise.reject(lostResponse());
     harness.cluster.tasksStartWithNextCall = true;
   });
@@ -83,14 +83,14 @@ describe('a destroy whose response is lost', () => {
 
   it("does not time out early when the aggregator's clock is changed", async () => {
     await execute();
-    harness.clock.set(3_600_000);
+    harness.clock.shiftWallClock(3_600_000);
     await harness.clock.advance(60_000);
     assert.equal((await harness.record()).state, 'executing');
   });
 
   it("is unknown rather than not done when the aggregator's clock was set back", async () => {
     await execute();
-    harness.clock.set(-3_600_000);
+    harness.clock.shiftWallClock(-3_600_000);
     harness.cluster.setNodeClock('pve1', harness.clock, 3_600);
     await wait();
     const record = await harness.record();
@@ -165,7 +165,7 @@ describe('a destroy whose response is lost', () => {
 describe('a guest that the token cannot see', () => {
   it('does not count as deleted', async () => {
     const harness = new ApprovalHarness();
-    await harness.approved();
+    await harness.createApprovedRequest();
     harness.cluster.hidden.add(105);
     harness.cluster.change(105, null);
     const comparison = await harness.service.approvals.compare(1);

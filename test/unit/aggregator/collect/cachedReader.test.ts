@@ -139,7 +139,7 @@ describe('CachedReader', () => {
     [
       'cannot be reached',
       (proxmox) => {
-        proxmox.dead = failure('connectionRefused');
+        proxmox.forcedError = failure('connectionRefused');
       },
       'failed',
     ],

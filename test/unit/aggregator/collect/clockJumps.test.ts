@@ -31,7 +31,7 @@ describe('after the system clock is set back by an hour, the collector', () => {
     const { clock, proxmox, collector, readFreshness } = fleet();
     await readFreshness();
     await clock.advance(60_000);
-    clock.set(-hourMs);
+    clock.shiftWallClock(-hourMs);
     proxmox.calls.length = 0;
     await readFreshness();
     assert.ok(proxmox.calls.includes('/cluster/status'));
@@ -40,10 +40,10 @@ describe('after the system clock is set back by an hour, the collector', () => {
 
   it('retries a failed cluster after the normal backoff', async () => {
     const { clock, proxmox, collector, readFreshness } = fleet();
-    proxmox.dead = failure('hostNotFound');
+    proxmox.forcedError = failure('hostNotFound');
     assert.equal((await readFreshness())?.error?.code, 'hostNotFound');
-    clock.set(-hourMs);
-    proxmox.dead = null;
+    clock.shiftWallClock(-hourMs);
+    proxmox.forcedError = null;
     await clock.advance(60_000);
     await readFreshness();
     assert.equal((await readFreshness())?.error, null);
@@ -54,10 +54,10 @@ describe('after the system clock is set back by an hour, the collector', () => {
     const clock = new FakeClock();
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
     const { endpoints } = createReader([first, second], clock);
-    second.dead = failure('hostNotFound');
+    second.forcedError = failure('hostNotFound');
     await endpoints.probeOthers(true, 'n1');
-    clock.set(-hourMs);
-    second.dead = null;
+    clock.shiftWallClock(-hourMs);
+    second.forcedError = null;
     await clock.advance(10_000);
     await endpoints.probeOthers(true, 'n1');
     await clock.advance(0);
@@ -88,7 +88,7 @@ describe('durations after the system clock is set back by an hour', () => {
     await cluster.round();
     const before = ages();
     assert.deepEqual(before, [0, 2_000, 0, 0, 2_000]);
-    cluster.clock.set(-hourMs);
+    cluster.clock.shiftWallClock(-hourMs);
     await cluster.round();
     assert.deepEqual(
       ages(),
@@ -99,9 +99,9 @@ describe('durations after the system clock is set back by an hour', () => {
   it('stay correct while the cluster is unreachable', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
-    cluster.proxmox.dead = failure('connectionRefused');
+    cluster.proxmox.forcedError = failure('connectionRefused');
     await cluster.round();
-    cluster.clock.set(-hourMs);
+    cluster.clock.shiftWallClock(-hourMs);
     await cluster.round();
     const { lastSuccessMs, error } = cluster.cluster.freshness;
     assert.deepEqual(
@@ -116,7 +116,7 @@ describe('after the machine sleeps, the collector', () => {
     const { clock, proxmox, collector, readFreshness } = fleet();
     await readFreshness();
     // The monotonic clock stops during sleep.
-    clock.set(hourMs);
+    clock.shiftWallClock(hourMs);
     proxmox.calls.length = 0;
     await readFreshness();
     assert.ok(proxmox.calls.includes('/cluster/status'));

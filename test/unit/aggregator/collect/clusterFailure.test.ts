@@ -43,7 +43,7 @@ describe('a list that fails', () => {
     it(`with ${code} fails the cluster if another list fails too`, async () => {
       const proxmox = new FakeProxmox();
       const reader = createReader([proxmox]);
-      proxmox.dead = failure(code);
+      proxmox.forcedError = failure(code);
       await reader.read('haRules');
       await flush();
       assert.equal(reader.clusterFailure?.code, code);
@@ -54,7 +54,7 @@ describe('a list that fails', () => {
     it(`with ${code} fails the cluster immediately`, async () => {
       const proxmox = new FakeProxmox();
       const reader = createReader([proxmox]);
-      proxmox.dead = failure(code);
+      proxmox.forcedError = failure(code);
       await reader.read('haRules');
       assert.equal(reader.clusterFailure?.code, code);
       assert.equal(proxmox.calls.length, 1);
@@ -64,10 +64,10 @@ describe('a list that fails', () => {
   it('no longer fails the cluster after any response', async () => {
     const proxmox = new FakeProxmox();
     const reader = createReader([proxmox]);
-    proxmox.dead = failure('timeout');
+    proxmox.forcedError = failure('timeout');
     await Promise.all([reader.read('status'), reader.read('haStatus')]);
     assert.equal(reader.clusterFailure?.code, 'timeout');
-    proxmox.dead = null;
+    proxmox.forcedError = null;
     await reader.read('haRules');
     assert.equal(reader.clusterFailure, null);
   });
@@ -90,7 +90,7 @@ describe('a list that fails', () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/ha/status/current'] = failure('unauthorized', 'no', 401);
     assert.equal((await cluster.round()).outcome, 'partial');
-    cluster.proxmox.dead = failure('unauthorized', 'no', 401);
+    cluster.proxmox.forcedError = failure('unauthorized', 'no', 401);
     assert.equal((await cluster.round()).outcome, 'refused');
   });
 
@@ -111,14 +111,14 @@ describe('a list that fails', () => {
   it('increments the failure count in the same round', async () => {
     const cluster = new CollectedCluster();
     assert.equal((await cluster.round()).outcome, 'complete');
-    cluster.proxmox.dead = failure('unauthorized', 'no', 401);
+    cluster.proxmox.forcedError = failure('unauthorized', 'no', 401);
     for (const count of [1, 2]) {
       const { records } = await cluster.round();
       const { error, consecutiveFailures } = records.clusters[0]?.freshness ?? {};
       assert.deepEqual([error?.code, consecutiveFailures], ['unauthorized', count]);
       assert.equal(cluster.cluster.freshness.consecutiveFailures, count);
     }
-    cluster.proxmox.dead = null;
+    cluster.proxmox.forcedError = null;
     await cluster.round();
     assert.equal(cluster.cluster.freshness.consecutiveFailures, 0);
   });

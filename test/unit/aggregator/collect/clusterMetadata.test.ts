@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { toPartResult } from '../../../support/readings.ts';
+import { toListResult } from '../../../support/listResults.ts';
 import { createReader, FakeProxmox } from './harness.ts';
 
 const minuteMs = 60_000;
@@ -72,7 +72,7 @@ describe("a credential's privileges", () => {
     const { collector, give: grant, first } = await watched();
     const failed = () => collector.snapshot().clusters[0]?.failedBackups;
     const read = async (): Promise<void> => {
-      collector.recordTasks('x0', toPartResult('tasks', []));
+      collector.recordTasks('x0', toListResult('tasks', []));
       await collector.refresh();
     };
     grant({ 'VM.Audit': 1 });

@@ -50,7 +50,7 @@ describe('failure of the preferred address', () => {
     [
       'it refuses connections',
       (first) => {
-        first.dead = failure('connectionRefused');
+        first.forcedError = failure('connectionRefused');
       },
     ],
     [
@@ -60,7 +60,7 @@ describe('failure of the preferred address', () => {
     [
       'it was reinstalled and rejects the token',
       (first) => {
-        first.dead = failure('unauthorized', 'no such token', 401);
+        first.forcedError = failure('unauthorized', 'no such token', 401);
       },
     ],
     [
@@ -126,7 +126,7 @@ describe('a rejected credential', () => {
     collector.watch();
     await clock.advance(2 * roundMs + 1);
     for (const address of addresses) {
-      address.dead = failure('unauthorized', 'no', 401);
+      address.forcedError = failure('unauthorized', 'no', 401);
       address.calls.length = 0;
     }
     await clock.advance(10 * 60_000);

@@ -109,7 +109,7 @@ export class FakeProxmox implements PveEndpoint {
   readonly calls: string[] = [];
   lists: ReturnType<typeof healthyLists>;
   /** While set, every request fails with this error. */
-  dead: HttpFailure | null = null;
+  forcedError: HttpFailure | null = null;
 
   constructor(lists = healthyLists(), endpoint = 'n1:8006') {
     this.lists = lists;
@@ -118,7 +118,7 @@ export class FakeProxmox implements PveEndpoint {
 
   async get(path: string): Promise<unknown> {
     this.calls.push(path);
-    if (this.dead !== null) throw this.dead;
+    if (this.forcedError !== null) throw this.forcedError;
     const response = await this.lists[path as ListPath];
     if (response instanceof Error) throw response;
     return response;
@@ -152,14 +152,14 @@ export function createReader(
     host: `h${index + 1}`,
     port: 8006,
   }));
-  const slots = endpoints.map((reader, index) => ({
+  const endpointConfigs = endpoints.map((reader, index) => ({
     endpointId: index + 1,
     url: `https://h${index + 1}:8006`,
     tls: 'verified' as const,
     canLockAccount,
     reader,
   }));
-  const endpointSet = new EndpointSet(slots, clock);
+  const endpointSet = new EndpointSet(endpointConfigs, clock);
   return new PveClusterReader({ key, addresses, endpoints: endpointSet, clock, requestTimeoutMs: 5_000 });
 }
 

@@ -114,7 +114,7 @@ describe('polling while the process is overloaded', () => {
   it('reports an unreachable cluster within the configured interval', async () => {
     const fleet = await overloaded();
     await fleet.finishRound();
-    fleet.first.dead = new HttpFailure('connectionRefused', 'n1:8006', 'refused');
+    fleet.first.forcedError = new HttpFailure('connectionRefused', 'n1:8006', 'refused');
     await fleet.clock.advance(5_000);
     assert.equal(fleet.records()?.clusters[0]?.freshness.error?.code, 'connectionRefused');
     fleet.collector.dispose();

@@ -32,7 +32,7 @@ describe('an address of another cluster', () => {
   it('does not take over when the correct address fails', async () => {
     const cluster = new CollectedCluster(new FakeProxmox(), other());
     await cluster.round();
-    cluster.proxmox.dead = failure('connectionRefused');
+    cluster.proxmox.forcedError = failure('connectionRefused');
     for (let round = 0; round < 3; round += 1) await cluster.round();
     assert.equal(cluster.cluster.freshness.error?.code, 'connectionRefused');
     assert.equal(cluster.cluster.name, 'c1');
@@ -40,7 +40,7 @@ describe('an address of another cluster', () => {
       cluster.records.guests.map(({ vmid }) => vmid),
       [100, 101],
     );
-    cluster.proxmox.dead = null;
+    cluster.proxmox.forcedError = null;
     await cluster.round();
     assert.equal(cluster.cluster.freshness.error, null);
   });
@@ -192,7 +192,7 @@ describe('an address of an identically configured cluster', () => {
       cluster.cluster.endpoints[1]?.error?.message ?? '',
       messagePattern(collectMessages.differentCa),
     );
-    cluster.proxmox.dead = failure('connectionRefused');
+    cluster.proxmox.forcedError = failure('connectionRefused');
     for (let round = 0; round < 3; round += 1) await cluster.round();
     assert.equal(cluster.cluster.freshness.error?.code, 'connectionRefused');
     assert.deepEqual(
@@ -203,12 +203,12 @@ describe('an address of an identically configured cluster', () => {
 
   it('is not assumed when the CA is replaced or not reported', async () => {
     const [first, second] = [withAuthority(new FakeProxmox(), 'AA:01'), new FakeProxmox()];
-    second.dead = failure('connectionRefused');
+    second.forcedError = failure('connectionRefused');
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
     withAuthority(first, 'CC:03');
     withAuthority(second, 'CC:03');
-    second.dead = null;
+    second.forcedError = null;
     for (let round = 0; round < 10; round += 1) await cluster.round();
     assert.equal(cluster.cluster.endpoints[1]?.state, 'standby');
     const silent = new CollectedCluster(withAuthority(new FakeProxmox(), 'AA:01'), new FakeProxmox());

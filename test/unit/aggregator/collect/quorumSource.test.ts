@@ -50,7 +50,7 @@ describe('quorum while a status list is failing', () => {
   it('keeps its last value if both lists fail', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
-    cluster.proxmox.dead = failure('connectionRefused');
+    cluster.proxmox.forcedError = failure('connectionRefused');
     await cluster.round();
     const { state, margin } = cluster.cluster.quorum;
     assert.deepEqual([state, margin], ['quorate', 1]);

@@ -49,7 +49,7 @@ describe('a rolling upgrade', () => {
     const cluster = new CollectedCluster(newer, older);
     await cluster.round();
     assert.equal(cluster.records.rules.length, 1);
-    newer.dead = failure('connectionRefused');
+    newer.forcedError = failure('connectionRefused');
     for (let round = 0; round < 3; round += 1) await cluster.round();
     assert.equal(cluster.cluster.pveVersion, '8.4.14');
     assert.equal(cluster.records.rules.length, 1);

@@ -103,7 +103,7 @@ describe('VerifiedReader', () => {
     await clock.advance(10_000);
     await reader.read('haGroups');
     assert.equal(requested(), 2);
-    for (const node of nodes) node.dead = failure('connectionRefused');
+    for (const node of nodes) node.forcedError = failure('connectionRefused');
     await reader.read('haStatus');
     assert.equal((await reader.read('haGroups')).state, 'failed');
   });

@@ -89,7 +89,7 @@ function harness() {
         allowsWrites: () => state.allowsWrites,
       }),
     },
-    consolesOf: () => ({
+    getConsoleApi: () => ({
       async openConsole() {
         await state.opening;
         if (state.rejection !== null) throw state.rejection;
@@ -224,7 +224,7 @@ describe('opening consoles', () => {
     await clock.advance(5_000);
     assert.equal(client.closedWith, null);
     state.allowsWrites = false;
-    clock.set(-3_600_000);
+    clock.shiftWallClock(-3_600_000);
     await clock.advance(5_000);
     assert.deepEqual(client.closedWith, [4002, consoleProxyMessages.writesDisabled()]);
     assert.ok(sockets[0]?.closedWith !== null);
@@ -243,7 +243,7 @@ describe('opening consoles', () => {
     const opening = service.open({ vmid: 201 }, mira);
     const refused = assert.rejects(opening, { reason: 'console_closed' });
     await new Promise(setImmediate);
-    service.endConsolesOfKey('k1');
+    service.closeConsolesForKey('k1');
     open();
     await refused;
     assert.ok(sockets[0]?.closedWith !== null);
@@ -262,7 +262,7 @@ describe('opening consoles', () => {
     const { clock, service, state, written } = harness();
     await service.open({ vmid: 201 }, mira);
     state.isJournalDown = true;
-    service.endConsolesOfKey('k1');
+    service.closeConsolesForKey('k1');
     await clock.advance(15_000);
     assert.ok(!written.some(({ action }) => action === 'console_close'));
     state.isJournalDown = false;

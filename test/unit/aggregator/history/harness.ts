@@ -10,7 +10,7 @@ import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../../sr
 import type { FleetEvent } from '../../../../src/contract/model/fleetEvent.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { buildDelta, buildError, buildFleet, buildSnapshot } from '../../../support/fleetBuilders.ts';
-import { toPartResult } from '../../../support/readings.ts';
+import { toListResult } from '../../../support/listResults.ts';
 
 export const roundMs = 5_000;
 
@@ -19,7 +19,7 @@ export class RecordedFleet {
   readonly clock: FakeClock;
   readonly store: HistoryStore;
   readonly recorder: HistoryRecorder;
-  tasks: ListResult = toPartResult('tasks', []);
+  tasks: ListResult = toListResult('tasks', []);
   taskReads = 0;
   watchers = 0;
   readonly #changed = new Emitter<FleetDelta>();
@@ -64,7 +64,7 @@ export class RecordedFleet {
   }
 
   /** Simulates a successful round that returns these records. */
-  async see(records: FleetRecords, afterMs = roundMs): Promise<void> {
+  async simulatePoll(records: FleetRecords, afterMs = roundMs): Promise<void> {
     await this.clock.advance(afterMs);
     this.#lastSuccessMs = this.clock.now();
     this.#failures = 0;
@@ -110,14 +110,15 @@ export class RecordedFleet {
   }
 
   /** Returns {@link events} as short strings, without the initial event. */
-  async reported(): Promise<string[]> {
-    return (await this.events()).filter(({ detail }) => detail !== 'began').map(brief);
+  async eventSummaries(): Promise<string[]> {
+    return (await this.events()).filter(({ detail }) => detail !== 'began').map(formatEvent);
   }
 }
 
 /** Formats an event as `kind subject from@node>to@node`. */
-export function brief({ kind, subject, from, fromNode, to, node }: FleetEvent): string {
-  const side = (state: string | null, at: string | null): string => `${state}${at === null ? '' : `@${at}`}`;
+export function formatEvent({ kind, subject, from, fromNode, to, node }: FleetEvent): string {
+  const side = (state: string | null, nodeName: string | null): string =>
+    `${state}${nodeName === null ? '' : `@${nodeName}`}`;
   return `${kind} ${subject} ${side(from, fromNode)}>${side(to, node)}`;
 }
 

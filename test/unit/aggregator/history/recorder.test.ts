@@ -17,8 +17,8 @@ import {
   buildResource,
   buildRule,
 } from '../../../support/fleetBuilders.ts';
-import { toPartResult } from '../../../support/readings.ts';
-import { brief, fleetWith, RecordedFleet, roundMs } from './harness.ts';
+import { toListResult } from '../../../support/listResults.ts';
+import { fleetWith, formatEvent, RecordedFleet, roundMs } from './harness.ts';
 
 const nodes = ['pve1', 'pve2'].map((name) => buildNode(name));
 const withPve3 = (node: Parameters<typeof buildNode>[1]): FleetRecords =>
@@ -28,13 +28,13 @@ describe("a cluster's timeline", () => {
   let fleet: RecordedFleet;
   beforeEach(async () => {
     fleet = new RecordedFleet();
-    await fleet.see(fleetWith());
+    await fleet.simulatePoll(fleetWith());
   });
 
   /** Applies these snapshots and returns all recorded events. */
   const eventsAfter = async (...snapshots: FleetRecords[]): Promise<string[]> => {
-    for (const snapshot of snapshots) await fleet.see(snapshot);
-    return fleet.reported();
+    for (const snapshot of snapshots) await fleet.simulatePoll(snapshot);
+    return fleet.eventSummaries();
   };
 
   it('loses no events when the clock is wrong at startup', async () => {
@@ -46,7 +46,7 @@ describe("a cluster's timeline", () => {
     const start = async (startMs: number, snapshot: FleetRecords): Promise<number> => {
       clock = new FakeClock(startMs);
       const started = new RecordedFleet(store, clock, { clusterTimeMs: rightMs });
-      await started.see(snapshot);
+      await started.simulatePoll(snapshot);
       await started.recorder.dispose();
       return (await started.events()).length;
     };
@@ -110,12 +110,12 @@ describe("a cluster's timeline", () => {
           buildResource(vmid, { requestState: requested, node: 'pve1' }),
         ),
       });
-    await fleet.see(snapshot('started', { state: 'active' }));
-    await fleet.see(snapshot('enabled', { state: 'unknown' }));
-    await fleet.see(snapshot('stopped', { state: 'restarting' }));
-    await fleet.see(snapshot('stopped', { state: 'restarting' }, [109]));
+    await fleet.simulatePoll(snapshot('started', { state: 'active' }));
+    await fleet.simulatePoll(snapshot('enabled', { state: 'unknown' }));
+    await fleet.simulatePoll(snapshot('stopped', { state: 'restarting' }));
+    await fleet.simulatePoll(snapshot('stopped', { state: 'restarting' }, [109]));
     assert.deepEqual(
-      (await fleet.reported()).filter((text) => /wanted:|lrm:/.test(text)),
+      (await fleet.eventSummaries()).filter((text) => /wanted:|lrm:/.test(text)),
       [
         'node lrm:pve1 active@pve1>restarting@pve1',
         'service wanted:vm:101 started>stopped',
@@ -141,7 +141,7 @@ describe("a cluster's timeline", () => {
   });
 
   it('keeps the name of a removed guest and its HA resource', async () => {
-    await fleet.see(
+    await fleet.simulatePoll(
       fleetWith({ guests: [buildGuest(101), buildGuest(103)], resources: [buildResource(101)] }),
     );
     const removed = (await fleet.events()).filter(({ to }) => to === 'removed');
@@ -190,7 +190,7 @@ describe("a cluster's timeline", () => {
       const reads: number[] = [];
       for (const snapshot of snapshots) {
         const before = fleet.taskReads;
-        await fleet.see(snapshot);
+        await fleet.simulatePoll(snapshot);
         reads.push(fleet.taskReads - before);
       }
       return reads;
@@ -198,7 +198,7 @@ describe("a cluster's timeline", () => {
     assert.deepEqual(await readsOf(...Array(9).fill(quiet)), [0, 0, 1, 0, 0, 0, 0, 0, 1]);
     const lost = withPve3({ online: false });
     // Two seconds after the last read is too early.
-    await fleet.see(lost, 2_000);
+    await fleet.simulatePoll(lost, 2_000);
     assert.deepEqual(await readsOf(lost, lost, lost, lost, lost), [1, 0, 1, 0, 0]);
   });
 
@@ -279,7 +279,7 @@ describe("a cluster's timeline", () => {
 
   it('records the interval in which a change happened', async () => {
     const beforeMs = fleet.clock.now();
-    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
+    await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
     const event = (await fleet.events()).at(-1);
     assert.deepEqual([event?.afterMs, event?.atMs], [beforeMs, beforeMs + roundMs]);
   });
@@ -294,15 +294,15 @@ describe("a cluster's timeline", () => {
       ],
     });
     const eventsOf103 = async (): Promise<string[]> =>
-      (await fleet.events()).filter(({ subject }) => subject === 'guest:103').map(brief);
+      (await fleet.events()).filter(({ subject }) => subject === 'guest:103').map(formatEvent);
 
     it('marks its guests as down until it returns, regardless of their reported status', async () => {
-      await fleet.see(snapshot(false, 'running'));
-      await fleet.see(snapshot(true, 'running'));
+      await fleet.simulatePoll(snapshot(false, 'running'));
+      await fleet.simulatePoll(snapshot(true, 'running'));
       const lostMs = fleet.clock.now();
-      await fleet.see(snapshot(true, 'unknown'));
-      await fleet.see(snapshot(true, 'stopped'));
-      await fleet.see(snapshot(false, 'stopped'));
+      await fleet.simulatePoll(snapshot(true, 'unknown'));
+      await fleet.simulatePoll(snapshot(true, 'stopped'));
+      await fleet.simulatePoll(snapshot(false, 'stopped'));
       assert.deepEqual((await eventsOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve3',
@@ -312,10 +312,10 @@ describe("a cluster's timeline", () => {
     });
 
     it('records a guest that HA recovers on another node', async () => {
-      await fleet.see(snapshot(false, 'running'));
-      await fleet.see(snapshot(true, 'running'));
-      await fleet.see(snapshot(true, 'stopped', 'pve2'));
-      await fleet.see(snapshot(true, 'running', 'pve2'));
+      await fleet.simulatePoll(snapshot(false, 'running'));
+      await fleet.simulatePoll(snapshot(true, 'running'));
+      await fleet.simulatePoll(snapshot(true, 'stopped', 'pve2'));
+      await fleet.simulatePoll(snapshot(true, 'running', 'pve2'));
       assert.deepEqual((await eventsOf103()).slice(1), [
         'guest guest:103 running@pve3>nodeLost@pve3',
         'guest guest:103 nodeLost@pve3>stopped@pve2',
@@ -324,14 +324,14 @@ describe("a cluster's timeline", () => {
     });
 
     it('records nothing for a stopped guest, and dates its next change from the last report', async () => {
-      await fleet.see(snapshot(false, 'stopped'));
+      await fleet.simulatePoll(snapshot(false, 'stopped'));
       const reportedMs = fleet.clock.now();
-      await fleet.see(snapshot(true, 'stopped'));
-      await fleet.see(snapshot(true, 'unknown'));
-      await fleet.see(snapshot(false, 'running'));
+      await fleet.simulatePoll(snapshot(true, 'stopped'));
+      await fleet.simulatePoll(snapshot(true, 'unknown'));
+      await fleet.simulatePoll(snapshot(false, 'running'));
       const events = (await fleet.events()).filter(({ subject }) => subject === 'guest:103').slice(1);
       assert.deepEqual(
-        events.map((event) => [brief(event), event.afterMs, event.atMs]),
+        events.map((event) => [formatEvent(event), event.afterMs, event.atMs]),
         [['guest guest:103 stopped@pve3>running@pve3', reportedMs, reportedMs + 3 * roundMs]],
       );
     });
@@ -340,9 +340,9 @@ describe("a cluster's timeline", () => {
   it('dates changes during a loss of quorum from the last quorate poll', async () => {
     const reportedMs = fleet.clock.now();
     const minority = fleetWith({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
-    await fleet.see(minority);
-    await fleet.see(minority);
-    await fleet.see(fleetWith({ resources: [buildResource(101, { state: 'error' })] }));
+    await fleet.simulatePoll(minority);
+    await fleet.simulatePoll(minority);
+    await fleet.simulatePoll(fleetWith({ resources: [buildResource(101, { state: 'error' })] }));
     const events = (await fleet.events()).filter(({ kind }) => kind === 'service');
     assert.deepEqual(
       events.map(({ subject, afterMs }) => [subject, afterMs]),
@@ -356,12 +356,15 @@ describe("a cluster's timeline", () => {
   describe('when polling fails', () => {
     it('records only the loss and recovery of the connection', async () => {
       await fleet.fail();
-      assert.deepEqual(await fleet.reported(), [], 'one failed round is not an event');
+      assert.deepEqual(await fleet.eventSummaries(), [], 'one failed round is not an event');
       await fleet.fail();
       await fleet.fail();
       const failedMs = fleet.clock.now();
-      await fleet.see(fleetWith());
-      assert.deepEqual(await fleet.reported(), ['reading reading read>lost', 'reading reading lost>read']);
+      await fleet.simulatePoll(fleetWith());
+      assert.deepEqual(await fleet.eventSummaries(), [
+        'reading reading read>lost',
+        'reading reading lost>read',
+      ]);
       const lost = (await fleet.events()).find(({ to }) => to === 'lost');
       assert.equal(lost?.detail, 'timeout');
       assert.equal(lost?.afterMs, failedMs - 3 * roundMs);
@@ -371,7 +374,7 @@ describe("a cluster's timeline", () => {
       const seenMs = fleet.clock.now();
       await fleet.fail();
       await fleet.fail();
-      await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
+      await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
       const event = (await fleet.events()).find(({ kind }) => kind === 'node');
       assert.deepEqual([event?.afterMs, event?.atMs], [seenMs, fleet.clock.now()]);
     });
@@ -394,16 +397,16 @@ describe("a cluster's timeline", () => {
           }),
         ],
       });
-      await fleet.see(fleetWith());
-      assert.deepEqual(await fleet.reported(), []);
+      await fleet.simulatePoll(fleetWith());
+      assert.deepEqual(await fleet.eventSummaries(), []);
     });
 
     it('records a gap in polling once', async () => {
-      await fleet.see(fleetWith(), 30_000);
-      assert.deepEqual(await fleet.reported(), [], 'a short gap is not an event');
+      await fleet.simulatePoll(fleetWith(), 30_000);
+      assert.deepEqual(await fleet.eventSummaries(), [], 'a short gap is not an event');
       const lastMs = fleet.clock.now();
-      await fleet.see(fleetWith(), 600_000);
-      await fleet.see(fleetWith());
+      await fleet.simulatePoll(fleetWith(), 600_000);
+      await fleet.simulatePoll(fleetWith());
       const events = (await fleet.events()).slice(1);
       assert.deepEqual(
         events.map(({ to, atMs }) => [to, atMs]),
@@ -471,10 +474,10 @@ describe("a cluster's timeline", () => {
         'node node:pve3 online@pve3>unseen@pve3',
         'quorum quorum quorate>notQuorate',
       ]);
-      await fleet.see(
+      await fleet.simulatePoll(
         fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2'), buildOfflineNode('pve3', 0)] }),
       );
-      assert.deepEqual((await fleet.reported()).slice(-3).sort(), [
+      assert.deepEqual((await fleet.eventSummaries()).slice(-3).sort(), [
         'node node:pve2 unseen@pve2>online@pve2',
         'node node:pve3 unseen@pve3>offline@pve3',
         'quorum quorum notQuorate>quorate',
@@ -487,23 +490,23 @@ describe('the timeline across a restart', () => {
   it('repeats no events and records the changes in between', async () => {
     const store = createMemoryHistory(1_000);
     const first = new RecordedFleet(store);
-    await first.see(fleetWith());
-    await first.see(withPve3(buildOfflineNode('pve3', 0)));
+    await first.simulatePoll(fleetWith());
+    await first.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
     await first.recorder.dispose();
-    const reported = await first.reported();
+    const reported = await first.eventSummaries();
 
     const second = new RecordedFleet(store, first.clock);
-    await second.see(withPve3(buildOfflineNode('pve3', 0)));
-    assert.deepEqual(await second.reported(), reported);
-    await second.see(fleetWith());
-    assert.deepEqual((await second.reported()).slice(reported.length), [
+    await second.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
+    assert.deepEqual(await second.eventSummaries(), reported);
+    await second.simulatePoll(fleetWith());
+    assert.deepEqual((await second.eventSummaries()).slice(reported.length), [
       'node node:pve3 offline@pve3>online@pve3',
     ]);
     await second.recorder.dispose();
 
     const third = new RecordedFleet(store, first.clock);
-    await third.see(withPve3(buildOfflineNode('pve3', 0)), 120_000);
-    assert.deepEqual((await third.reported()).slice(-3).sort(), [
+    await third.simulatePoll(withPve3(buildOfflineNode('pve3', 0)), 120_000);
+    assert.deepEqual((await third.eventSummaries()).slice(-3).sort(), [
       'node node:pve3 online@pve3>offline@pve3',
       'reading reading paused>read',
       'reading reading read>paused',
@@ -516,13 +519,13 @@ describe('the timeline of two aggregators with one store', () => {
     const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
-    for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
-    for (const fleet of [one, two]) await fleet.see(withPve3(buildOfflineNode('pve3', 0)), 1_000);
+    for (const fleet of [one, two]) await fleet.simulatePoll(fleetWith(), 1_000);
+    for (const fleet of [one, two]) await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)), 1_000);
     // The second aggregator misses the period in which the node was online.
-    await one.see(fleetWith(), 1_000);
-    await one.see(withPve3(buildOfflineNode('pve3', 0)), 1_000);
-    for (const fleet of [two, one]) await fleet.see(withPve3({}), 1_000);
-    assert.deepEqual(await one.reported(), [
+    await one.simulatePoll(fleetWith(), 1_000);
+    await one.simulatePoll(withPve3(buildOfflineNode('pve3', 0)), 1_000);
+    for (const fleet of [two, one]) await fleet.simulatePoll(withPve3({}), 1_000);
+    assert.deepEqual(await one.eventSummaries(), [
       'node node:pve3 online@pve3>offline@pve3',
       'node node:pve3 offline@pve3>online@pve3',
       'node node:pve3 online@pve3>offline@pve3',
@@ -534,12 +537,12 @@ describe('the timeline of two aggregators with one store', () => {
     const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
-    for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
+    for (const fleet of [one, two]) await fleet.simulatePoll(fleetWith(), 1_000);
     for (let round = 0; round < 20; round += 1) {
       await one.fail(undefined, 4_000);
-      await two.see(fleetWith(), 1_000);
+      await two.simulatePoll(fleetWith(), 1_000);
     }
-    assert.deepEqual(await one.reported(), []);
+    assert.deepEqual(await one.eventSummaries(), []);
   });
 });
 
@@ -552,14 +555,14 @@ describe('a temporarily failing store', () => {
       apply: (...given) => (isDown ? Promise.reject(new Error('down')) : store.apply(...given)),
     };
     const fleet = new RecordedFleet(failing);
-    await fleet.see(fleetWith());
+    await fleet.simulatePoll(fleetWith());
     isDown = true;
-    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
-    await fleet.see(withPve3({}));
-    assert.deepEqual(await fleet.reported(), []);
+    await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
+    await fleet.simulatePoll(withPve3({}));
+    assert.deepEqual(await fleet.eventSummaries(), []);
     isDown = false;
     await fleet.clock.advance(10_000);
-    assert.deepEqual(await fleet.reported(), [
+    assert.deepEqual(await fleet.eventSummaries(), [
       'node node:pve3 online@pve3>offline@pve3',
       'node node:pve3 offline@pve3>online@pve3',
     ]);
@@ -572,12 +575,12 @@ describe('tasks in the timeline', () => {
 
   it('are stored once with their guest, and updated when they finish', async () => {
     const fleet = new RecordedFleet();
-    fleet.tasks = toPartResult('tasks', [task, { upid: 'broken' }]);
-    await fleet.see(fleetWith());
-    await fleet.see(fleetWith(), 30_000);
-    fleet.tasks = toPartResult('tasks', [{ ...task, endtime: 1_767_225_640, status: 'OK' }]);
-    await fleet.see(fleetWith(), 30_000);
-    await fleet.see(fleetWith(), 30_000);
+    fleet.tasks = toListResult('tasks', [task, { upid: 'broken' }]);
+    await fleet.simulatePoll(fleetWith());
+    await fleet.simulatePoll(fleetWith(), 30_000);
+    fleet.tasks = toListResult('tasks', [{ ...task, endtime: 1_767_225_640, status: 'OK' }]);
+    await fleet.simulatePoll(fleetWith(), 30_000);
+    await fleet.simulatePoll(fleetWith(), 30_000);
     const tasks = (await fleet.events()).filter(({ kind }) => kind === 'task');
     assert.deepEqual(
       tasks.map(({ vmid, detail, to, atMs, endMs, user }) => [vmid, detail, to, atMs, endMs, user]),
@@ -588,9 +591,9 @@ describe('tasks in the timeline', () => {
   it('do not affect other events if they cannot be read', async () => {
     const fleet = new RecordedFleet();
     fleet.tasks = { state: 'failed', error: buildError({ code: 'forbidden' }) };
-    await fleet.see(fleetWith());
-    await fleet.see(withPve3(buildOfflineNode('pve3', 0)));
-    assert.deepEqual(await fleet.reported(), ['node node:pve3 online@pve3>offline@pve3']);
+    await fleet.simulatePoll(fleetWith());
+    await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)));
+    assert.deepEqual(await fleet.eventSummaries(), ['node node:pve3 online@pve3>offline@pve3']);
   });
 });
 

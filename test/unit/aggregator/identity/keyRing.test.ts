@@ -82,21 +82,21 @@ describe('KeyRing', () => {
     const ended: string[] = [];
     ring.onDidRevoke((id) => ended.push(id));
     await ring.start();
-    clock.set(40 * dayMs);
+    clock.shiftWallClock(40 * dayMs);
     await rounds(3);
     assert.deepEqual(ended, [mira.id]);
     assert.equal(await ring.verify(mira.key, false), null);
-    clock.set(-40 * dayMs);
+    clock.shiftWallClock(-40 * dayMs);
     await rounds(1);
     assert.equal((await ring.verify(mira.key, false))?.actor, 'mira');
-    clock.set(dayMs);
+    clock.shiftWallClock(dayMs);
     await rounds(1);
     assert.deepEqual(ended, [mira.id, mira.id]);
   });
 
   it('records usage within a minute, even after the clock was set back', async () => {
     await ring.start();
-    clock.set(-3_600_000);
+    clock.shiftWallClock(-3_600_000);
     await ring.verify(mira.key, false);
     await rounds(31);
     assert.deepEqual(recorded, [mira.id]);

@@ -5,7 +5,7 @@ import { noLocalResources } from '../../../../src/aggregator/model/localResource
 import type { RecordInputs } from '../../../../src/aggregator/model/recordInputs.ts';
 import { emptyMetadata } from '../../../../src/aggregator/model/recordInputs.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
-import { toPartResult } from '../../../support/readings.ts';
+import { toListResult } from '../../../support/listResults.ts';
 
 /** Polls a two-node cluster at the given times. In each round, pve2 is online or offline, or the status fails. */
 function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'failed'])[]) {
@@ -20,7 +20,7 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
     const error = { code: 'timeout', message: 'no answer', endpoint: null, httpStatus: null } as never;
     parts = applyRound(
       parts,
-      { status: pve2 === 'failed' ? { state: 'failed', error } : toPartResult('status', rows) },
+      { status: pve2 === 'failed' ? { state: 'failed', error } : toListResult('status', rows) },
       nowMs,
     );
     const context: RecordInputs = {

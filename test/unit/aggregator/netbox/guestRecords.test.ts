@@ -12,7 +12,7 @@ import { macOf, type UpdateOptions, update } from '../../../support/netbox/netbo
 import type { Row } from '../../../support/netbox/netboxRow.ts';
 import {
   type NetBoxUnderTest,
-  placesWithPlugin,
+  netboxTargetsWithPlugin,
   startStandIn,
 } from '../../../support/netbox/netboxUnderTest.ts';
 
@@ -47,7 +47,7 @@ const cloudInit = {
   ipConfig: 'ip=dhcp',
 };
 
-for (const [target, start] of placesWithPlugin())
+for (const [target, start] of netboxTargetsWithPlugin())
   describe(`the plugin's records of guest parts in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -127,7 +127,7 @@ for (const [target, start] of placesWithPlugin())
       });
       await settle(on('pve1'));
       // The writes are for the VM, its sync state and the sync states of its NICs.
-      assert.equal((await update(netbox, on('pve2'))).sent.writes, 3);
+      assert.equal((await update(netbox, on('pve2'))).requestCounts.writes, 3);
       await settle(on('pve2'));
       const disks = await netbox.all(`${pluginPath}/sync-state/virtual-disks/`);
       assert.deepEqual(
@@ -179,10 +179,10 @@ for (const [target, start] of placesWithPlugin())
     it('cost one write when the guest gets another address', async () => {
       await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24', '2001:db8::5/64') })));
       const changed = web(reporting({ eth0: buildNic(0, '2001:db8::6/64', '10.1.0.6/24') }));
-      assert.equal((await update(netbox, changed)).sent.writes, 1);
+      assert.equal((await update(netbox, changed)).requestCounts.writes, 1);
       assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.6/24', '2001:db8::6/64'] });
       assert.deepEqual(await addresses(), ['10.1.0.6/24', '2001:db8::6/64']);
-      const vm = await netbox.named('/virtualization/virtual-machines/', 'web');
+      const vm = await netbox.getByName('/virtualization/virtual-machines/', 'web');
       assert.deepEqual(
         [vm.primary_ip4, vm.primary_ip6].map((address) => (address as Row).address),
         ['10.1.0.6/24', '2001:db8::6/64'],
@@ -194,15 +194,18 @@ for (const [target, start] of placesWithPlugin())
       const on = (node: string): FleetSource =>
         registeredFleet({ 101: { name: 'web', node } }, { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] });
       await settle(on('pve1'));
-      assert.equal((await update(netbox, on('pve2'), { changed: ['vm:prod/101'] })).sent.writes, 1);
-      assert.equal(nameOf((await netbox.named('/virtualization/virtual-machines/', 'web')).device), 'pve2');
+      assert.equal((await update(netbox, on('pve2'), { changed: ['vm:prod/101'] })).requestCounts.writes, 1);
+      assert.equal(
+        nameOf((await netbox.getByName('/virtualization/virtual-machines/', 'web')).device),
+        'pve2',
+      );
     });
 
     it('cost three writes for a new address with an incremental and a full sync', async () => {
       await settle(web(reporting({ eth0: buildNic(0, '10.1.0.5/24') })));
       const changed = web(reporting({ eth0: buildNic(0, '10.1.0.6/24') }));
       const followed = await update(netbox, changed, { changed: ['vm:prod/101'] });
-      assert.equal(followed.sent.writes + (await update(netbox, changed)).sent.writes, 3);
+      assert.equal(followed.requestCounts.writes + (await update(netbox, changed)).requestCounts.writes, 3);
       assert.deepEqual(await agentInterfaces(), { eth0: ['net0', '10.1.0.6/24'] });
     });
 
@@ -285,7 +288,7 @@ describe('a token that cannot view one kind of guest part record', () => {
       try {
         await registerEndpoint(netbox);
         await update(netbox, web({ cloudInit, ...reporting({ eth0: buildNic(0, '10.1.0.5/24') }) }));
-        (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+        (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
           path === `${pluginPath}/${route}/` ? { status: 403, body: '{"detail":"No permission."}' } : null;
         const fleet = web({
           cloudInit,

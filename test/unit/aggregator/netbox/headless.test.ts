@@ -54,10 +54,10 @@ describe('scheduled NetBox syncs', () => {
     assert.equal(syncService.state.nextUpdateAtMs, clock.now() + everyMs);
     await pass(everyMs - 1);
     assert.equal(standIn.requests.length, 0);
-    standIn.interfere = () => ({ status: 503, body: '' });
+    standIn.intercept = () => ({ status: 503, body: '' });
     await pass(1);
     assert.match(syncService.state.lastError ?? '', /503/);
-    standIn.interfere = () => null;
+    standIn.intercept = () => null;
     await pass(everyMs);
     assert.deepEqual([syncService.state.lastError, syncService.state.lastUpdate?.failed], [null, []]);
     assert.match(JSON.stringify(standIn.requests.at(-1)?.body), /started by the schedule/);
@@ -69,7 +69,7 @@ describe('scheduled NetBox syncs', () => {
     other.dispose();
     assert.equal(netbox.standIn?.requests.length, 0);
     await pass(everyMs);
-    assert.equal((await netbox.named('/virtualization/virtual-machines/', 'web')).name, 'web');
+    assert.equal((await netbox.getByName('/virtualization/virtual-machines/', 'web')).name, 'web');
   });
 });
 

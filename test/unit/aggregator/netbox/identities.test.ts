@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import { buildCluster } from '../../../support/fleetBuilders.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
-import { type NetBoxUnderTest, places, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
+import {
+  type NetBoxUnderTest,
+  netboxTargets,
+  netboxTargetsWithPlugin,
+} from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 const clusters = '/virtualization/clusters/';
@@ -12,7 +16,7 @@ const pluginPath = '/plugins/proxbox';
 const namesOf = async (netbox: NetBoxUnderTest, path: string): Promise<string[]> =>
   (await netbox.all(path)).map(({ name }) => String(name)).sort();
 
-for (const [target, start] of places())
+for (const [target, start] of netboxTargets())
   describe(`a cluster that another configuration synced under another key, in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -58,7 +62,7 @@ for (const [target, start] of places())
     });
   });
 
-for (const [target, start] of placesWithPlugin())
+for (const [target, start] of netboxTargetsWithPlugin())
   describe(`objects that another plugin backend synced, in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;

@@ -64,7 +64,7 @@ describe('a guest that a user stops in Proxmox', () => {
       }
     };
     const statusInNetBox = async (): Promise<unknown> =>
-      ((await netbox.named(vms, 'web')).status as { value: unknown }).value;
+      ((await netbox.getByName(vms, 'web')).status as { value: unknown }).value;
     try {
       await syncService.update({ adopt: [], subjects: null, sweep: null, startedBy: 'a test' });
       assert.equal(await statusInNetBox(), 'active');

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
-import { nameOfKey } from '../../../../src/netbox/match.ts';
+import { keyToName } from '../../../../src/netbox/match.ts';
 import {
+  assignedToInterface,
   nicWith,
-  on,
+  noteLabels,
   paths,
-  plain,
   putCluster,
-  remarkLabels,
   rowOf,
-  settle,
+  syncAndAssertIdempotent,
   valuesOf,
+  writtenValue,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards: interfaces, addresses } = paths;
+const { vms, interfaces, addresses } = paths;
 
 const reporting = (...own: string[]) =>
   fleetOf({ guests: { 101: { parts: { nics: nicWith(101, ...own) } } } });
@@ -23,25 +23,25 @@ const reporting = (...own: string[]) =>
 describeOnNetBox('IP addresses', (use, isReal) => {
   const rowsOf = async (host: string) =>
     (await use().all(addresses)).filter(({ address }) => String(address).startsWith(`${host}/`));
-  const primary = async () => plain((await use().named(vms, 'guest-101')).primary_ip4);
+  const primary = async () => writtenValue((await use().getByName(vms, 'guest-101')).primary_ip4);
 
   it('asks about a reserved address, and adopting only assigns it', async () => {
     const netbox = use();
     const entered = { address: '10.50.0.105/23', status: 'reserved', dns_name: 'printer.example.net' };
     const id = await netbox.put(addresses, entered);
     const before = await rowOf(netbox, addresses, id);
-    const { plan } = await settle(netbox, reporting('10.50.0.105/24'));
+    const { plan } = await syncAndAssertIdempotent(netbox, reporting('10.50.0.105/24'));
     assert.deepEqual(
-      plan.possibleMatches.map(({ key }) => nameOfKey(key)),
+      plan.possibleMatches.map(({ key }) => keyToName(key)),
       ['prod/101/net0/10.50.0.105'],
     );
     assert.deepEqual(
       { ...(await rowOf(netbox, addresses, id)), custom_fields: null },
       { ...before, custom_fields: null },
     );
-    await settle(netbox, reporting('10.50.0.105/24'), { adopt: ['all'] });
+    await syncAndAssertIdempotent(netbox, reporting('10.50.0.105/24'), { adopt: ['all'] });
     assert.equal(await primary(), id);
-    await settle(netbox, reporting('10.50.0.7/24'));
+    await syncAndAssertIdempotent(netbox, reporting('10.50.0.7/24'));
     assert.deepEqual(await valuesOf(netbox, addresses, id, ...Object.keys(entered)), Object.values(entered));
   });
 
@@ -49,9 +49,9 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const netbox = use();
     await update(netbox, reporting('10.1.0.5/24', '2001:db8::5/64'));
     const id = Number(await primary());
-    assert.equal((await update(netbox, reporting('2001:db8::5/64'))).sent.writes, 0);
+    assert.equal((await update(netbox, reporting('2001:db8::5/64'))).requestCounts.writes, 0);
     await netbox.change(addresses, id, { dns_name: 'host-101.example.net' });
-    assert.equal((await update(netbox, reporting('10.1.0.5/24'))).sent.writes, 0);
+    assert.equal((await update(netbox, reporting('10.1.0.5/24'))).requestCounts.writes, 0);
   });
 
   it('uses the configured VRF, else that of the prefix, and remarks on an unclear one', async () => {
@@ -70,10 +70,10 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const existing = await netbox.put(addresses, { address: '172.16.0.1/24', vrf: alpha });
     const fleet = reporting('172.16.0.1/24', '172.16.0.2/24', '172.16.1.1/24', '192.0.2.1/24');
     const vrfsOf = (...hosts: string[]) =>
-      Promise.all(hosts.map(async (host) => (await rowsOf(host)).map(({ vrf }) => plain(vrf))));
-    const { plan } = await settle(netbox, fleet);
+      Promise.all(hosts.map(async (host) => (await rowsOf(host)).map(({ vrf }) => writtenValue(vrf))));
+    const { plan } = await syncAndAssertIdempotent(netbox, fleet);
     assert.deepEqual(
-      [plan.possibleMatches.map(({ id }) => id), remarkLabels(plan)],
+      [plan.possibleMatches.map(({ id }) => id), noteLabels(plan)],
       [[existing], ['172.16.1.1/24 on guest-101']],
     );
     assert.deepEqual(await vrfsOf('172.16.0.1', '172.16.0.2', '172.16.1.1', '192.0.2.1'), [
@@ -82,7 +82,9 @@ describeOnNetBox('IP addresses', (use, isReal) => {
       [],
       [null],
     ]);
-    await settle(netbox, reporting('172.16.1.1/24', '192.0.2.1/24'), { config: { vrfs: { prod: 'Beta' } } });
+    await syncAndAssertIdempotent(netbox, reporting('172.16.1.1/24', '192.0.2.1/24'), {
+      config: { vrfs: { prod: 'Beta' } },
+    });
     assert.deepEqual(await vrfsOf('172.16.1.1', '192.0.2.1'), [[beta], [beta]]);
     const unknown = await update(netbox, reporting('192.0.2.9/24'), {
       config: { vrfs: { prod: 'Gamma' } },
@@ -97,7 +99,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const other = await netbox.put(vms, { name: 'firewall', cluster: await putCluster(netbox, 'Other') });
     await netbox.put(addresses, {
       address: '10.50.0.8/24',
-      ...on(await netbox.put(interfaces, { virtual_machine: other, name: 'eth0' })),
+      ...assignedToInterface(await netbox.put(interfaces, { virtual_machine: other, name: 'eth0' })),
     });
     await netbox.put('/ipam/ip-ranges/', {
       start_address: '10.50.0.100/24',
@@ -105,9 +107,9 @@ describeOnNetBox('IP addresses', (use, isReal) => {
       mark_populated: true,
     });
     const fleet = reporting('10.50.0.9/24', '10.50.0.8/24', '10.50.0.150/24', '10.50.0.7/24');
-    assert.equal((await settle(netbox, fleet)).outcome?.rejectedDuplicates?.length, 1);
+    assert.equal((await syncAndAssertIdempotent(netbox, fleet)).outcome?.rejectedDuplicates?.length, 1);
     const { plan } = await update(netbox, fleet);
-    assert.deepEqual([remarkLabels(plan).length, plan.possibleMatches], [3, []]);
+    assert.deepEqual([noteLabels(plan).length, plan.possibleMatches], [3, []]);
     assert.equal(await primary(), (await rowsOf('10.50.0.7'))[0]?.id);
   });
 
@@ -116,7 +118,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
   it('stores an address twice where NetBox allows that', async () => {
     const netbox = use();
     Object.assign(netbox.standIn?.tables ?? {}, { enforcesGlobalUnique: false });
-    await settle(
+    await syncAndAssertIdempotent(
       netbox,
       fleetOf({
         guests: {
@@ -132,7 +134,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const netbox = use();
     await update(netbox, reporting('10.1.0.5/24', '172.17.0.1/16'));
     const config = { excludePrefixes: ['172.16.0.0/12', '2001:db8::/32', '10.1.0.6'] };
-    const { sent } = await update(
+    const { requestCounts: sent } = await update(
       netbox,
       reporting('10.1.0.5/24', '10.1.0.6/24', '172.18.0.1/16', '2001:db8::1/64'),
       { config },
@@ -149,10 +151,10 @@ describeOnNetBox('IP addresses', (use, isReal) => {
   it('works with a token that cannot view VRFs, prefixes and ranges', async () => {
     const netbox = use();
     Object.assign(netbox.standIn ?? {}, {
-      interfere: ({ path }: { path: string }) =>
+      intercept: ({ path }: { path: string }) =>
         /vrfs|prefixes|ip-ranges/.test(path) ? { status: 403, body: '{"detail":"No."}' } : null,
     });
-    await settle(netbox, reporting('10.1.0.5/24'));
+    await syncAndAssertIdempotent(netbox, reporting('10.1.0.5/24'));
     assert.equal((await rowsOf('10.1.0.5')).length, 1);
   });
 
@@ -160,7 +162,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const netbox = use();
     await netbox.put(addresses, { address: '10.1.0.5/24' });
     Object.assign(netbox.standIn ?? {}, {
-      interfere: ({ method, path }: { method: string; path: string }) =>
+      intercept: ({ method, path }: { method: string; path: string }) =>
         method === 'POST' && path === interfaces
           ? { status: 400, body: '{"name":["Not\\nthis one."]}' }
           : null,

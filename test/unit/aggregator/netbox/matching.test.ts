@@ -3,21 +3,21 @@ import { confirmOrphans } from '../../../../src/aggregator/netbox/orphanConfirma
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import {
-  joined,
-  on,
+  assignedToInterface,
+  mergeFleets,
+  noteLabels,
   paths,
-  plain,
   putCluster,
   putDevice,
   putNamed,
-  remarkLabels,
-  settle,
+  syncAndAssertIdempotent,
   valuesOf,
+  writtenValue,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards: interfaces, devices, clusters, addresses } = paths;
+const { vms, interfaces, devices, clusters, addresses } = paths;
 
 const questionsOf = ({ plan }: Awaited<ReturnType<typeof update>>) =>
   plan.possibleMatches.map(({ key, id }) => [key, id]);
@@ -36,7 +36,7 @@ describeOnNetBox('matching', (use, isReal) => {
     const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
     const first = await update(netbox, fleet);
     assert.deepEqual(
-      [questionsOf(first), first.sent.writes],
+      [questionsOf(first), first.requestCounts.writes],
       [
         [
           ['device:prod/pve1', device],
@@ -45,7 +45,7 @@ describeOnNetBox('matching', (use, isReal) => {
         0,
       ],
     );
-    await settle(netbox, fleet, { adopt: ['all'] });
+    await syncAndAssertIdempotent(netbox, fleet, { adopt: ['all'] });
     assert.deepEqual(
       [...(await netbox.all(devices)), ...(await netbox.all(vms))].map(({ name }) => name),
       ['PVE1.example.net', 'web.example.net'],
@@ -65,13 +65,13 @@ describeOnNetBox('matching', (use, isReal) => {
     const vm = await netbox.put(vms, { name: 'Web shop', cluster: await putCluster(netbox, 'Legacy') });
     await netbox.put(paths.macs, {
       mac_address: macOf(101),
-      ...on(await netbox.put(interfaces, { virtual_machine: vm, name: 'eth0' })),
+      ...assignedToInterface(await netbox.put(interfaces, { virtual_machine: vm, name: 'eth0' })),
     });
     assert.deepEqual(questionsOf(await update(netbox, fleet)), [
       ['device:prod/pve1', device],
       ['vm:prod/101', vm],
     ]);
-    await settle(netbox, fleet, { adopt: ['all'] });
+    await syncAndAssertIdempotent(netbox, fleet, { adopt: ['all'] });
     for (const path of [devices, vms, interfaces, paths.macs])
       assert.equal((await netbox.all(path)).length, 1, path);
   });
@@ -82,7 +82,7 @@ describeOnNetBox('matching', (use, isReal) => {
     await putDevice(netbox, 'pve1', 'Berlin', { cluster });
     await netbox.put(vms, { name: 'web', cluster });
     const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } });
-    const { plan, sent } = await update(netbox, fleet);
+    const { plan, requestCounts: sent } = await update(netbox, fleet);
     assert.equal(sent.writes, 0);
     assert.deepEqual(
       plan.possibleMatches.map(({ key, prerequisiteKey }) => [key, prerequisiteKey]),
@@ -92,7 +92,7 @@ describeOnNetBox('matching', (use, isReal) => {
         ['vm:prod/101', 'cluster:prod'],
       ],
     );
-    const { outcome } = await settle(netbox, fleet, { adopt: ['all'] });
+    const { outcome } = await syncAndAssertIdempotent(netbox, fleet, { adopt: ['all'] });
     assert.deepEqual(
       new Set(plan.possibleMatches.flatMap(({ changes }) => changes)),
       new Set(outcome?.written),
@@ -107,11 +107,14 @@ describeOnNetBox('matching', (use, isReal) => {
     const netbox = use();
     const fleet = fleetOf({ guests: { 101: {} } });
     const cluster = await putCluster(netbox, 'Hall 2');
-    await settle(netbox, fleet, { config: { mappings: { prod: cluster } } });
+    await syncAndAssertIdempotent(netbox, fleet, { config: { mappings: { prod: cluster } } });
     const device = await putDevice(netbox, 'rack7-u12', 'Berlin');
     const wrong = await update(netbox, fleet, { config: { mappings: { 'prod/pve1': 'rack8' } } });
-    assert.deepEqual([wrong.plan.problems.map(({ label }) => label), wrong.sent.writes], [['pve1'], 0]);
-    await settle(netbox, fleet, { config: { mappings: { 'prod/pve1': 'rack7-u12' } } });
+    assert.deepEqual(
+      [wrong.plan.problems.map(({ label }) => label), wrong.requestCounts.writes],
+      [['pve1'], 0],
+    );
+    await syncAndAssertIdempotent(netbox, fleet, { config: { mappings: { 'prod/pve1': 'rack7-u12' } } });
     assert.deepEqual(await valuesOf(netbox, vms, (await netbox.all(vms))[0]?.id, 'cluster', 'device'), [
       cluster,
       device,
@@ -122,14 +125,14 @@ describeOnNetBox('matching', (use, isReal) => {
   it('creates a new VM for a reused VMID, and lists the previous VM as an orphan', async () => {
     const netbox = use();
     await update(netbox, fleetOf({ guests: { 110: { name: 'runner', parts: { uuid: 'a' } } } }));
-    const { id } = await netbox.named(vms, 'runner');
+    const { id } = await netbox.getByName(vms, 'runner');
     await netbox.change(vms, Number(id), { comments: 'Ask Ada' });
     const fleet = fleetOf({
       guests: { 110: { name: 'payroll', parts: { uuid: 'b', nics: partsOf(111).nics } } },
     });
-    await settle(netbox, fleet);
-    assert.equal((await netbox.named(vms, 'payroll')).comments, '');
-    assert.partialDeepStrictEqual(await netbox.named(vms, 'runner'), {
+    await syncAndAssertIdempotent(netbox, fleet);
+    assert.equal((await netbox.getByName(vms, 'payroll')).comments, '');
+    assert.partialDeepStrictEqual(await netbox.getByName(vms, 'runner'), {
       comments: 'Ask Ada',
       custom_fields: { proxmox_vm_id: null },
     });
@@ -145,15 +148,15 @@ describeOnNetBox('matching', (use, isReal) => {
     const netbox = use();
     const fleet = (uuid: string) => fleetOf({ guests: { 101: { name: 'web', parts: { uuid } } } });
     await update(netbox, fleet('a'));
-    const { id } = await netbox.named(vms, 'web');
+    const { id } = await netbox.getByName(vms, 'web');
     const open = await update(netbox, fleet('b'));
     assert.deepEqual(
-      [questionsOf(open), open.plan.orphans, open.sent.writes],
+      [questionsOf(open), open.plan.orphans, open.requestCounts.writes],
       [[['vm:prod/101', id]], [], 0],
     );
-    await settle(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
+    await syncAndAssertIdempotent(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
     assert.deepEqual(questionsOf(await update(netbox, fleet('b'))), []);
-    await settle(netbox, fleet('c'), { answers: { 'prod/101': 'new' } });
+    await syncAndAssertIdempotent(netbox, fleet('c'), { adoptMappings: { 'prod/101': 'new' } });
     const after = await update(netbox, fleet('c'));
     assert.deepEqual([questionsOf(after), after.plan.orphans.map((orphans) => orphans.id)], [[], [id]]);
   });
@@ -164,14 +167,14 @@ describeOnNetBox('matching', (use, isReal) => {
       name: 'cad',
       parts: { uuid: 'a', nics: partsOf(101).nics.map((nic) => ({ ...nic, vlan: 20 })) },
     };
-    await update(netbox, joined(fleetOf({ guests: { 101: guest } }), edge()));
-    const { id } = await netbox.named(vms, 'cad');
+    await update(netbox, mergeFleets(fleetOf({ guests: { 101: guest } }), edge()));
+    const { id } = await netbox.getByName(vms, 'cad');
     assert.deepEqual(questionsOf(await update(netbox, edge({ 205: guest }))), [['vm:edge/205', id]]);
-    const { plan } = await settle(netbox, joined(fleetOf(), edge({ 205: guest })));
+    const { plan } = await syncAndAssertIdempotent(netbox, mergeFleets(fleetOf(), edge({ 205: guest })));
     assert.deepEqual([plan.orphans, (await netbox.all(vms)).length], [[], 1]);
-    const { id: cluster, scope_id: site } = await netbox.named(clusters, 'edge');
+    const { id: cluster, scope_id: site } = await netbox.getByName(clusters, 'edge');
     assert.deepEqual(await valuesOf(netbox, vms, id, 'cluster', 'site'), [cluster, site]);
-    const vlan = plain((await netbox.all(interfaces))[0]?.untagged_vlan);
+    const vlan = writtenValue((await netbox.all(interfaces))[0]?.untagged_vlan);
     assert.deepEqual(await valuesOf(netbox, '/ipam/vlans/', vlan, 'site'), [site]);
   });
 
@@ -181,9 +184,9 @@ describeOnNetBox('matching', (use, isReal) => {
     const hamburg = await valuesOf(netbox, devices, await putDevice(netbox, 'pve2', 'Hamburg'), 'site');
     const nics = partsOf(101).nics.map((nic) => ({ ...nic, vlan: 20 }));
     const fleet = (node: string) => fleetOf({ nodes: twoNodes, guests: { 101: { node, parts: { nics } } } });
-    await settle(netbox, fleet('pve1'), { adopt: ['all'] });
-    assert.equal((await netbox.named(clusters, 'prod')).scope_id, null);
-    await settle(netbox, fleet('pve2'));
+    await syncAndAssertIdempotent(netbox, fleet('pve1'), { adopt: ['all'] });
+    assert.equal((await netbox.getByName(clusters, 'prod')).scope_id, null);
+    await syncAndAssertIdempotent(netbox, fleet('pve2'));
     assert.deepEqual(await valuesOf(netbox, vms, (await netbox.all(vms))[0]?.id, 'site'), hamburg);
   });
 
@@ -191,11 +194,13 @@ describeOnNetBox('matching', (use, isReal) => {
     const netbox = use();
     const tenant = await putNamed(netbox, paths.tenants, 'Acme');
     const unknown = await update(netbox, fleetOf(), { config: { tenants: { prod: 'nobody' } } });
-    assert.deepEqual([unknown.plan.problems.length, unknown.sent.writes], [1, 0]);
-    await settle(netbox, fleetOf({ guests: { 101: {} } }), { config: { tenants: { prod: 'acme' } } });
-    await settle(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
+    assert.deepEqual([unknown.plan.problems.length, unknown.requestCounts.writes], [1, 0]);
+    await syncAndAssertIdempotent(netbox, fleetOf({ guests: { 101: {} } }), {
+      config: { tenants: { prod: 'acme' } },
+    });
+    await syncAndAssertIdempotent(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
     assert.deepEqual(
-      (await netbox.all(vms)).map((vm) => plain(vm.tenant)),
+      (await netbox.all(vms)).map((vm) => writtenValue(vm.tenant)),
       [tenant, tenant],
     );
   });
@@ -207,13 +212,16 @@ describeOnNetBox('matching', (use, isReal) => {
     const tables = netbox.standIn?.tables ?? assert.fail();
     const fleet = fleetOf({ guests: { 101: { name: 'router' } } });
     await update(netbox, fleet);
-    const { id, cluster, custom_fields } = await netbox.named(vms, 'router');
+    const { id, cluster, custom_fields } = await netbox.getByName(vms, 'router');
     await netbox.change(vms, Number(id), { tenant: await putNamed(netbox, paths.tenants, 'Acme') });
     tables.isVisible = (path, row) => path !== vms || row.tenant === null;
     const hidden = await update(netbox, fleet);
-    assert.deepEqual([hidden.plan.problems.map(({ label }) => label), hidden.sent.writes], [['router'], 0]);
+    assert.deepEqual(
+      [hidden.plan.problems.map(({ label }) => label), hidden.requestCounts.writes],
+      [['router'], 0],
+    );
     tables.isVisible = () => true;
-    const copy = await netbox.put(vms, { name: 'router', cluster: plain(cluster), custom_fields });
+    const copy = await netbox.put(vms, { name: 'router', cluster: writtenValue(cluster), custom_fields });
     assert.match(
       (await update(netbox, fleet)).plan.problems[0]?.text ?? '',
       messagePattern(netboxFindingMessages.duplicateObject, { syncedId: Number(id), otherId: copy }),
@@ -223,10 +231,10 @@ describeOnNetBox('matching', (use, isReal) => {
   it('asks about a manually entered VM although it has the proxbox tag', async () => {
     const netbox = use();
     await update(netbox, fleetOf());
-    const tags = [(await netbox.named(paths.tags, 'Proxbox')).id];
+    const tags = [(await netbox.getByName(paths.tags, 'Proxbox')).id];
     const vm = await netbox.put(vms, {
       name: 'web',
-      cluster: (await netbox.named(clusters, 'prod')).id,
+      cluster: (await netbox.getByName(clusters, 'prod')).id,
       tags,
     });
     assert.deepEqual(questionsOf(await update(netbox, fleetOf({ guests: { 101: { name: 'web' } } }))), [
@@ -240,7 +248,7 @@ describeOnNetBox('matching', (use, isReal) => {
     await update(netbox, fleetOf({ nodes: twoNodes, guests }));
     const fleet = fleetOf({ guests: { ...guests, 901: { template: true } } });
     const { plan } = await update(netbox, fleet, { config: { includeTemplates: false } });
-    assert.deepEqual([remarkLabels(plan), plan.changes, plan.orphans], [['pve2'], [], []]);
+    assert.deepEqual([noteLabels(plan), plan.changes, plan.orphans], [['pve2'], [], []]);
   });
 });
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { kindDefinitions } from '../../../../src/netbox/kinds.ts';
 import { netboxFields } from '../../../support/netbox/netboxFields.ts';
-import { itWith, referenceData } from '../../../support/proxboxApiData.ts';
+import { itWith, referenceData } from '../../../support/referenceData.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;

@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { computeSweepCode } from '../../../../src/aggregator/netbox/orphanConfirmation.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import {
+  assignedToInterface,
   nicWith,
-  on,
+  noteLabels,
   paths,
-  plain,
   putCluster,
   putNamed,
-  remarkLabels,
   rowOf,
-  settle,
+  syncAndAssertIdempotent,
   valuesOf,
+  writtenValue,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 
-const { vms, cards: interfaces, disks, addresses } = paths;
+const { vms, interfaces, disks, addresses } = paths;
 
 describeOnNetBox('ownership per field', (use, isReal) => {
   it('keeps everything that a user entered on an adopted VM and its parts', async () => {
@@ -37,13 +37,16 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       description: 'System',
     });
     const nic = await netbox.put(interfaces, { virtual_machine: vm, name: 'net0', enabled: false });
-    const mac = await netbox.put(paths.macs, { mac_address: '02:00:00:00:00:01', ...on(nic) });
+    const mac = await netbox.put(paths.macs, {
+      mac_address: '02:00:00:00:00:01',
+      ...assignedToInterface(nic),
+    });
     await netbox.change(interfaces, nic, { primary_mac_address: mac });
     const address = await netbox.put(addresses, {
       address: '10.1.0.102/24',
       dns_name: 'www.example.net',
       status: 'dhcp',
-      ...on(nic),
+      ...assignedToInterface(nic),
     });
     const entered = async () => [
       await valuesOf(netbox, vms, vm, 'comments'),
@@ -53,13 +56,15 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       await valuesOf(netbox, addresses, address, 'address', 'dns_name', 'status', 'assigned_object_id'),
     ];
     const before = await entered();
-    const { plan } = await settle(netbox, guest('Shop\nsecond line', ['shop']), { adopt: ['all'] });
-    assert.deepEqual(remarkLabels(plan), ['web net0', 'web scsi0']);
-    await settle(netbox, guest(null, [], { disks: [], nics: [] }));
+    const { plan } = await syncAndAssertIdempotent(netbox, guest('Shop\nsecond line', ['shop']), {
+      adopt: ['all'],
+    });
+    assert.deepEqual(noteLabels(plan), ['web net0', 'web scsi0']);
+    await syncAndAssertIdempotent(netbox, guest(null, [], { disks: [], nics: [] }));
     assert.deepEqual(await entered(), before);
     assert.partialDeepStrictEqual(await rowOf(netbox, vms, vm), { memory: 4096, tags: [{ id: tag }] });
 
-    await settle(netbox, guest(null, []), { adopt: ['disk:prod/101/scsi0'] });
+    await syncAndAssertIdempotent(netbox, guest(null, []), { adopt: ['disk:prod/101/scsi0'] });
     assert.deepEqual(await valuesOf(netbox, disks, disk, 'size', 'description'), [32_768, 'System']);
   });
 
@@ -69,8 +74,8 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       netbox,
       fleetOf({ guests: { 101: { parts: { nics: nicWith(101, '10.1.0.5/24', '10.1.0.6/24') } } } }),
     );
-    const { id, primary_ip4: primary } = await netbox.named(vms, 'guest-101');
-    await netbox.change(addresses, Number(plain(primary)), { description: 'In the firewall' });
+    const { id, primary_ip4: primary } = await netbox.getByName(vms, 'guest-101');
+    await netbox.change(addresses, Number(writtenValue(primary)), { description: 'In the firewall' });
     await update(netbox, fleetOf(), { sweep: 'mark' });
     const preview = async () => (await update(netbox, fleetOf(), { isDryRun: true })).plan.orphans;
     const code = computeSweepCode(await preview());
@@ -90,10 +95,10 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     );
     assert.deepEqual((await update(netbox, fleetOf(), { sweep: 'delete' })).outcome?.failed, []);
     assert.deepEqual(await netbox.all(vms), []);
-    assert.deepEqual(await valuesOf(netbox, addresses, plain(primary), 'description', 'assigned_object_id'), [
-      'In the firewall',
-      null,
-    ]);
+    assert.deepEqual(
+      await valuesOf(netbox, addresses, writtenValue(primary), 'description', 'assigned_object_id'),
+      ['In the firewall', null],
+    );
   });
 
   if (isReal) return;
@@ -101,11 +106,11 @@ describeOnNetBox('ownership per field', (use, isReal) => {
   it('does not delete a VM whose annotated address could not be unassigned', async () => {
     const netbox = use();
     await update(netbox, fleetOf({ guests: { 101: {} } }));
-    const address = Number(plain((await netbox.named(vms, 'guest-101')).primary_ip4));
+    const address = Number(writtenValue((await netbox.getByName(vms, 'guest-101')).primary_ip4));
     await netbox.change(addresses, address, { description: 'In the firewall' });
     await update(netbox, fleetOf(), { sweep: 'mark' });
     Object.assign(netbox.standIn ?? {}, {
-      interfere: ({ method, path }: { method: string; path: string }) =>
+      intercept: ({ method, path }: { method: string; path: string }) =>
         method === 'PATCH' && path === addresses ? { status: 403, body: '{"detail":"No."}' } : null,
     });
     const { outcome } = await update(netbox, fleetOf(), { sweep: 'delete' });
@@ -132,24 +137,27 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     ];
     // NetBox's form sends every line break as CRLF, also in fields that were not touched.
     await netbox.change(vms, vm, { comments: 'Shop\r\nfirst' });
-    await settle(netbox, guest('Shop\nsecond', 'nas'));
+    await syncAndAssertIdempotent(netbox, guest('Shop\nsecond', 'nas'));
     assert.deepEqual(await texts(), ['Shop\nsecond', 'Storage: nas']);
     await netbox.change(vms, vm, { comments: 'Shop\nsecond\nAsk Ada' });
     await netbox.change(disks, disk, { description: 'System' });
-    for (const notes of ['Shop\nthird', 'Shop']) await settle(netbox, guest(notes, 'ceph'));
+    for (const notes of ['Shop\nthird', 'Shop']) await syncAndAssertIdempotent(netbox, guest(notes, 'ceph'));
     assert.deepEqual(await texts(), ['Shop\nsecond\nAsk Ada', 'System']);
   });
 
   it('keeps an address with a journal entry when the guest gets another one', async () => {
     const netbox = use();
     await update(netbox, fleetOf({ guests: { 101: {} } }));
-    const address = plain((await netbox.named(vms, 'guest-101')).primary_ip4);
+    const address = writtenValue((await netbox.getByName(vms, 'guest-101')).primary_ip4);
     await netbox.put('/extras/journal-entries/', {
       assigned_object_type: 'ipam.ipaddress',
       assigned_object_id: address,
       comments: 'Blocked once',
     });
-    await settle(netbox, fleetOf({ guests: { 101: { parts: { nics: nicWith(101, '10.1.0.9/16') } } } }));
+    await syncAndAssertIdempotent(
+      netbox,
+      fleetOf({ guests: { 101: { parts: { nics: nicWith(101, '10.1.0.9/16') } } } }),
+    );
     assert.deepEqual(await valuesOf(netbox, addresses, address, 'address'), ['10.1.0.102/16']);
   });
 
@@ -162,20 +170,23 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     ])
       await netbox.put(disks, { virtual_machine: vm, name, size });
     const fleet = fleetOf({ guests: { 101: { name: 'db' } } });
-    const { plan } = await settle(netbox, fleet, { adopt: ['all'] });
-    assert.deepEqual(remarkLabels(plan), ['db scsi0', 'db root', 'db data']);
+    const { plan } = await syncAndAssertIdempotent(netbox, fleet, { adopt: ['all'] });
+    assert.deepEqual(noteLabels(plan), ['db scsi0', 'db root', 'db data']);
     assert.equal((await netbox.all(disks)).length, 2);
-    await settle(netbox, fleet, { adopt: ['disk:prod/101/scsi0'] });
+    await syncAndAssertIdempotent(netbox, fleet, { adopt: ['disk:prod/101/scsi0'] });
     assert.equal((await netbox.all(disks)).length, 3);
   });
 
   it('skips a tag that NetBox restricts to devices', async () => {
     const netbox = use();
     await netbox.put(paths.tags, { name: 'backup', slug: 'backup', object_types: ['dcim.device'] });
-    const { plan } = await settle(netbox, fleetOf({ guests: { 101: { tags: ['backup', 'web'] } } }));
-    assert.equal(remarkLabels(plan).length, 1);
+    const { plan } = await syncAndAssertIdempotent(
+      netbox,
+      fleetOf({ guests: { 101: { tags: ['backup', 'web'] } } }),
+    );
+    assert.equal(noteLabels(plan).length, 1);
     assert.deepEqual(
-      ((await netbox.named(vms, 'guest-101')).tags as { slug: string }[]).map(({ slug }) => slug),
+      ((await netbox.getByName(vms, 'guest-101')).tags as { slug: string }[]).map(({ slug }) => slug),
       ['proxbox', 'web'],
     );
   });
@@ -187,7 +198,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     await update(netbox, fleet);
     await netbox.remove(
       paths.customFields,
-      Number((await netbox.named(paths.customFields, 'proxbox_owned')).id),
+      Number((await netbox.getByName(paths.customFields, 'proxbox_owned')).id),
     );
     for (const table of netbox.standIn?.tables.rows.values() ?? [])
       for (const row of table.values())
@@ -202,17 +213,17 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     await netbox.change(vms, vm, {
       custom_fields: { proxbox: { id: 'prod/101', name: 'guest-101', tags: ['old'], comments: true } },
     });
-    assert.equal((await update(netbox, fleet)).sent.writes, 0);
+    assert.equal((await update(netbox, fleet)).requestCounts.writes, 0);
 
-    await settle(
+    await syncAndAssertIdempotent(
       netbox,
       fleetOf({
         guests: { 101: { parts: { notes: 'Shop', disks: [], nics: nicWith(101, '10.1.0.9/16') } } },
       }),
     );
-    const { comments, tags, primary_ip4: primary } = await netbox.named(vms, 'guest-101');
+    const { comments, tags, primary_ip4: primary } = await netbox.getByName(vms, 'guest-101');
     assert.deepEqual([comments, (tags as unknown[]).length, await netbox.all(disks)], ['', 1, []]);
-    assert.deepEqual(await valuesOf(netbox, addresses, plain(primary), 'address'), ['10.1.0.9/16']);
+    assert.deepEqual(await valuesOf(netbox, addresses, writtenValue(primary), 'address'), ['10.1.0.9/16']);
     assert.deepEqual(await valuesOf(netbox, interfaces, nic, 'untagged_vlan', 'mode'), [null, null]);
   });
 });

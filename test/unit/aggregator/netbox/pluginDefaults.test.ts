@@ -7,7 +7,7 @@ import { update } from '../../../support/netbox/netboxFleet.ts';
 import type { Row } from '../../../support/netbox/netboxRow.ts';
 import {
   type NetBoxUnderTest,
-  placesWithPlugin,
+  netboxTargetsWithPlugin,
   startStandIn,
 } from '../../../support/netbox/netboxUnderTest.ts';
 
@@ -31,7 +31,7 @@ const rolesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
 const devicesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
   (await netbox.all('/dcim/devices/')).map(({ name }) => name);
 
-for (const [target, start] of placesWithPlugin())
+for (const [target, start] of netboxTargetsWithPlugin())
   describe(`the plugin's global settings in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -48,7 +48,7 @@ for (const [target, start] of placesWithPlugin())
       await set(netbox, { node_device_name_template: '{node}.{cluster}' });
       await update(netbox, fleet);
       assert.deepEqual(await devicesOf(netbox), ['pve1.prod', 'pve2.prod']);
-      const { id } = await netbox.named('/dcim/devices/', 'pve2.prod');
+      const { id } = await netbox.getByName('/dcim/devices/', 'pve2.prod');
       await netbox.change('/dcim/devices/', Number(id), { name: 'rack-7' });
       await netbox.change(endpoints, endpoint, { node_device_name_template: '{endpoint}-{node}' });
       await update(netbox, fleet);
@@ -62,10 +62,10 @@ for (const [target, start] of placesWithPlugin())
       await update(netbox, fleet);
       assert.deepEqual(await rolesOf(netbox), ['general', 'general', 'general', 'general']);
       await netbox.change(endpoints, endpoint, { default_role_qemu: await role(netbox, 'endpoint') });
-      await netbox.change(nodes, Number((await netbox.named(nodes, 'pve2')).id), {
+      await netbox.change(nodes, Number((await netbox.getByName(nodes, 'pve2')).id), {
         default_role_qemu: await role(netbox, 'node'),
       });
-      await netbox.change(vms, Number((await netbox.named(vms, 'guest-103')).id), {
+      await netbox.change(vms, Number((await netbox.getByName(vms, 'guest-103')).id), {
         role: await role(netbox, 'mine'),
       });
       assert.deepEqual((await update(netbox, fleet, { overwrite: { vm_role: false } })).plan.changes, []);
@@ -96,7 +96,7 @@ describe("the plugin's global settings", () => {
       default_role_qemu: await role(netbox, 'server'),
     });
     await update(netbox, fleet);
-    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+    (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
       path === settingsPath ? { status: 403, body: '{"detail":"No permission."}' } : null;
     const { plan } = await update(netbox, fleet);
     assert.deepEqual([plan.changes, plan.problems], [[], []]);

@@ -7,7 +7,7 @@ import {
   registeredFleet,
 } from '../../../support/netbox/netboxEndpoint.ts';
 import { update } from '../../../support/netbox/netboxFleet.ts';
-import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
+import { type NetBoxUnderTest, netboxTargetsWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
 
 const pluginPath = '/plugins/proxbox';
 const idOf = (value: unknown): unknown => (value as { id?: number } | null)?.id ?? value ?? null;
@@ -83,7 +83,7 @@ const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapsh
   extras: new Map([['prod', { ...extras, ...more }]]),
 });
 
-for (const [target, start] of placesWithPlugin())
+for (const [target, start] of netboxTargetsWithPlugin())
   describe(`the plugin's records in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -101,7 +101,10 @@ for (const [target, start] of placesWithPlugin())
       const disks = [{ key: 'scsi0', sizeBytes: 2 ** 30, storage: 'nas' }];
       await update(netbox, withRecords({}, { snapshots, disks }));
       const [snapshot] = await netbox.all(`${pluginPath}/snapshots/`);
-      assert.equal(idOf(snapshot?.proxmox_storage), (await netbox.named(`${pluginPath}/storage/`, 'nas')).id);
+      assert.equal(
+        idOf(snapshot?.proxmox_storage),
+        (await netbox.getByName(`${pluginPath}/storage/`, 'nas')).id,
+      );
     });
 
     it('determine the site, tenant and device names, also in an incremental sync', async () => {
@@ -111,9 +114,9 @@ for (const [target, start] of placesWithPlugin())
       const fleet = withRecords();
       await update(netbox, { ...fleet, records: { ...fleet.records, guests: [] } });
       await update(netbox, fleet, { changed: ['vm:prod/101'] });
-      const device = await netbox.named('/dcim/devices/', 'pve1.prod');
-      const cluster = await netbox.named('/virtualization/clusters/', 'prod');
-      const vm = await netbox.named('/virtualization/virtual-machines/', 'web');
+      const device = await netbox.getByName('/dcim/devices/', 'pve1.prod');
+      const cluster = await netbox.getByName('/virtualization/clusters/', 'prod');
+      const vm = await netbox.getByName('/virtualization/virtual-machines/', 'web');
       assert.deepEqual([device.site, device.tenant, cluster.tenant, vm.tenant].map(idOf), [
         site,
         tenant,
@@ -132,10 +135,10 @@ for (const [target, start] of placesWithPlugin())
       assert.equal(idOf(cluster?.endpoint), endpoint);
       assert.equal(
         idOf(cluster?.netbox_cluster),
-        (await netbox.named('/virtualization/clusters/', 'prod')).id,
+        (await netbox.getByName('/virtualization/clusters/', 'prod')).id,
       );
       const [node] = await netbox.all(`${pluginPath}/proxmox-nodes/`);
-      assert.equal(idOf(node?.netbox_device), (await netbox.named('/dcim/devices/', 'pve1')).id);
+      assert.equal(idOf(node?.netbox_device), (await netbox.getByName('/dcim/devices/', 'pve1')).id);
       const [state] = await netbox.all(`${pluginPath}/sync-state/virtual-machines/`);
       assert.deepEqual([idOf(state?.proxmox_node), state?.proxmox_vm_id], [node?.id, 101]);
       assert.deepEqual([state?.proxmox_qemu_agent, state?.proxmox_unprivileged_container], [true, null]);
@@ -148,8 +151,8 @@ for (const [target, start] of placesWithPlugin())
       });
       const again = await update(netbox, withRecords());
       assert.deepEqual(again.plan.changes, []);
-      assert.equal(again.sent.writes, 0);
-      assert.ok(again.sent.reads <= 25, `${again.sent.reads} reads`);
+      assert.equal(again.requestCounts.writes, 0);
+      assert.ok(again.requestCounts.reads <= 25, `${again.requestCounts.reads} reads`);
     });
 
     it('become stale only if a complete Proxmox list no longer has them', async () => {
@@ -177,7 +180,7 @@ for (const [target, start] of placesWithPlugin())
       await register();
       await update(netbox, withRecords());
       const reads = async (more: Partial<ClusterExtras>) =>
-        (await update(netbox, withRecords(more))).sent.reads;
+        (await update(netbox, withRecords(more))).requestCounts.reads;
       assert.equal(await reads({ backups: [], hasAllBackups: false }), (await reads({})) - 1);
     });
 

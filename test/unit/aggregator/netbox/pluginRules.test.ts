@@ -4,13 +4,13 @@ import { registerEndpoint, registeredFleet } from '../../../support/netbox/netbo
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import type { Row } from '../../../support/netbox/netboxRow.ts';
-import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
+import { type NetBoxUnderTest, netboxTargetsWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 const rule = (pattern: string, slug: string): Row => ({ pattern, tenant_slug: slug });
 const block = (json: string): string => `\`\`\`netbox-metadata\n${json}\n\`\`\``;
 
-for (const [target, start] of placesWithPlugin())
+for (const [target, start] of netboxTargetsWithPlugin())
   describe(`the plugin's tenant rules and description metadata in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -54,7 +54,7 @@ for (const [target, start] of placesWithPlugin())
       });
       await update(netbox, fleet);
       assert.deepEqual(await column('tenant'), [null, null, null, null, 'acme', null]);
-      await netbox.change(vms, Number((await netbox.named(vms, 'cust-entered')).id), { tenant: acme });
+      await netbox.change(vms, Number((await netbox.getByName(vms, 'cust-entered')).id), { tenant: acme });
       await set({ enable_tenant_name_regex: true });
       const { plan } = await update(netbox, fleet);
       assert.deepEqual(await column('tenant'), ['acme', 'other', null, null, 'acme', 'acme']);
@@ -62,7 +62,7 @@ for (const [target, start] of placesWithPlugin())
         plan.problems.map(({ label }) => label).sort(),
         [pluginRuleMessages.tenantRules(), slow, 'gone-1'].sort(),
       );
-      assert.equal((await update(netbox, fleet)).sent.writes, 0);
+      assert.equal((await update(netbox, fleet)).requestCounts.writes, 0);
     });
 
     it("prefer the endpoint's rules to the global ones, and use the cluster's tenant last", async () => {
@@ -74,7 +74,7 @@ for (const [target, start] of placesWithPlugin())
       await update(netbox, fleet);
       assert.deepEqual(await column('tenant'), ['acme', null]);
       const clusters = '/virtualization/clusters/';
-      await netbox.change(clusters, Number((await netbox.named(clusters, 'prod')).id), { tenant: other });
+      await netbox.change(clusters, Number((await netbox.getByName(clusters, 'prod')).id), { tenant: other });
       await set({ enable_tenant_from_cluster: true });
       await update(netbox, fleet);
       assert.deepEqual(await column('tenant'), ['acme', 'other']);
@@ -116,10 +116,10 @@ for (const [target, start] of placesWithPlugin())
       );
 
       const entered = await netbox.put('/tenancy/tenants/', { name: 'entered', slug: 'entered' });
-      await netbox.change(vms, Number((await netbox.named(vms, 'partly')).id), { tenant: entered });
+      await netbox.change(vms, Number((await netbox.getByName(vms, 'partly')).id), { tenant: entered });
       await update(netbox, fleetWith(other));
       assert.deepEqual(await column('tenant'), ['other', null, 'entered']);
-      assert.equal((await update(netbox, fleetWith(other))).sent.writes, 0);
+      assert.equal((await update(netbox, fleetWith(other))).requestCounts.writes, 0);
     });
 
     it('create the missing tenant of a tenant tag in the group Cloud Customers', async () => {
@@ -147,7 +147,7 @@ for (const [target, start] of placesWithPlugin())
         ['B2B', 'b2b', 'Cloud Customers'],
       ]);
       assert.deepEqual(await column('tenant'), ['New-Corp', 'New-Corp', null, 'B2B']);
-      assert.equal((await update(netbox, fleet)).sent.writes, 0);
+      assert.equal((await update(netbox, fleet)).requestCounts.writes, 0);
     });
 
     describe('placement keys', () => {
@@ -175,8 +175,8 @@ for (const [target, start] of placesWithPlugin())
       beforeEach(async () => {
         await set({ parse_description_metadata: true });
         await update(netbox, fleetWith({}));
-        const node = await netbox.named('/dcim/devices/', 'pve2');
-        const type = ((await netbox.named(clusters, 'prod')).type as Row).id;
+        const node = await netbox.getByName('/dcim/devices/', 'pve2');
+        const type = ((await netbox.getByName(clusters, 'prod')).type as Row).id;
         const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
         const cluster = await netbox.put(clusters, {
           name: 'billing',
@@ -216,9 +216,9 @@ for (const [target, start] of placesWithPlugin())
           ['global', null, 'Berlin'],
           ['billing', null, 'Berlin'],
         ]);
-        assert.equal((await update(netbox, fleetWith(blocks, all))).sent.writes, 0);
+        assert.equal((await update(netbox, fleetWith(blocks, all))).requestCounts.writes, 0);
         assert.equal(
-          (await update(netbox, fleetWith(blocks, all), { changed: ['vm:prod/101'] })).sent.writes,
+          (await update(netbox, fleetWith(blocks, all), { changed: ['vm:prod/101'] })).requestCounts.writes,
           0,
         );
         const withoutAdded = await update(netbox, fleetWith(blocks), { isDryRun: true });
@@ -232,7 +232,7 @@ for (const [target, start] of placesWithPlugin())
           await placements(),
           all.map(() => home),
         );
-        assert.equal((await update(netbox, fleetWith({}, all))).sent.writes, 0);
+        assert.equal((await update(netbox, fleetWith({}, all))).requestCounts.writes, 0);
       });
 
       it('skip an unknown ID, a device outside the cluster, a conflicting site and a synced cluster, and name the guest', async () => {
@@ -244,7 +244,7 @@ for (const [target, start] of placesWithPlugin())
           {
             moved: { cluster: 999999, device: 999999, site: 999999, tenant: acme },
             hosted: { device: ids.host },
-            pinned: { cluster: (await netbox.named(clusters, 'edge')).id },
+            pinned: { cluster: (await netbox.getByName(clusters, 'edge')).id },
             sited: { site: ids.site },
             valid: { cluster: ids.cluster },
           },
@@ -254,7 +254,7 @@ for (const [target, start] of placesWithPlugin())
         assert.deepEqual([plan.problems.map(({ label }) => label), outcome?.failed], [names, []]);
         assert.deepEqual(await placements(), [...names.map(() => home), ['billing', null, 'Berlin']]);
         assert.equal((await column('tenant'))[0], 'acme');
-        assert.equal((await update(netbox, fleet)).sent.writes, 0);
+        assert.equal((await update(netbox, fleet)).requestCounts.writes, 0);
       });
     });
 

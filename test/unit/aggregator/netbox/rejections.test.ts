@@ -3,14 +3,14 @@ import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSync
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
-import type { Interference } from '../../../support/netbox/netboxStandIn.ts';
+import type { RequestInterceptor } from '../../../support/netbox/netboxStandIn.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 
 /** Replaces NetBox's response to every request. */
 const respondWith =
-  (status: number, body: string, headers: Record<string, string> = {}): Interference =>
+  (status: number, body: string, headers: Record<string, string> = {}): RequestInterceptor =>
   () => ({ status, body, headers });
 
 describe('a sync with a NetBox that fails or rejects requests', () => {
@@ -21,14 +21,14 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
   });
   afterEach(() => netbox.stop());
 
-  const interfere = (interference: Interference): void => {
+  const intercept = (interceptor: RequestInterceptor): void => {
     assert.ok(netbox.standIn);
-    netbox.standIn.interfere = interference;
+    netbox.standIn.intercept = interceptor;
   };
   const guests = { 101: {}, 102: {}, 103: {}, 104: {} };
 
   it('reports a login page in front of NetBox', async () => {
-    interfere(respondWith(200, '<!doctype html><title>Sign in</title>', { 'content-type': 'text/html' }));
+    intercept(respondWith(200, '<!doctype html><title>Sign in</title>', { 'content-type': 'text/html' }));
     await assert.rejects(
       update(netbox, fleetOf()),
       messagePattern(netboxSyncMessages.htmlResponse, { status: 200, title: ' ("Sign in")' }),
@@ -37,14 +37,14 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
 
   it('requests the version if a proxy removes the version header', async () => {
     await netbox.stop();
-    netbox = await startStandIn({ release: '4.5', namesRelease: false });
+    netbox = await startStandIn({ release: '4.5', sendsVersionHeader: false });
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(outcome?.failed, []);
     assert.partialDeepStrictEqual((await netbox.all(vms))[0], { role: { slug: 'virtual-machine-qemu' } });
   });
 
   it('rejects a version that is too old', async () => {
-    interfere(respondWith(200, '{"results":[]}', { 'api-version': '4.4' }));
+    intercept(respondWith(200, '{"results":[]}', { 'api-version': '4.4' }));
     await assert.rejects(
       update(netbox, fleetOf()),
       messagePattern(netboxSyncMessages.versionTooOld, { version: '4.4', minVersion: '4.5' }),
@@ -53,7 +53,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
 
   it("does not treat a proxy's empty error response as a successful removal", async () => {
     await update(netbox, fleetOf({ guests: { 101: {} } }));
-    interfere(({ method }) => (method === 'DELETE' ? { status: 503, body: '' } : null));
+    intercept(({ method }) => (method === 'DELETE' ? { status: 503, body: '' } : null));
     await assert.rejects(
       update(netbox, fleetOf({ guests: { 101: { parts: { disks: [] } } } })),
       messagePattern(netboxSyncMessages.emptyError, { status: 503 }),
@@ -62,7 +62,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
 
   it('does not follow a redirect to another host', async () => {
     const elsewhere = await startStandIn();
-    interfere(respondWith(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
+    intercept(respondWith(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
     await assert.rejects(update(netbox, fleetOf()), (error: Error) => {
       assert.match(
         error.message,
@@ -88,7 +88,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
   };
   for (const [what, { message, ...answer }] of Object.entries(failures))
     it(`writes everything except the object that causes ${what}`, async () => {
-      interfere(({ method, path, body }) =>
+      intercept(({ method, path, body }) =>
         method === 'POST' && path === vms && JSON.stringify(body).includes('guest-103')
           ? { status: 500, ...answer }
           : null,
@@ -104,7 +104,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
     });
 
   it('writes the rest if the token lacks the permission for one kind', async () => {
-    interfere(({ method, path }) =>
+    intercept(({ method, path }) =>
       method === 'POST' && path === '/virtualization/virtual-disks/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
         : null,
@@ -122,7 +122,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
   });
 
   it('writes no untrackable objects if the token cannot create custom fields', async () => {
-    interfere(({ method, path }) =>
+    intercept(({ method, path }) =>
       method === 'POST' && path === '/extras/custom-fields/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
         : null,
@@ -138,14 +138,14 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
       ],
     );
     assert.deepEqual(await netbox.all(vms), []);
-    interfere(() => null);
+    intercept(() => null);
     assert.deepEqual((await update(netbox, fleetOf({ guests }))).outcome?.failed, []);
     assert.equal((await netbox.all(vms)).length, 4);
   });
 
   it('reports the objects that the token cannot remove', async () => {
     await update(netbox, fleetOf({ guests }));
-    interfere(({ method }) =>
+    intercept(({ method }) =>
       method === 'DELETE'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
         : null,
@@ -163,7 +163,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
   });
 
   it('skips a kind that the token cannot list', async () => {
-    interfere(({ method, path }) =>
+    intercept(({ method, path }) =>
       method === 'GET' && path === '/virtualization/virtual-disks/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
         : null,
@@ -185,8 +185,8 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
       await netbox.stop();
       netbox = await startStandIn({ release });
       await update(netbox, fleetOf({ guests }));
-      const { id } = await netbox.named(vms, 'guest-102');
-      interfere(({ method, path }) => {
+      const { id } = await netbox.getByName(vms, 'guest-102');
+      intercept(({ method, path }) => {
         if (method === 'PATCH' && path === vms) netbox.standIn?.tables.remove(vms, [{ id }]);
         return null;
       });
@@ -202,7 +202,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
         outcome?.written.map(({ key }) => key),
         ['vm:prod/101'],
       );
-      interfere(() => null);
+      intercept(() => null);
       await update(netbox, stopped);
       assert.equal((await netbox.all(vms)).length, 4);
     });
@@ -233,13 +233,13 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
       await netbox.stop();
       netbox = await startStandIn();
       let sent = 0;
-      interfere(({ method }) => {
+      intercept(({ method }) => {
         if (method !== 'GET') sent += 1;
         // Simulate a broken connection with an unreadable response.
         return sent > last ? { status: 502, body: '<html>' } : null;
       });
       await update(netbox, fleet).catch(() => undefined);
-      interfere(() => null);
+      intercept(() => null);
       const { outcome } = await update(netbox, fleet);
       assert.deepEqual(outcome?.failed, []);
       assert.deepEqual(await snapshot(), expected, `interrupted after ${last} writes`);

@@ -3,7 +3,7 @@ import type { WriteOutcome } from '../../../../src/aggregator/netbox/writePlan.t
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { nicWith, putDevice } from '../../../support/netbox/existingData.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
-import { type NetBoxUnderTest, places } from '../../../support/netbox/netboxUnderTest.ts';
+import { type NetBoxUnderTest, netboxTargets } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 const interfaces = '/virtualization/interfaces/';
@@ -21,7 +21,7 @@ const slugsOf = (row: Record<string, unknown>): string[] =>
 const failuresOf = (outcome: WriteOutcome | null): string[] =>
   (outcome?.failed ?? []).map(({ change, message }) => `${change.label}: ${message}`);
 
-for (const [target, start] of places())
+for (const [target, start] of netboxTargets())
   describe(`a sync to ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -43,8 +43,8 @@ for (const [target, start] of places())
       const first = await update(netbox, fleet);
       assert.deepEqual(failuresOf(first.outcome), []);
 
-      const web = await netbox.named(vms, 'web');
-      const device = await netbox.named(devices, 'pve1');
+      const web = await netbox.getByName(vms, 'web');
+      const device = await netbox.getByName(devices, 'pve1');
       assert.equal(choiceOf(web.status), 'active');
       assert.equal(idOf(web.device), device.id);
       assert.equal(web.memory, 4096);
@@ -71,11 +71,13 @@ for (const [target, start] of places())
       const again = await update(netbox, fleet);
       assert.deepEqual(again.plan.changes, []);
       // Tags, types, roles and custom fields are read from the rows that contain them.
-      assert.deepEqual(again.sent, { reads: 8, writes: 0 });
+      assert.deepEqual(again.requestCounts, { reads: 8, writes: 0 });
     });
 
     it('writes nothing in a dry run', async () => {
-      const { plan, sent } = await update(netbox, fleetOf({ guests: { 101: {} } }), { isDryRun: true });
+      const { plan, requestCounts: sent } = await update(netbox, fleetOf({ guests: { 101: {} } }), {
+        isDryRun: true,
+      });
       assert.ok(plan.changes.length > 10);
       assert.equal(sent.writes, 0);
       assert.deepEqual(await netbox.all(vms), []);
@@ -85,7 +87,7 @@ for (const [target, start] of places())
 
     it('changes only what differs, in one request for each kind', async () => {
       await update(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
-      const { plan, sent } = await update(
+      const { plan, requestCounts: sent } = await update(
         netbox,
         fleetOf({ guests: { 101: { status: 'stopped' }, 102: {} } }),
       );
@@ -94,14 +96,14 @@ for (const [target, start] of places())
         [['update', 'vm:prod/101', ['status']]],
       );
       assert.equal(sent.writes, 1);
-      assert.equal(choiceOf((await netbox.named(vms, 'guest-101')).status), 'offline');
+      assert.equal(choiceOf((await netbox.getByName(vms, 'guest-101')).status), 'offline');
     });
 
     it("keeps users' names, tags and comments, and their descriptions if overwriting is off", async () => {
       const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
       await update(netbox, fleet);
       const tag = await netbox.put('/extras/tags/', { name: 'Billing', slug: 'billing' });
-      const { id, tags } = await netbox.named(vms, 'web');
+      const { id, tags } = await netbox.getByName(vms, 'web');
       await netbox.change(vms, Number(id), {
         name: 'shop',
         comments: 'ask Ada first',
@@ -113,7 +115,7 @@ for (const [target, start] of places())
       assert.deepEqual(kept.plan.changes, []);
 
       await update(netbox, fleet);
-      const shop = await netbox.named(vms, 'shop');
+      const shop = await netbox.getByName(vms, 'shop');
       assert.equal(shop.comments, 'ask Ada first');
       assert.equal(shop.description, 'Synced from Proxmox node pve1');
       assert.deepEqual(slugsOf(shop), ['billing', 'proxbox']);
@@ -148,7 +150,7 @@ for (const [target, start] of places())
         ...['cluster', 'lxc', 'node', 'qemu'].map((kind) => `proxbox-discovered-${kind}`),
       ]);
       await netbox.remove('/extras/tags/', Number(tags.find(({ slug }) => slug !== 'proxbox')?.id));
-      assert.equal((await update(netbox, fleet)).sent.writes, 0);
+      assert.equal((await update(netbox, fleet)).requestCounts.writes, 0);
     });
 
     it("updates a tag's color unless a user has changed it", async () => {
@@ -158,7 +160,7 @@ for (const [target, start] of places())
           ['prod', new Map(color === null ? [] : ['db', 'web'].map((tag) => [tag, color]))],
         ]),
       });
-      const tag = (name: string) => netbox.named('/extras/tags/', name);
+      const tag = (name: string) => netbox.getByName('/extras/tags/', name);
       await update(netbox, colored('1e88e5'));
       await netbox.change('/extras/tags/', Number((await tag('db')).id), { color: '00ff00' });
       // The recorded color must survive both unread colors and an incremental sync of another guest.
@@ -173,13 +175,13 @@ for (const [target, start] of places())
       const withNotes = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
       await update(netbox, withNotes('Shop\n\nAsk Ada first'));
       const described = async () => {
-        const { description, comments } = await netbox.named(vms, 'guest-101');
+        const { description, comments } = await netbox.getByName(vms, 'guest-101');
         return [description, comments];
       };
       assert.deepEqual(await described(), ['Shop', 'Shop\n\nAsk Ada first']);
       await update(netbox, withNotes('Shop'));
       assert.deepEqual(await described(), ['Shop', '']);
-      const { id } = await netbox.named(vms, 'guest-101');
+      const { id } = await netbox.getByName(vms, 'guest-101');
       await netbox.change(vms, Number(id), { comments: 'by hand' });
       assert.deepEqual((await update(netbox, withNotes('Shop'))).plan.changes, []);
     });
@@ -191,13 +193,13 @@ for (const [target, start] of places())
         fleetOf({ guests: { 101: { name: 'shop', tags: ['kept', 'new'] } } }),
       );
       assert.deepEqual(failuresOf(outcome), []);
-      assert.deepEqual(slugsOf(await netbox.named(vms, 'shop')), ['kept', 'new', 'proxbox']);
+      assert.deepEqual(slugsOf(await netbox.getByName(vms, 'shop')), ['kept', 'new', 'proxbox']);
       assert.equal((await netbox.all(vms)).length, 1);
     });
 
     it('asks about a manually entered VM, and adopts it without a duplicate', async () => {
       await update(netbox, fleetOf());
-      const cluster = await netbox.named(clusters, 'prod');
+      const cluster = await netbox.getByName(clusters, 'prod');
       const manual = await netbox.put(vms, { name: 'Web', cluster: cluster.id, description: 'by hand' });
       const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } });
 
@@ -210,7 +212,7 @@ for (const [target, start] of places())
 
       const adopted = await update(netbox, fleet, { adopt: ['vm:prod/101'] });
       assert.deepEqual(failuresOf(adopted.outcome), []);
-      const web = await netbox.named(vms, 'Web');
+      const web = await netbox.getByName(vms, 'Web');
       assert.equal(web.id, manual);
       assert.equal(web.description, 'by hand');
       assert.equal(web.memory, 4096);
@@ -219,7 +221,7 @@ for (const [target, start] of places())
 
     it('keeps the manually entered interface and disk of an adopted VM', async () => {
       await update(netbox, fleetOf());
-      const cluster = (await netbox.named(clusters, 'prod')).id;
+      const cluster = (await netbox.getByName(clusters, 'prod')).id;
       const vm = await netbox.put(vms, { name: 'web', cluster });
       const nic = await netbox.put(interfaces, { virtual_machine: vm, name: 'ens18' });
       await netbox.put(disks, { virtual_machine: vm, name: 'Disk 1', size: 20_000 });
@@ -299,7 +301,7 @@ for (const [target, start] of places())
       const { outcome } = await update(netbox, withAddress('10.1.0.9/16'));
       assert.deepEqual(failuresOf(outcome), []);
       const known = await netbox.all(addresses);
-      const primary = idOf((await netbox.named(vms, 'guest-101')).primary_ip4);
+      const primary = idOf((await netbox.getByName(vms, 'guest-101')).primary_ip4);
       assert.equal(known.find(({ id }) => id === primary)?.address, '10.1.0.9/16');
       assert.equal(
         known.some(({ address }) => address === '10.1.0.5/16'),
@@ -323,8 +325,8 @@ for (const [target, start] of places())
       assert.deepEqual(failuresOf(outcome), []);
       await update(netbox, moved);
       const byId = new Map((await netbox.all(addresses)).map((row) => [row.id, row.address]));
-      assert.equal(byId.get(idOf((await netbox.named(vms, 'guest-101')).primary_ip4)), '10.1.0.7/16');
-      assert.equal(byId.get(idOf((await netbox.named(vms, 'guest-102')).primary_ip4)), '10.1.0.5/16');
+      assert.equal(byId.get(idOf((await netbox.getByName(vms, 'guest-101')).primary_ip4)), '10.1.0.7/16');
+      assert.equal(byId.get(idOf((await netbox.getByName(vms, 'guest-102')).primary_ip4)), '10.1.0.5/16');
       assert.equal([...byId.values()].includes('10.1.0.6/16'), false);
       assert.deepEqual((await update(netbox, moved)).plan.changes, []);
     });
@@ -377,8 +379,8 @@ for (const [target, start] of places())
     it('recognizes a cluster that was renamed in Proxmox and moved to another site in NetBox', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
-      const device = await netbox.named(devices, 'pve1');
-      const { id } = await netbox.named(clusters, 'prod');
+      const device = await netbox.getByName(devices, 'pve1');
+      const { id } = await netbox.getByName(clusters, 'prod');
       await netbox.change(devices, Number(device.id), { site, cluster: null });
       await netbox.change(clusters, Number(id), { scope_id: site });
       const { outcome } = await update(
@@ -401,7 +403,7 @@ for (const [target, start] of places())
       const first = await update(netbox, fleetOf({ guests: { 101: {} } }), { adopt: ['cluster:prod'] });
       assert.deepEqual(failuresOf(first.outcome), []);
       const site = await netbox.put('/dcim/sites/', { name: 'Hamburg', slug: 'hamburg' });
-      const device = await netbox.named(devices, 'pve1');
+      const device = await netbox.getByName(devices, 'pve1');
       assert.equal(idOf(device.site), berlin);
 
       await netbox.change(devices, Number(device.id), { site, cluster: null });
@@ -409,10 +411,10 @@ for (const [target, start] of places())
       const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
       const grown = fleetOf({ nodes, guests: { 101: {}, 102: { node: 'pve2' } } });
       assert.deepEqual(failuresOf((await update(netbox, grown)).outcome), []);
-      assert.equal(idOf((await netbox.named(devices, 'pve2')).site), site);
+      assert.equal(idOf((await netbox.getByName(devices, 'pve2')).site), site);
       assert.equal(
-        idOf((await netbox.named(vms, 'guest-102')).device),
-        (await netbox.named(devices, 'pve2')).id,
+        idOf((await netbox.getByName(vms, 'guest-102')).device),
+        (await netbox.getByName(devices, 'pve2')).id,
       );
       assert.deepEqual((await netbox.all('/dcim/sites/')).length, 2);
     });
@@ -432,7 +434,7 @@ for (const [target, start] of places())
           ['pve1', berlin],
         ],
       );
-      assert.equal((await netbox.named(clusters, 'prod')).scope_id, berlin);
+      assert.equal((await netbox.getByName(clusters, 'prod')).scope_id, berlin);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
@@ -483,7 +485,7 @@ for (const [target, start] of places())
 
     it('reports once that a custom field is not enabled for VMs, and writes the rest', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
-      const { id } = await netbox.named(customFields, 'proxmox_vm_id');
+      const { id } = await netbox.getByName(customFields, 'proxmox_vm_id');
       await netbox.change(customFields, Number(id), { object_types: ['dcim.device'] });
       const fleet = fleetOf({ guests: { 101: { status: 'stopped' }, 102: {} } });
       const { plan, outcome } = await update(netbox, fleet);
@@ -492,8 +494,8 @@ for (const [target, start] of places())
         [netboxFindingMessages.customFieldNotAssigned({ name: 'proxmox_vm_id', types: 'virtual machines' })],
       );
       assert.deepEqual(failuresOf(outcome), []);
-      assert.equal(choiceOf((await netbox.named(vms, 'guest-101')).status), 'offline');
-      assert.notEqual(idOf((await netbox.named(vms, 'guest-102')).primary_ip4), null);
+      assert.equal(choiceOf((await netbox.getByName(vms, 'guest-101')).status), 'offline');
+      assert.notEqual(idOf((await netbox.getByName(vms, 'guest-102')).primary_ip4), null);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
@@ -530,13 +532,13 @@ for (const [target, start] of places())
       });
       const { plan, outcome } = await update(netbox, recreated);
       assert.deepEqual([plan.problems, failuresOf(outcome)], [[], []]);
-      const vm = await netbox.named(vms, 'web (2)');
+      const vm = await netbox.getByName(vms, 'web (2)');
       const primary = (await netbox.all(addresses)).find(({ id }) => id === idOf(vm.primary_ip4));
       assert.equal(primary?.address, '10.1.0.102/16');
       assert.deepEqual((await update(netbox, recreated)).plan.changes, []);
-      await netbox.remove(vms, Number((await netbox.named(vms, 'web')).id));
+      await netbox.remove(vms, Number((await netbox.getByName(vms, 'web')).id));
       await update(netbox, recreated);
-      assert.equal((await netbox.named(vms, 'web')).id, vm.id);
+      assert.equal((await netbox.getByName(vms, 'web')).id, vm.id);
       assert.deepEqual((await update(netbox, recreated)).plan.changes, []);
     });
 

@@ -5,7 +5,11 @@ import type { FleetSource } from '../../../../src/netbox/source.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import type { Row } from '../../../support/netbox/netboxRow.ts';
-import { type NetBoxUnderTest, places, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
+import {
+  type NetBoxUnderTest,
+  netboxTargets,
+  startStandIn,
+} from '../../../support/netbox/netboxUnderTest.ts';
 
 const vlans = '/ipam/vlans/';
 const groups = '/ipam/vlan-groups/';
@@ -34,7 +38,7 @@ async function vlansOf(netbox: NetBoxUnderTest, path = interfaces): Promise<unkn
   ]);
 }
 
-for (const [target, start] of places())
+for (const [target, start] of netboxTargets())
   describe(`VLANs in ${target}`, function () {
     this.timeout(300_000);
     let netbox: NetBoxUnderTest;
@@ -113,7 +117,10 @@ for (const [target, start] of places())
       await netbox.change(interfaces, Number(third?.id), { mode: 'access', untagged_vlan: manual });
       await netbox.change(interfaces, Number(fourth?.id), { mode: 'tagged' });
       const fleet = tagged({ 101: 30, 102: null, 103: null, 104: 30 });
-      assert.equal((await update(netbox, fleet, { sites, changed: ['vm:prod/101'] })).sent.writes, 2);
+      assert.equal(
+        (await update(netbox, fleet, { sites, changed: ['vm:prod/101'] })).requestCounts.writes,
+        2,
+      );
       assert.deepEqual((await update(netbox, fleet, { sites })).outcome?.failed, []);
       assert.deepEqual(await vlansOf(netbox), [
         ['access', 'VLAN 30'],
@@ -150,7 +157,7 @@ describe('an ambiguous or unavailable VLAN', () => {
     assert.deepEqual(await problems(), [
       `guest-101 net0 ${netboxFindingMessages.vlanAmbiguous({ vid: 20 })}`,
     ]);
-    await netbox.change(interfaces, Number((await netbox.named(interfaces, 'net0')).id), {
+    await netbox.change(interfaces, Number((await netbox.getByName(interfaces, 'net0')).id), {
       mode: 'access',
       untagged_vlan: other,
     });
@@ -179,7 +186,7 @@ describe('an ambiguous or unavailable VLAN', () => {
     await update(netbox, tagged({ 101: null }), { sites });
     const tenant = await netbox.put('/tenancy/tenants/', { name: 'Shop', slug: 'shop' });
     const other = await netbox.put('/tenancy/tenants/', { name: 'Bank', slug: 'bank' });
-    const cluster = await netbox.named('/virtualization/clusters/', 'prod');
+    const cluster = await netbox.getByName('/virtualization/clusters/', 'prod');
     await netbox.change('/virtualization/clusters/', Number(cluster.id), { tenant });
     await netbox.put(vlans, { vid: 20, name: 'bank', site: berlin, tenant: other });
     await netbox.put(vlans, { vid: 20, name: 'shop', site: berlin, tenant });
@@ -196,13 +203,13 @@ describe('an ambiguous or unavailable VLAN', () => {
   ])
     it(`does not block its interface if ${method} is forbidden, and is assigned later`, async () => {
       const standIn = netbox.standIn ?? assert.fail();
-      standIn.interfere = (request) =>
+      standIn.intercept = (request) =>
         request.method === method && request.path === vlans
           ? { status: 403, body: JSON.stringify({ detail: rejected }) }
           : null;
       assert.deepEqual(await problems(), [sentence]);
-      assert.notEqual((await netbox.named(interfaces, 'net0')).primary_mac_address, null);
-      standIn.interfere = () => null;
+      assert.notEqual((await netbox.getByName(interfaces, 'net0')).primary_mac_address, null);
+      standIn.intercept = () => null;
       assert.deepEqual([await problems(), await vlansOf(netbox)], [[], [['access', 'VLAN 20']]]);
     });
 });

@@ -8,9 +8,9 @@ import { readinessMessages } from '../../../../src/ha/prediction/readinessMessag
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { createRandom } from '../../../../src/simulator/world/random.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { examine, partnersOf, sidOf } from './describedCluster.ts';
+import { partnersOf, readSnapshotAndDrainPlan, sidOf } from './describedCluster.ts';
 import {
-  blocksWithout,
+  isCephBlockedWithout,
   isPossible,
   type RandomCluster,
   type RandomGuest,
@@ -111,7 +111,7 @@ function checkCluster({
   const io =
     cephFacts === null || onCeph.length === 0
       ? undefined
-      : blocksWithout('n1', cephFacts)
+      : isCephBlockedWithout('n1', cephFacts)
         ? 'blocks'
         : 'continues';
   see(`ceph ${io}`, `answer ${readiness.verdict}`);
@@ -148,7 +148,7 @@ describe('What If, maintenance readiness and the drain plan', () => {
     const contradictions: string[] = [];
     for (let seed = 1; seed <= clusterCount; seed += 1) {
       const cluster = randomCluster(createRandom(seed));
-      const { snapshot, plan } = await examine(cluster);
+      const { snapshot, plan } = await readSnapshotAndDrainPlan(cluster);
       const answers: Answers = {
         ...{
           cluster,

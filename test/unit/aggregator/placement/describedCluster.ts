@@ -196,7 +196,7 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
 }
 
 /** Returns the records of a described cluster after a prediction's reads, and the drain plan for its first node. */
-export async function examine(
+export async function readSnapshotAndDrainPlan(
   description: ClusterDescription,
   forbidden: readonly string[] = [],
 ): Promise<{ readonly snapshot: ClusterSnapshot; readonly plan: DrainPlan }> {

@@ -98,8 +98,8 @@ export interface RandomCluster extends ClusterDescription {
 }
 
 function randomCeph(random: Random, names: readonly string[]): RandomCeph {
-  const three = (): readonly string[] => random.pick([names.slice(0, 3), names.slice(-3)]);
-  const [hosts, monitors] = [random.pick([names, three()]), three()];
+  const pickThree = (): readonly string[] => random.pick([names.slice(0, 3), names.slice(-3)]);
+  const [hosts, monitors] = [random.pick([names, pickThree()]), pickThree()];
   const [size, minSize] = random.pick([
     [3, 2],
     [3, 2],
@@ -125,7 +125,7 @@ function layoutOf({ hosts, monitors, size, minSize, stoppedOsds, stoppedMonitors
 }
 
 /** Whether I/O on Ceph hangs once a node has stopped. */
-export function blocksWithout(node: string, ceph: RandomCeph): boolean {
+export function isCephBlockedWithout(node: string, ceph: RandomCeph): boolean {
   const lost = (all: readonly string[], stopped: readonly string[]): number =>
     all.filter((name) => name === node || stopped.includes(name)).length;
   return (

@@ -5,9 +5,9 @@ import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import {
   type ClusterDescription,
-  examine,
   type GuestDescription,
   type NodeDescription,
+  readSnapshotAndDrainPlan,
 } from './describedCluster.ts';
 
 type NodeChange = Omit<NodeDescription, 'name'>;
@@ -25,7 +25,7 @@ async function outcomesOf(
     { name: 'n2', ...n2 },
     { name: 'n3', ...n3 },
   ];
-  const { snapshot, plan } = await examine(
+  const { snapshot, plan } = await readSnapshotAndDrainPlan(
     { nodes, rules, guests: [{ vmid: 100, isHa: true, ...guest }] },
     forbidden,
   );
@@ -93,7 +93,10 @@ describe('the placement check on a cluster', () => {
 
   it('asks when the disks of two guests fit only one at a time', async () => {
     const guests = [100, 101].map((vmid) => ({ vmid, config: { scsi0: `thin:vm-${vmid}-disk-0,size=70G` } }));
-    const { plan } = await examine({ nodes: [{ name: 'n1' }, { name: 'n2', freeGib: 100 }], guests });
+    const { plan } = await readSnapshotAndDrainPlan({
+      nodes: [{ name: 'n1' }, { name: 'n2', freeGib: 100 }],
+      guests,
+    });
     assert.deepEqual(
       plan.steps.map(({ action: verb }) => verb),
       ['migrate', 'undecided'],

@@ -88,8 +88,8 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     return lock !== null;
   };
   const editWest = async (): Promise<void> =>
-    netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
-  const isWestRestored = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
+    netbox.change(vms, Number((await netbox.getByName(vms, 'west-web')).id), { vcpus: 99 });
+  const isWestRestored = async (): Promise<boolean> => (await netbox.getByName(vms, 'west-web')).vcpus !== 99;
 
   it('create shared tags and types only once', async () => {
     await runBoth();
@@ -112,7 +112,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     await runBoth();
     fleets.east = colored('aa0000');
     await run('east', ['devices']);
-    assert.equal((await netbox.named('/extras/tags/', 'web')).color, 'aa0000');
+    assert.equal((await netbox.getByName('/extras/tags/', 'web')).color, 'aa0000');
   });
 
   const results: [string, () => unknown][] = [

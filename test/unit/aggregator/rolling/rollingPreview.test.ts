@@ -97,7 +97,7 @@ describe('starting a rolling update', () => {
     rig.writesEnabled = false;
     await assert.rejects(rig.startPreview(preview), { reason: 'writes_disabled' });
     rig.writesEnabled = true;
-    rig.cluster.clock.set(31 * 60_000);
+    rig.cluster.clock.shiftWallClock(31 * 60_000);
     await assert.rejects(rig.startPreview(preview), { reason: 'preview_expired' });
     assert.deepEqual(rig.writes, []);
   });

@@ -21,7 +21,7 @@ const outcomeOf = ({ state, reason, leftovers }: RollingUpdate) => [
 const cleanSuccess = ['succeeded', undefined, []];
 
 function wasStopped({ cluster }: RollingRig, vmid: number): boolean {
-  return [...cluster.truth.tasks.all].some(
+  return [...cluster.actualState.tasks.all].some(
     ({ id, type }) => id === String(vmid) && /^qm(?:shutdown|stop)$/.test(type),
   );
 }
@@ -49,7 +49,7 @@ describe('a rolling update', () => {
     const atReboot: string[] = [];
     rig.cluster.live.writes.event(({ params }) => {
       if (params.command === 'reboot')
-        atReboot.push([rig.ceph.flags, ...[100, 101, 102].map((vmid) => rig.placeOf(vmid))].join());
+        atReboot.push([rig.ceph.flags, ...[100, 101, 102].map((vmid) => rig.placementOf(vmid))].join());
     });
     const preview = await rig.begin({ mode: 'update' });
     const targetOf = (vmid: number) =>
@@ -63,7 +63,7 @@ describe('a rolling update', () => {
       `noout,${targetOf(100)},n2,n2`,
     ]);
     assert.deepEqual(
-      [rig.ceph.flags, [100, 101, 102].map((vmid) => rig.placeOf(vmid))],
+      [rig.ceph.flags, [100, 101, 102].map((vmid) => rig.placementOf(vmid))],
       [[], ['n1', 'n2', 'n2']],
     );
     assert.equal(wasStopped(rig, 100), false);
@@ -78,7 +78,7 @@ describe('a rolling update', () => {
     const { manual_step: manual } = await rig.until(needsUser);
     assert.equal(manual?.command, 'ha-manager crm-command node-maintenance enable n2');
     const run = await rig.finish();
-    assert.deepEqual([outcomeOf(run), rig.placeOf(100), rig.writes.length], [cleanSuccess, 'n2', 1]);
+    assert.deepEqual([outcomeOf(run), rig.placementOf(100), rig.writes.length], [cleanSuccess, 'n2', 1]);
     assert.equal(run.nodes[0]?.guests[0]?.target, preview.nodes[0]?.guests[0]?.target);
   });
 
@@ -86,7 +86,7 @@ describe('a rolling update', () => {
     const rig = await RollingRig.start(homeOnN2('migrate'));
     await rig.begin({ nodes: ['n2'] });
     const run = await rig.until(({ state }) => state !== 'running' && state !== 'waiting');
-    assert.deepEqual([outcomeOf(run), rig.placeOf(100)], [cleanSuccess, 'n2']);
+    assert.deepEqual([outcomeOf(run), rig.placementOf(100)], [cleanSuccess, 'n2']);
     assert.equal(wasStopped(rig, 100), false);
   });
 
@@ -196,7 +196,7 @@ describe('a rolling update', () => {
     const rig = await RollingRig.start();
     await rig.begin({ mode: 'update', nodes: ['n2'] });
     await rig.until(needsUser);
-    putGuest(rig.cluster.truth, { vmid: 300, node: 'n2', iso: localIso });
+    putGuest(rig.cluster.actualState, { vmid: 300, node: 'n2', iso: localIso });
     assert.equal((await rig.finish()).reason?.code, rollingMessages.shutdownNotAllowed.code);
     await rig.control({ action: 'resume' });
     assert.deepEqual([(await rig.finish()).state, rig.writes], ['paused', []]);
@@ -207,7 +207,7 @@ describe('a rolling update', () => {
     await rig.begin({ nodes: ['n2', 'n3'] });
     await rig.until(() => rig.node('n2').power === 'booting');
     rig.cluster.command((world, nowMs) => world.setNodePower('n2', false, nowMs));
-    rig.cluster.clock.set(15 * 60_000);
+    rig.cluster.clock.shiftWallClock(15 * 60_000);
     await rig.until(isPaused);
     await rig.control({ action: 'resume' });
     assert.equal((await rig.until(isPaused)).reason?.code, rollingMessages.nodeDidNotReturn.code);

@@ -194,7 +194,7 @@ describe('access', () => {
       ['GET', '/fleet/refresh', 'POST'],
       ['PUT', '/fleet/clusters/a/guests/1', 'GET'],
     ] as const) {
-      const reply = await server.ask(url, { method });
+      const reply = await server.request(url, { method });
       assert.equal(reply.status, 405, url);
       assert.equal(reply.headers.allow, allow);
     }
@@ -272,8 +272,8 @@ describe('access', () => {
   it('limits the size of an unused body and ignores its content', async () => {
     const server = startTestServer();
     const options = { method: 'POST', headers: { 'content-type': 'application/json' } } as const;
-    assert.equal((await server.ask('/fleet/refresh', { ...options, payload: '{"broken' })).status, 200);
-    const large = await server.ask('/fleet/refresh', { ...options, payload: 'x'.repeat(17_000) });
+    assert.equal((await server.request('/fleet/refresh', { ...options, payload: '{"broken' })).status, 200);
+    const large = await server.request('/fleet/refresh', { ...options, payload: 'x'.repeat(17_000) });
     assert.deepEqual([large.status, large.body], [413, { detail: 'Request body too large' }]);
   });
 
@@ -285,7 +285,7 @@ describe('access', () => {
     const logger: Logger = { trace: write, debug: write, info: write, warn: write, error: write };
     const server = startTestServer([], { logger });
     server.collector.ensureFresh = () => Promise.reject(new Error('inner detail'));
-    const reply = await server.ask('/fleet');
+    const reply = await server.request('/fleet');
     assert.equal(reply.status, 500);
     assert.deepEqual(reply.body, { message: 'Internal server error', detail: null, python_exception: null });
     assert.ok(logged.some((line) => line.includes('inner detail')));
@@ -298,8 +298,8 @@ describe('access', () => {
     };
     const logger: Logger = { trace: write, debug: write, info: write, warn: write, error: write };
     const server = startTestServer([], { logger });
-    await server.ask('/proxmox/cluster/ha/status?name=hunter2');
-    await server.ask('/fleet?password=hunter2');
+    await server.request('/proxmox/cluster/ha/status?name=hunter2');
+    await server.request('/fleet?password=hunter2');
     await failTimes(server, 6, { headers: { 'x-proxbox-api-key': 'wrong-hunter2' } });
     await askWith(server, 'wrong-hunter2', '/hunter2');
     assert.ok(logged.length > 0);

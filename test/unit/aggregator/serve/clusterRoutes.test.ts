@@ -20,7 +20,7 @@ const node = (name: string, change: Row = {}): Row => ({
 
 describe('GET /proxmox/cluster/status', () => {
   async function status(...readers: FakeReader[]): Promise<Row[]> {
-    return (await startTestServer(readers).ask('/proxmox/cluster/status')).body as Row[];
+    return (await startTestServer(readers).request('/proxmox/cluster/status')).body as Row[];
   }
 
   it('returns one object per cluster with the documented fields', async () => {
@@ -184,7 +184,7 @@ describe('GET /proxmox/cluster/resources', () => {
       { id: 'qemu/100', type: 'qemu', vmid: 100, template: 0 },
     ];
     const server = startTestServer([new FakeReader('lab', { resources: read(...rows) })]);
-    const [{ lab }] = (await server.ask('/proxmox/cluster/resources')).body as [{ lab: Row[] }];
+    const [{ lab }] = (await server.request('/proxmox/cluster/resources')).body as [{ lab: Row[] }];
     assert.deepEqual(
       lab.map((row) => [row.shared, row.template]),
       [
@@ -196,7 +196,7 @@ describe('GET /proxmox/cluster/resources', () => {
   });
 
   it('returns one map per cluster with all documented keys, extra keys and unique IDs', async () => {
-    const { ask } = startTestServer([new FakeReader('lab', { resources: read(...resources) })]);
+    const { request: ask } = startTestServer([new FakeReader('lab', { resources: read(...resources) })]);
     const body = (await ask('/proxmox/cluster/resources')).body as Record<string, Row[]>[];
     assert.deepEqual(Object.keys(body[0] ?? {}), ['lab']);
     const rows = body[0]?.lab ?? [];
@@ -237,7 +237,7 @@ describe('GET /proxmox/cluster/resources', () => {
     sdn: ['sdn/pve1/zone'],
   })) {
     it(`filters by type=${type}`, async () => {
-      const { ask } = startTestServer([new FakeReader('lab', { resources: read(...resources) })]);
+      const { request: ask } = startTestServer([new FakeReader('lab', { resources: read(...resources) })]);
       const body = (await ask(`/proxmox/cluster/resources?type=${type}`)).body as Record<string, Row[]>[];
       assert.deepEqual(
         body[0]?.lab?.map((row) => row.id),
@@ -247,7 +247,7 @@ describe('GET /proxmox/cluster/resources', () => {
   }
 
   it('rejects an unknown type without echoing it', async () => {
-    const reply = await startTestServer([]).ask('/proxmox/cluster/resources?type=hunter2secret');
+    const reply = await startTestServer([]).request('/proxmox/cluster/resources?type=hunter2secret');
     assert.equal(reply.status, 422);
     assert.ok(!reply.text.includes('hunter2secret'));
   });
@@ -259,12 +259,12 @@ describe('GET /proxmox/cluster/resources', () => {
     ];
     a.pveName = 'pve';
     b.pveName = 'pve';
-    const { body } = await startTestServer([a, b]).ask('/proxmox/cluster/resources');
+    const { body } = await startTestServer([a, b]).request('/proxmox/cluster/resources');
     assert.equal((body as unknown[]).length, 2);
   });
 
   it('returns an error row for a failed cluster along with the others', async () => {
-    const { ask } = startTestServer([
+    const { request: ask } = startTestServer([
       new FakeReader('down', { resources: failed('boom') }),
       new FakeReader('lab', { resources: read(...resources) }),
     ]);
@@ -275,7 +275,7 @@ describe('GET /proxmox/cluster/resources', () => {
 
   it('appends an error row if the list has malformed entries', async () => {
     const reader = new FakeReader('lab', { resources: { state: 'read', rows: resources, malformed: 1 } });
-    const { body } = await startTestServer([reader]).ask('/proxmox/cluster/resources?type=vm');
+    const { body } = await startTestServer([reader]).request('/proxmox/cluster/resources?type=vm');
     const rows = (body as Record<string, Row[]>[])[0]?.lab ?? [];
     assert.deepEqual(
       rows.map((row) => row.status ?? row.id),
@@ -300,7 +300,7 @@ describe('GET /proxmox/nodes/', () => {
   );
 
   it('returns all nodes in natural order by cluster name, with no metrics for offline nodes', async () => {
-    const { body } = await startTestServer([new FakeReader('lab', { nodes })]).ask('/proxmox/nodes/');
+    const { body } = await startTestServer([new FakeReader('lab', { nodes })]).request('/proxmox/nodes/');
     assert.deepEqual(body, [
       {
         lab: {
@@ -336,13 +336,13 @@ describe('GET /proxmox/nodes/', () => {
   });
 
   it('accepts the path without a trailing slash', async () => {
-    const { ask } = startTestServer([new FakeReader('lab', { nodes })]);
+    const { request: ask } = startTestServer([new FakeReader('lab', { nodes })]);
     assert.equal((await ask('/proxmox/nodes')).text, (await ask('/proxmox/nodes/')).text);
   });
 
   it('returns an error row for a failed cluster along with the others', async () => {
     const readers = [new FakeReader('down', { nodes: failed('boom') }), new FakeReader('lab', { nodes })];
-    const { body } = await startTestServer(readers).ask('/proxmox/nodes/');
+    const { body } = await startTestServer(readers).request('/proxmox/nodes/');
     const [entry, ...others] = body as Record<string, Row>[];
     assert.deepEqual([entry?.down?.node, entry?.down?.status], [null, 'error: boom']);
     assert.equal(others.length, 2);
@@ -357,7 +357,7 @@ describe('a request for which no selected cluster responds', () => {
         resources: failed('boom'),
         nodes: failed('boom'),
       });
-      const { ask } = startTestServer([down, new FakeReader('lab')]);
+      const { request: ask } = startTestServer([down, new FakeReader('lab')]);
       const reply = await ask(`${path}?name=down`);
       assert.equal(reply.status, 502);
       assert.deepEqual(reply.body, {
@@ -366,7 +366,7 @@ describe('a request for which no selected cluster responds', () => {
         python_exception: null,
       });
       assert.equal((await ask(path)).status, 200);
-      assert.deepEqual((await startTestServer([]).ask(path)).body, []);
+      assert.deepEqual((await startTestServer([]).request(path)).body, []);
     });
   }
 });

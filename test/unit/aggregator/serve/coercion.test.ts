@@ -4,7 +4,7 @@ import {
   coerceInt,
   coerceNumber,
   coerceText,
-  getKebabOrSnakeCase,
+  getAliasedField,
 } from '../../../../src/aggregator/serve/coercion.ts';
 
 describe('type coercion for proxbox-api routes', () => {
@@ -78,8 +78,8 @@ describe('type coercion for proxbox-api routes', () => {
   });
 
   it('prefers the snake-case key, even if it is zero, over the kebab-case key', () => {
-    assert.equal(getKebabOrSnakeCase({ max_restart: 0, 'max-restart': 3 }, 'max_restart', 'max-restart'), 0);
-    assert.equal(getKebabOrSnakeCase({ 'max-restart': 3 }, 'max_restart', 'max-restart'), 3);
-    assert.equal(getKebabOrSnakeCase({}, 'max_restart', 'max-restart'), undefined);
+    assert.equal(getAliasedField({ max_restart: 0, 'max-restart': 3 }, 'max_restart', 'max-restart'), 0);
+    assert.equal(getAliasedField({ 'max-restart': 3 }, 'max_restart', 'max-restart'), 3);
+    assert.equal(getAliasedField({}, 'max_restart', 'max-restart'), undefined);
   });
 });

@@ -19,7 +19,7 @@ export class EventReader {
   readonly ended: Promise<void>;
   readonly #response: http.IncomingMessage;
   readonly #waiting: { readonly isMet: () => boolean; readonly resolve: () => void }[] = [];
-  #rest = '';
+  #buffer = '';
 
   private constructor(response: http.IncomingMessage) {
     this.#response = response;
@@ -29,7 +29,7 @@ export class EventReader {
     this.ended = new Promise((resolve) => response.once('close', resolve));
     response.on('error', () => undefined);
     response.setEncoding('utf8');
-    response.on('data', (chunk: string) => this.#take(chunk));
+    response.on('data', (chunk: string) => this.#onChunk(chunk));
   }
 
   static open(url: string, key: string, headers: Record<string, string> = {}): Promise<EventReader> {
@@ -67,15 +67,15 @@ export class EventReader {
     this.#response.destroy();
   }
 
-  #take(chunk: string): void {
+  #onChunk(chunk: string): void {
     this.body += chunk;
     // An event can be megabytes long, so avoid searching it again for every chunk.
-    const isEndInside = chunk.includes('\n\n') || (chunk.startsWith('\n') && this.#rest.endsWith('\n'));
-    this.#rest += chunk;
-    if (!isEndInside) return;
-    for (let end = this.#rest.indexOf('\n\n'); end >= 0; end = this.#rest.indexOf('\n\n')) {
-      const block = this.#rest.slice(0, end);
-      this.#rest = this.#rest.slice(end + 2);
+    const hasEventEnd = chunk.includes('\n\n') || (chunk.startsWith('\n') && this.#buffer.endsWith('\n'));
+    this.#buffer += chunk;
+    if (!hasEventEnd) return;
+    for (let end = this.#buffer.indexOf('\n\n'); end >= 0; end = this.#buffer.indexOf('\n\n')) {
+      const block = this.#buffer.slice(0, end);
+      this.#buffer = this.#buffer.slice(end + 2);
       const field = (name: string): string | undefined =>
         block
           .split('\n')

@@ -19,7 +19,7 @@ import type { FleetError } from '../../../../src/contract/model/fleetError.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import type { RawRow } from '../../../../src/pve/values.ts';
-import { toPartResult } from '../../../support/readings.ts';
+import { toListResult } from '../../../support/listResults.ts';
 
 /** A fake fleet collector and cluster reader for tests of the HTTP routes. */
 
@@ -81,7 +81,7 @@ export class FakeReader implements ClusterReader {
     this.calls.push(list);
     const result = (await this.results[list]) ?? read();
     if (result.state !== 'read') return result;
-    return toPartResult(list, [...result.rows, ...new Array(result.malformed ?? 0).fill(null)]);
+    return toListResult(list, [...result.rows, ...new Array(result.malformed ?? 0).fill(null)]);
   }
 }
 

@@ -29,7 +29,7 @@ const detail: GuestDetail = {
 
 describe('fleet routes', () => {
   it('refresh stale data before returning the snapshot', async () => {
-    const { ask, collector } = startTestServer([], { maxAgeMs: 3_000, fleetTimeoutMs: 700 });
+    const { request: ask, collector } = startTestServer([], { maxAgeMs: 3_000, fleetTimeoutMs: 700 });
     const reply = await ask('/fleet');
     assert.equal(reply.status, 200);
     assert.ok(fleetSnapshotSchema.safeParse(reply.body).success);
@@ -37,7 +37,7 @@ describe('fleet routes', () => {
   });
 
   it('refresh all clusters or one', async () => {
-    const { ask, collector } = startTestServer([new FakeReader('lab'), new FakeReader('prod')]);
+    const { request: ask, collector } = startTestServer([new FakeReader('lab'), new FakeReader('prod')]);
     assert.deepEqual((await ask('/fleet/refresh', { method: 'POST' })).body, { refreshed: ['lab', 'prod'] });
     const one = await ask('/fleet/refresh?cluster=prod', { method: 'POST' });
     assert.deepEqual(one.body, { refreshed: ['prod'] });
@@ -45,7 +45,7 @@ describe('fleet routes', () => {
   });
 
   it('refresh the cluster before returning guest details for the requested timeframe', async () => {
-    const { ask, collector } = startTestServer([new FakeReader('lab')]);
+    const { request: ask, collector } = startTestServer([new FakeReader('lab')]);
     collector.detail = detail;
     assert.deepEqual((await ask('/fleet/clusters/lab/guests/100?timeframe=day')).body, detail);
     await ask('/fleet/clusters/lab/guests/100');
@@ -58,7 +58,7 @@ describe('fleet routes', () => {
   });
 
   it('distinguish an unknown cluster from an unknown route', async () => {
-    const { ask } = startTestServer([new FakeReader('lab')]);
+    const { request: ask } = startTestServer([new FakeReader('lab')]);
     for (const [url, method] of [
       ['/fleet/clusters/nope/guests/100', 'GET'],
       ['/fleet/refresh?cluster=nope', 'POST'],
@@ -82,7 +82,7 @@ describe('fleet routes', () => {
     ['/version?hunter=hunter2secret', 'GET', ['query', 'hunter']],
   ] as const) {
     it(`reject ${method} ${url.replace('hunter2secret', '…')} with the location but not the value`, async () => {
-      const { ask } = startTestServer([new FakeReader('lab')]);
+      const { request: ask } = startTestServer([new FakeReader('lab')]);
       const reply = await ask(url, { method });
       assert.equal(reply.status, 422);
       const findings = (reply.body as { detail: { loc: unknown }[] }).detail;

@@ -42,7 +42,7 @@ function lab(): FakeReader {
 describe('proxbox-api HA routes', () => {
   it('returns the rows of all clusters in configuration order', async () => {
     const other = new FakeReader('edge', { haStatus: read({ id: 'quorum', type: 'quorum', quorate: 0 }) });
-    const { ask } = startTestServer([lab(), other]);
+    const { request: ask } = startTestServer([lab(), other]);
     const { body } = await ask('/proxmox/cluster/ha/status');
     assert.deepEqual(
       (body as Row[]).map((row) => [row.cluster_name, row.id, row.quorate]),
@@ -59,7 +59,7 @@ describe('proxbox-api HA routes', () => {
     assert.ok(status !== undefined && 'rows' in status);
     const entries = new FakeReader('entries', { haStatus: { ...status, malformed: 2 } });
     const rows = new FakeReader('rows', { haStatus: read(...status.rows, { type: 7, sid: 'vm:101' }) });
-    const { body } = await startTestServer([entries, rows, lab()]).ask('/proxmox/cluster/ha/status');
+    const { body } = await startTestServer([entries, rows, lab()]).request('/proxmox/cluster/ha/status');
     assert.deepEqual(
       (body as Row[]).flatMap((row) => (row.type === null ? [[row.cluster_name, row.status]] : [])),
       [
@@ -73,14 +73,14 @@ describe('proxbox-api HA routes', () => {
   it('uses the Proxmox cluster name', async () => {
     const reader = lab();
     reader.pveName = 'pve-lab';
-    const { ask } = startTestServer([reader]);
+    const { request: ask } = startTestServer([reader]);
     const { body } = await ask('/proxmox/cluster/ha/groups');
     assert.equal((body as Row[])[0]?.cluster_name, 'pve-lab');
   });
 
   it('merges runtime state by resource ID within each cluster', async () => {
     const twin = new FakeReader('twin', { haResources: read({ sid: 'vm:100', type: 'vm' }) });
-    const { ask } = startTestServer([lab(), twin]);
+    const { request: ask } = startTestServer([lab(), twin]);
     const { body } = await ask('/proxmox/cluster/ha/resources');
     assert.deepEqual(
       (body as Row[]).map((row) => [row.cluster_name, row.sid, row.node, row.crm_state, row.max_restart]),
@@ -95,7 +95,7 @@ describe('proxbox-api HA routes', () => {
   it('returns resources without runtime state, and an error, if only the status failed', async () => {
     const reader = lab();
     reader.results.haStatus = failed('no route');
-    const { ask } = startTestServer([reader]);
+    const { request: ask } = startTestServer([reader]);
     const { body } = await ask('/proxmox/cluster/ha/summary');
     const summary = body as Record<string, Row[]>;
     assert.deepEqual(Object.keys(summary), ['status', 'groups', 'resources', 'rules', 'errors']);
@@ -115,7 +115,7 @@ describe('proxbox-api HA routes', () => {
 
   it('reads each list once per cluster for the summary', async () => {
     const reader = lab();
-    const { ask } = startTestServer([reader]);
+    const { request: ask } = startTestServer([reader]);
     await ask('/proxmox/cluster/ha/summary');
     assert.deepEqual([...reader.calls].sort(), ['haGroups', 'haResources', 'haRules', 'haStatus']);
   });
@@ -123,7 +123,7 @@ describe('proxbox-api HA routes', () => {
   it('treats the unused HA model as empty, not as an error', async () => {
     const reader = lab();
     reader.results.haGroups = { state: 'movedToRules' };
-    const { ask } = startTestServer([reader]);
+    const { request: ask } = startTestServer([reader]);
     const summary = (await ask('/proxmox/cluster/ha/summary')).body as Record<string, Row[]>;
     assert.deepEqual(summary.groups, []);
     assert.deepEqual(summary.rules, []);
@@ -143,7 +143,7 @@ describe('proxbox-api HA routes', () => {
       const broken = lab();
       broken.results[list] = failed('boom');
       const healthy = new FakeReader('edge', { [list]: read({ sid: 'vm:1', group: 'g', rule: 'r' }) });
-      const { ask } = startTestServer([broken, healthy]);
+      const { request: ask } = startTestServer([broken, healthy]);
       const { status, body } = await ask(path);
       assert.equal(status, 200);
       assert.deepEqual(
@@ -159,7 +159,7 @@ describe('proxbox-api HA routes', () => {
     const reader = lab();
     reader.results.haResources = { state: 'read', rows: [{ sid: 'vm:100' }], malformed: 1 };
     reader.results.haRules = read({ rule: 'a' }, { rule: 5 });
-    const { ask } = startTestServer([reader]);
+    const { request: ask } = startTestServer([reader]);
     const summary = (await ask('/proxmox/cluster/ha/summary')).body as Record<string, Row[]>;
     assert.deepEqual(
       summary.errors?.map((row) => [row.section, row.message]),
@@ -172,7 +172,7 @@ describe('proxbox-api HA routes', () => {
   });
 
   it('returns empty lists without clusters', async () => {
-    const { ask } = startTestServer([]);
+    const { request: ask } = startTestServer([]);
     for (const path of ['status', 'resources', 'groups', 'rules']) {
       assert.deepEqual((await ask(`/proxmox/cluster/ha/${path}`)).body, []);
     }
@@ -198,24 +198,24 @@ describe('proxbox-api HA routes', () => {
       new FakeReader(key, { haResources: failed('connection refused') });
 
     it('finds a VM with its runtime state', async () => {
-      const { ask } = startTestServer([managed('a', 'vm:100')]);
+      const { request: ask } = startTestServer([managed('a', 'vm:100')]);
       const row = (await ask(`${byVm}/100`)).body as Row;
       assert.deepEqual([row.sid, row.node], ['vm:100', 'a-node']);
     });
 
     it('finds a container, but prefers a VM with the same ID', async () => {
-      const { ask } = startTestServer([managed('a', 'ct:7'), managed('b', 'ct:100', 'vm:100')]);
+      const { request: ask } = startTestServer([managed('a', 'ct:7'), managed('b', 'ct:100', 'vm:100')]);
       assert.equal(((await ask(`${byVm}/7`)).body as Row).sid, 'ct:7');
       assert.equal(((await ask(`${byVm}/100`)).body as Row).sid, 'vm:100');
     });
 
     it('uses the first configured cluster if several have the ID', async () => {
-      const { ask } = startTestServer([managed('a', 'ct:100'), managed('b', 'vm:100')]);
+      const { request: ask } = startTestServer([managed('a', 'ct:100'), managed('b', 'vm:100')]);
       assert.equal(((await ask(`${byVm}/100`)).body as Row).cluster_name, 'a');
     });
 
     it('returns null for an unmanaged guest if all clusters responded', async () => {
-      const { ask } = startTestServer([managed('a', 'vm:1'), managed('b')]);
+      const { request: ask } = startTestServer([managed('a', 'vm:1'), managed('b')]);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 200);
       assert.equal(reply.text, 'null');
@@ -226,13 +226,13 @@ describe('proxbox-api HA routes', () => {
         [broken('down'), managed('up', 'vm:100')],
         [managed('up', 'vm:100'), broken('down')],
       ]) {
-        const { ask } = startTestServer(readers);
+        const { request: ask } = startTestServer(readers);
         assert.equal(((await ask(`${byVm}/100`)).body as Row).cluster_name, 'up');
       }
     });
 
     it('returns 502 instead of null if an unreachable cluster may have the guest', async () => {
-      const { ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
+      const { request: ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 502);
       assert.deepEqual(reply.body, {
@@ -244,7 +244,7 @@ describe('proxbox-api HA routes', () => {
 
     it('returns 502 if a cluster sends rows without a valid ID', async () => {
       const garbled = new FakeReader('garbled', { haResources: read({ sid: 'vm:1' }, { sid: 7 }) });
-      const { ask } = startTestServer([garbled]);
+      const { request: ask } = startTestServer([garbled]);
       assert.equal((await ask(`${byVm}/1`)).status, 200);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 502);
@@ -256,7 +256,7 @@ describe('proxbox-api HA routes', () => {
 
     it('returns 502 if a malformed entry may have been the guest', async () => {
       const rows = [{ sid: 'vm:1', type: 'vm' }];
-      const { ask } = startTestServer([
+      const { request: ask } = startTestServer([
         new FakeReader('garbled', { haResources: { state: 'read', rows, malformed: 2 } }),
       ]);
       assert.equal(((await ask(`${byVm}/1`)).body as Row).sid, 'vm:1');
@@ -266,7 +266,7 @@ describe('proxbox-api HA routes', () => {
     });
 
     it('queries only the selected clusters', async () => {
-      const { ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
+      const { request: ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
       assert.equal((await ask(`${byVm}/100?name=up`)).text, 'null');
       assert.equal((await ask(`${byVm}/100?name=down`)).status, 502);
     });
@@ -274,19 +274,19 @@ describe('proxbox-api HA routes', () => {
     it('returns the row if only the status of its cluster failed', async () => {
       const reader = managed('a', 'vm:100');
       reader.results.haStatus = failed('boom');
-      const { ask } = startTestServer([reader]);
+      const { request: ask } = startTestServer([reader]);
       const row = (await ask(`${byVm}/100`)).body as Row;
       assert.deepEqual([row.sid, row.node], ['vm:100', null]);
     });
 
     it('does not wait for later clusters once an earlier one has the guest', async () => {
       const slow = new FakeReader('slow', { haResources: never });
-      const { ask } = startTestServer([managed('a', 'vm:100'), slow]);
+      const { request: ask } = startTestServer([managed('a', 'vm:100'), slow]);
       assert.equal(((await ask(`${byVm}/100`)).body as Row).cluster_name, 'a');
     });
 
     it('returns null for integers outside the VMID range', async () => {
-      const { ask } = startTestServer([managed('a', 'vm:1')]);
+      const { request: ask } = startTestServer([managed('a', 'vm:1')]);
       for (const number of ['0', '-1', '1000000000']) {
         const reply = await ask(`${byVm}/${number}`);
         assert.deepEqual([reply.status, reply.text], [200, 'null'], number);
@@ -295,7 +295,7 @@ describe('proxbox-api HA routes', () => {
 
     for (const bad of ['abc', '1e2', '0x10', '--1', '1.5', '%20']) {
       it(`rejects the ID ${bad} with 422`, async () => {
-        const { ask } = startTestServer([]);
+        const { request: ask } = startTestServer([]);
         const reply = await ask(`${byVm}/${bad}`);
         assert.equal(reply.status, 422);
         const [finding] = (reply.body as { detail: Row[] }).detail;
@@ -307,13 +307,13 @@ describe('proxbox-api HA routes', () => {
 
   describe('single group', () => {
     it('returns the group of the first cluster that has it, or null', async () => {
-      const { ask } = startTestServer([new FakeReader('edge'), lab()]);
+      const { request: ask } = startTestServer([new FakeReader('edge'), lab()]);
       assert.equal(((await ask('/proxmox/cluster/ha/groups/a')).body as Row).cluster_name, 'lab');
       assert.equal((await ask('/proxmox/cluster/ha/groups/b')).text, 'null');
     });
 
     it('returns 502 if an unreachable cluster may have it', async () => {
-      const { ask } = startTestServer([lab(), new FakeReader('down', { haGroups: failed('x') })]);
+      const { request: ask } = startTestServer([lab(), new FakeReader('down', { haGroups: failed('x') })]);
       assert.equal((await ask('/proxmox/cluster/ha/groups/b')).status, 502);
     });
   });
@@ -321,7 +321,7 @@ describe('proxbox-api HA routes', () => {
   describe('slow clusters', () => {
     it('waits one second after the first response, then returns an error row', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
-      const { ask, clock } = startTestServer([hanging, lab()]);
+      const { request: ask, clock } = startTestServer([hanging, lab()]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(1_000);
@@ -343,7 +343,7 @@ describe('proxbox-api HA routes', () => {
       wan.results.haStatus = new Promise((resolve) => {
         answer = resolve;
       });
-      const { ask, clock } = startTestServer([wan, lab()]);
+      const { request: ask, clock } = startTestServer([wan, lab()]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(2_500);
@@ -361,7 +361,7 @@ describe('proxbox-api HA routes', () => {
 
     it('waits 400ms for a fast cluster, including the time already in flight', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
-      const { ask, clock } = startTestServer([hanging, lab()]);
+      const { request: ask, clock } = startTestServer([hanging, lab()]);
       for (const [waitedMs, leftMs] of [
         [0, 400],
         [300, 100],
@@ -385,7 +385,7 @@ describe('proxbox-api HA routes', () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const slowFailure = fleetError('no answer within 5000 ms');
       hanging.listTiming = { typicalMs: 20, slowFailure, inFlightMs: null };
-      const { ask, clock } = startTestServer([hanging, lab()]);
+      const { request: ask, clock } = startTestServer([hanging, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(rows[0]?.status, 'error: no answer within 5000 ms');
       assert.deepEqual(hanging.calls, ['haStatus']);
@@ -395,7 +395,7 @@ describe('proxbox-api HA routes', () => {
     it('waits for that retry if no other cluster is selected', async () => {
       const back = new FakeReader('back', { haStatus: read({ id: 'quorum', type: 'quorum', status: 'OK' }) });
       back.listTiming = { typicalMs: 20, slowFailure: fleetError('was away'), inFlightMs: null };
-      const { ask } = startTestServer([back, lab()]);
+      const { request: ask } = startTestServer([back, lab()]);
       const rows = (await ask('/proxmox/cluster/ha/status?name=back')).body as Row[];
       assert.deepEqual(
         rows.map((row) => row.status),
@@ -410,7 +410,10 @@ describe('proxbox-api HA routes', () => {
           answer = resolve;
         }),
       });
-      const { ask, clock } = startTestServer([new FakeReader('down', { haStatus: failed('refused') }), slow]);
+      const { request: ask, clock } = startTestServer([
+        new FakeReader('down', { haStatus: failed('refused') }),
+        slow,
+      ]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(4_000);
@@ -423,7 +426,7 @@ describe('proxbox-api HA routes', () => {
     });
 
     it('times out on a single cluster before callers do', async () => {
-      const { ask, clock } = startTestServer([new FakeReader('hanging', { haStatus: never })]);
+      const { request: ask, clock } = startTestServer([new FakeReader('hanging', { haStatus: never })]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(9_000);
@@ -433,7 +436,7 @@ describe('proxbox-api HA routes', () => {
 
     it('returns the rows of a cluster as soon as it recovers', async () => {
       const back = new FakeReader('back', { haStatus: failed('connection refused') });
-      const { ask } = startTestServer([back, lab()]);
+      const { request: ask } = startTestServer([back, lab()]);
       const first = (await ask('/proxmox/cluster/ha/status')).body as Row[];
       assert.equal(first[0]?.status, 'error: connection refused');
       back.results.haStatus = read({ id: 'quorum', type: 'quorum', status: 'OK' });
@@ -446,7 +449,7 @@ describe('proxbox-api HA routes', () => {
       hanging.pveName = 'never';
       const slowFailure = fleetError('no answer within 5000 ms');
       hanging.listTiming = { typicalMs: 20, slowFailure, inFlightMs: null };
-      const { ask, clock } = startTestServer([hanging]);
+      const { request: ask, clock } = startTestServer([hanging]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(400);
@@ -461,7 +464,7 @@ describe('proxbox-api HA routes', () => {
     it('logs a warning only when a failure starts', async () => {
       const down = new FakeReader('down', { haStatus: failed('refused') });
       let warnings = 0;
-      const { ask } = startTestServer([down], {
+      const { request: ask } = startTestServer([down], {
         logger: {
           ...nullLogger,
           warn: () => {
@@ -482,7 +485,7 @@ describe('proxbox-api HA routes', () => {
     it('keeps the lists that a slow cluster has already returned', async () => {
       const half = lab();
       half.results.haRules = never;
-      const { ask, clock } = startTestServer([half, new FakeReader('edge')]);
+      const { request: ask, clock } = startTestServer([half, new FakeReader('edge')]);
       const pending = ask('/proxmox/cluster/ha/summary');
       await reachWait();
       await clock.advance(1_000);
@@ -495,7 +498,7 @@ describe('proxbox-api HA routes', () => {
     });
 
     it('leaves no timer behind', async () => {
-      const { ask, clock } = startTestServer([lab(), new FakeReader('edge')]);
+      const { request: ask, clock } = startTestServer([lab(), new FakeReader('edge')]);
       await ask('/proxmox/cluster/ha/summary');
       assert.equal(clock.pendingTimers, 0);
     });

@@ -29,7 +29,7 @@ export interface TestServer {
   readonly collector: FakeCollector;
   readonly clock: FakeClock;
   /** Sends a request with a valid key, and returns the status, parsed body and headers. */
-  ask(url: string, options?: Omit<InjectOptions, 'url'>): Promise<TestReply>;
+  request(url: string, options?: Omit<InjectOptions, 'url'>): Promise<TestReply>;
 }
 
 export interface TestReply {
@@ -42,7 +42,7 @@ export interface TestReply {
 
 export function startTestServer(
   readers: readonly FakeReader[] = [],
-  change: Partial<AggregatorOptions> & { keys?: ApiKeyVerifier } = {},
+  overrides: Partial<AggregatorOptions> & { keys?: ApiKeyVerifier } = {},
 ): TestServer {
   const collector = new FakeCollector(readers);
   const clock = new FakeClock();
@@ -61,13 +61,13 @@ export function startTestServer(
     logger: nullLogger,
     rateLimitPerMinute: 300,
     allowedHosts: loopbackHosts,
-    ...change,
+    ...overrides,
   });
   return {
     aggregator,
     collector,
     clock,
-    async ask(url, options = {}) {
+    async request(url, options = {}) {
       const reply = await aggregator.app.inject({
         method: 'GET',
         ...options,

@@ -28,7 +28,7 @@ describe('a request with the same Idempotency-Key', () => {
 
   it('does not map to an old run after the clock was set back', async () => {
     await clock.advance(600_000);
-    clock.set(-24 * 3_600_000);
+    clock.shiftWallClock(-24 * 3_600_000);
     await send();
     await send();
     assert.equal(runs.size, 2);

@@ -35,9 +35,9 @@ describe('limits per client address', () => {
     const lockout = new Lockout(clock);
     limit.take('a');
     for (let i = 0; i < 5; i += 1) lockout.recordFailure('a');
-    clock.set(-3_600_000);
+    clock.shiftWallClock(-3_600_000);
     assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [60, 300]);
-    clock.set(7_200_000);
+    clock.shiftWallClock(7_200_000);
     assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [60, 300]);
     await clock.advance(300_000);
     assert.deepEqual([limit.take('a'), lockout.remainingLockoutSeconds('a')], [null, null]);

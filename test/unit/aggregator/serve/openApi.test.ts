@@ -19,7 +19,7 @@ interface Document {
 describe('GET /openapi.json', () => {
   let document: Document;
   before(async () => {
-    document = (await startTestServer().ask('/openapi.json')).body as Document;
+    document = (await startTestServer().request('/openapi.json')).body as Document;
   });
 
   it('reports the product version', () => {

@@ -59,7 +59,7 @@ describe('untrusted JSON', () => {
 
 describe('a request', () => {
   it('with a duplicate key gets a 422 that names the key', async () => {
-    const { status, body } = await startTestServer().ask('/fleet/what-if', {
+    const { status, body } = await startTestServer().request('/fleet/what-if', {
       method: 'POST',
       payload: '{"cluster":"lab","nodes":["pve1"],"nodes":["pve2"]}',
     });
@@ -70,7 +70,7 @@ describe('a request', () => {
   });
 
   it("is rejected unread if it exceeds its route's size limit", async () => {
-    const reply = await startTestServer().ask('/fleet/what-if', {
+    const reply = await startTestServer().request('/fleet/what-if', {
       method: 'POST',
       payload: ' '.repeat(300_000),
     });

@@ -46,7 +46,7 @@ describe('endpoint selectors', () => {
   ];
   for (const [query, keys] of selections) {
     it(`${query === '' ? 'no selector' : query} selects ${keys.join(', ') || 'nothing'}`, async () => {
-      const reply = await server().ask(`${status}?${query}`);
+      const reply = await server().request(`${status}?${query}`);
       assert.equal(reply.status, 200);
       assert.deepEqual(
         (reply.body as { cluster_name: string }[]).map((row) => row.cluster_name),
@@ -71,7 +71,7 @@ describe('endpoint selectors', () => {
   ];
   for (const query of envelopes) {
     it(`${query.slice(0, 40)} returns 400 as an application error`, async () => {
-      const reply = await server().ask(`${status}?${query}`);
+      const reply = await server().request(`${status}?${query}`);
       assert.equal(reply.status, 400);
       assert.deepEqual(Object.keys(reply.body as object), ['message', 'detail', 'python_exception']);
       assert.equal((reply.body as { python_exception: unknown }).python_exception, null);
@@ -79,7 +79,7 @@ describe('endpoint selectors', () => {
   }
 
   it("returns proxbox-api's error when nothing matches", async () => {
-    assert.deepEqual((await server().ask(`${status}?name=nobody`)).body, {
+    assert.deepEqual((await server().request(`${status}?name=nobody`)).body, {
       message: 'No result found for Proxmox Sessions based on the provided name',
       detail: 'Check if the provided parameters are correct',
       python_exception: null,
@@ -98,7 +98,7 @@ describe('endpoint selectors', () => {
   ];
   for (const [query, field] of invalidQueries) {
     it(`${query.slice(0, 30)}… returns a 422 that names ${field} without echoing the value`, async () => {
-      const reply = await server().ask(`${status}?${query}`);
+      const reply = await server().request(`${status}?${query}`);
       assert.equal(reply.status, 422);
       const { detail } = reply.body as { detail: { type: string; loc: unknown[]; msg: string }[] };
       assert.deepEqual(
@@ -112,7 +112,7 @@ describe('endpoint selectors', () => {
   }
 
   it('an empty selection returns an empty body on every route', async () => {
-    const { ask } = server();
+    const { request: ask } = server();
     for (const path of [
       '/proxmox/cluster/ha/resources',
       '/proxmox/cluster/ha/groups',

@@ -86,7 +86,7 @@ describe('size limits of a request', () => {
   });
 
   it('are applied by the routes', async () => {
-    const { status, body } = await startTestServer().ask('/fleet/what-if', {
+    const { status, body } = await startTestServer().request('/fleet/what-if', {
       method: 'POST',
       payload: JSON.stringify({ cluster: 'lab', nodes: list(50_000) }),
     });
@@ -100,7 +100,7 @@ describe('size limits of a request', () => {
 
 describe('an error response', () => {
   it('lists a limited number of errors and says that there are more', async () => {
-    const { status, body } = await startTestServer().ask('/fleet/what-if', {
+    const { status, body } = await startTestServer().request('/fleet/what-if', {
       method: 'POST',
       payload: JSON.stringify(record(1_000)),
     });

@@ -29,13 +29,13 @@ describe('StoreClock', () => {
     await clock.sync();
     assert.equal(clock.now(), database.now());
     await machine.advance(5_000);
-    machine.set(-2 * hour);
+    machine.shiftWallClock(-2 * hour);
     assert.equal(clock.now(), database.now() + 5_000);
   });
 
   it("follows a change of the database's clock", async () => {
     await clock.sync();
-    database.set(-hour);
+    database.shiftWallClock(-hour);
     await clock.sync();
     assert.equal(clock.now(), database.now());
   });
@@ -43,7 +43,7 @@ describe('StoreClock', () => {
   it('ignores a slow response once it is synchronized', async () => {
     await clock.sync();
     roundTripMs = 10_000;
-    database.set(hour);
+    database.shiftWallClock(hour);
     await clock.sync();
     assert.equal(clock.now(), database.now() - hour);
   });
@@ -63,7 +63,7 @@ describe('StoreClock', () => {
   it('uses the system clock for SQLite', async () => {
     clock = new StoreClock(machine, null);
     await clock.sync();
-    machine.set(hour);
+    machine.shiftWallClock(hour);
     assert.equal(clock.now(), machine.now());
   });
 });

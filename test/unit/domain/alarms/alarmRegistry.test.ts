@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { StoredAcknowledgement } from '../../../../src/domain/alarms/acknowledgements.ts';
+import type { StoredAcknowledgement } from '../../../../src/domain/alarms/acknowledgementTracker.ts';
 import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgements.ts';
 import {
   buildFencing,

@@ -174,7 +174,7 @@ describe('capacity alarms', () => {
     assert.ok(named);
     await fixture.change({}, { guests: [{ ...named, name: 'shop' }] });
     assert.equal(fixture.alarms()[0]?.guests[0]?.name, 'shop');
-    fixture.clock.set(-3_600_000);
+    fixture.clock.shiftWallClock(-3_600_000);
     await pass(full, 3);
     assertOutOfMemoryForTwoMinutes();
     fixture.close();

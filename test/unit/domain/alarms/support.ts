@@ -36,10 +36,10 @@ export function fleet(): Partial<FleetRecords> {
 
 /** Opens a healthy cluster with background predictions, for tests that change it and inspect its alarms. */
 export async function openAlarmFixture(
-  first: Partial<FleetRecords> = fleet(),
+  initialRecords: Partial<FleetRecords> = fleet(),
   kind: 'proxmox' | 'demo' = 'proxmox',
 ) {
-  const fixture = openModel({ c0: first }, { kind });
+  const fixture = openModel({ c0: initialRecords }, { kind });
   const { clock, model } = fixture;
   const monitor = new PredictionMonitor(model, clock);
   await clock.advance(3_000);
@@ -50,8 +50,12 @@ export async function openAlarmFixture(
     /** Changes the cluster and other records as of now, and waits for the predictions to update. */
     async change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []) {
       const nowMs = clock.now();
-      const read = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
-      onlyConnection(fixture).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
+      const clusterOverrides = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
+      onlyConnection(fixture).change(
+        { clusters: [buildCluster('prod', clusterOverrides)], ...upserted },
+        removed,
+        nowMs,
+      );
       await clock.advance(1_000);
     },
     alarms: () => model.alarms.forCluster(clusterId),

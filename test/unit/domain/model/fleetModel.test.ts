@@ -219,7 +219,7 @@ describe('fleet model', () => {
 
   it('treats data from the future as stale after the clock was set back', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    fixture.clock.set(-3_600_000);
+    fixture.clock.shiftWallClock(-3_600_000);
     await fixture.clock.advance(6_000);
     assert.equal(fixture.model.staleReason('cluster:demo.prod'), 'stale');
     assert.equal(fixture.model.context('cluster:demo.prod')?.quorum.tone, 'unknown');

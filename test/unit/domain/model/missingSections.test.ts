@@ -33,7 +33,7 @@ function show(
   const { model, clock } = fixture;
   const [entry] = model.clusters();
   assert.ok(entry !== undefined);
-  const page = new HaStatusHarness(model, entry.id).whole(builtAtMs);
+  const page = new HaStatusHarness(model, entry.id).fullContent(builtAtMs);
   const tree = createFleetTree(model, clock);
   const attention = page.header.health;
   assert.ok(attention !== undefined);

@@ -55,11 +55,11 @@ describe('quorum notifications', () => {
   it('report a loss of quorum once, and its return with the duration of the outage', async () => {
     const fixture = await openNotificationFixture();
     await fixture.advance(minute);
-    assert.equal(fixture.watch.hasReported('cluster:c0.prod'), false);
+    assert.equal(fixture.monitor.hasReported('cluster:c0.prod'), false);
     fixture.change(lostQuorum);
     await fixture.advance(190_000);
-    assert.equal(fixture.watch.hasReported('cluster:c0.prod'), true);
-    const [lost, ...none] = fixture.reported();
+    assert.equal(fixture.monitor.hasReported('cluster:c0.prod'), true);
+    const [lost, ...none] = fixture.takeNotifications();
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
@@ -79,7 +79,7 @@ describe('quorum notifications', () => {
     fixture.change({ quorum: { state: 'quorate', votes: 4, margin: 1 } });
     await fixture.advance(minute);
     assert.equal(lost.isRelevant(), false);
-    const [recovery, ...others] = fixture.reported();
+    const [recovery, ...others] = fixture.takeNotifications();
     assert.deepEqual(
       [recovery?.text, others],
       [
@@ -102,12 +102,12 @@ describe('quorum notifications', () => {
       fixture.change(change);
       await fixture.advance(minute);
     }
-    assert.equal(fixture.reported().length, 2);
-    fixture.clock.set(-60 * minute);
+    assert.equal(fixture.takeNotifications().length, 2);
+    fixture.clock.shiftWallClock(-60 * minute);
     await fixture.advance(10 * minute);
     fixture.change(lostQuorum);
     await fixture.advance(minute);
-    assert.match(fixture.reported()[0]?.text ?? '', noQuorumIn('prod'));
+    assert.match(fixture.takeNotifications()[0]?.text ?? '', noQuorumIn('prod'));
     fixture.close();
   });
 
@@ -136,12 +136,12 @@ describe('quorum notifications', () => {
   it('report a lost connection once after a minute, and not as a loss of quorum', async () => {
     const fixture = await openNotificationFixture();
     await fixture.advance(minute);
-    fixture.unread.add('c0');
+    fixture.pausedConnections.add('c0');
     fixture.connections.c0?.setState(notRead);
     await fixture.advance(50_000);
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(30 * minute);
-    const [only, ...none] = fixture.reported();
+    const [only, ...none] = fixture.takeNotifications();
     assert.deepEqual(none, []);
     assert.match(
       only?.text ?? '',
@@ -163,11 +163,11 @@ describe('quorum notifications', () => {
       ],
     );
     // Events during the outage are reported once the connection is back.
-    fixture.unread.clear();
+    fixture.pausedConnections.clear();
     fixture.connections.c0?.setState({ kind: 'live', via: 'stream', intervalMs: 5_000 });
     fixture.change(lostQuorum);
     await fixture.advance(minute);
-    assert.equal(fixture.reported()[0]?.transition, 'quorumLost');
+    assert.equal(fixture.takeNotifications()[0]?.transition, 'quorumLost');
   });
 
   it('report a recent loss of quorum while other lists are failing', async () => {
@@ -176,7 +176,7 @@ describe('quorum notifications', () => {
     fixture.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
     await fixture.clock.advance(3_000);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['quorumLost'],
     );
   });
@@ -184,7 +184,7 @@ describe('quorum notifications', () => {
   it('are not sent while polling is paused', async () => {
     const fixture = await openNotificationFixture();
     await fixture.advance(minute);
-    fixture.unread.add('c0');
+    fixture.pausedConnections.add('c0');
     fixture.connections.c0?.setState({ kind: 'idle' });
     await fixture.advance(30 * minute);
     assert.deepEqual(fixture.texts(), []);
@@ -212,13 +212,13 @@ describe('quorum notifications', () => {
       await fixture.advance(30_000);
     }
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['quorumLost', 'quorumRegained'],
     );
     fixture.change(lostQuorum);
     await fixture.advance(10 * minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['quorumLost'],
     );
   });
@@ -228,10 +228,10 @@ describe('quorum notifications', () => {
     const duplicates = await openNotificationFixture({ connections: ['c0', 'c1'], records: certified });
     duplicates.change(lostQuorum);
     await duplicates.advance(minute);
-    assert.equal(duplicates.reported().length, 1);
+    assert.equal(duplicates.takeNotifications().length, 1);
     duplicates.change(quorate);
     await duplicates.advance(minute);
-    assert.equal(duplicates.reported().length, 1);
+    assert.equal(duplicates.takeNotifications().length, 1);
 
     // A second site that was cloned from the same image has the same names and addresses.
     const sameName = await openNotificationFixture({ connections: ['c0', 'c1'] });
@@ -245,10 +245,10 @@ describe('quorum notifications', () => {
 
   it('are dropped while their kind is turned off', async () => {
     const fixture = await openNotificationFixture();
-    fixture.off.add('quorum');
+    fixture.mutedKinds.add('quorum');
     fixture.change(lostQuorum);
     await fixture.advance(minute);
-    fixture.off.clear();
+    fixture.mutedKinds.clear();
     await fixture.advance(20 * minute);
     assert.deepEqual(fixture.texts(), []);
   });
@@ -257,7 +257,7 @@ describe('quorum notifications', () => {
     const fixture = await openNotificationFixture();
     fixture.change(lostQuorum);
     await fixture.advance(minute);
-    const [notification] = fixture.reported();
+    const [notification] = fixture.takeNotifications();
     await fixture.advance(30 * minute);
     assert.equal(notification?.isRelevant(), true);
     fixture.change(quorate);
@@ -324,7 +324,7 @@ describe('notifications about spare votes and the quorum device', () => {
     fixture.change({ quorum: { device: { ...device, state: 'unknown' } } });
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['noVoteMargin'],
     );
   });
@@ -339,7 +339,7 @@ describe('node notifications', () => {
     const at = fixture.clock.now();
     fixture.change(fourVotes, { nodes: [lost(at)] });
     await fixture.advance(10_000);
-    const [notification] = fixture.reported();
+    const [notification] = fixture.takeNotifications();
     assert.equal(
       notification?.text,
       alarmNotification(
@@ -364,7 +364,7 @@ describe('node notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     fixture.change({}, { resources: moved('started') });
     await fixture.advance(minute);
-    const [fenced, ...none] = fixture.reported();
+    const [fenced, ...none] = fixture.takeNotifications();
     assert.equal(
       fenced?.text,
       notificationMessages.recoveryFinished({
@@ -423,7 +423,7 @@ describe('node notifications', () => {
     fixture.change(fourVotes, { nodes: [lost(fixture.clock.now(), inMaintenance)] });
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['nodeLost'],
     );
     fixture.change({}, { nodes: [lost(fixture.clock.now(), { ...inMaintenance, haState: 'fence' })] });
@@ -437,8 +437,8 @@ describe('node notifications', () => {
     );
     await fixture.advance(minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
-      ['nodeFenced'],
+      fixture.takeNotifications().map(({ transition }) => transition),
+      ['recoveryFinished'],
     );
   });
 
@@ -464,7 +464,7 @@ describe('node notifications', () => {
     await fixture.advance(4 * minute);
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(2 * minute);
-    assert.equal(fixture.reported()[0]?.transition, 'nodeLost');
+    assert.equal(fixture.takeNotifications()[0]?.transition, 'nodeLost');
   });
 
   it('are not sent for a brief outage or for the return of a node', async () => {
@@ -476,7 +476,7 @@ describe('node notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     fixture.change(fourVotes, { nodes: [lost(fixture.clock.now())] });
     await fixture.advance(10_000);
-    fixture.reported();
+    fixture.takeNotifications();
     fixture.change(quorate, { nodes: [buildNode('pve4')] });
     await fixture.advance(minute);
     assert.deepEqual(fixture.texts(), []);
@@ -492,7 +492,7 @@ describe('HA resource notifications', () => {
     const fixture = await openNotificationFixture();
     fixture.change({}, { resources: [inError(101)] });
     await fixture.advance(10_000);
-    const [first] = fixture.reported();
+    const [first] = fixture.takeNotifications();
     assert.equal(
       first?.text,
       alarmNotification('prod', headline('vm:101 guest-101', guestAlarmMessages.inError()), ...errorAdvice),
@@ -554,19 +554,19 @@ describe('HA resource notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     fixture.change({}, { resources: [inError(103)] });
     await fixture.advance(minute);
-    assert.equal(fixture.reported().length, 1);
+    assert.equal(fixture.takeNotifications().length, 1);
   });
 
   it('report a resource again after it was removed and added', async () => {
     const fixture = await openNotificationFixture();
     fixture.change({}, { resources: [inError(101)] });
     await fixture.advance(10_000);
-    fixture.reported();
+    fixture.takeNotifications();
     fixture.change({}, {}, ['ha:prod/vm:101']);
     await fixture.advance(20 * minute);
     fixture.change({}, { resources: [inError(101)] });
     await fixture.advance(minute);
-    assert.equal(fixture.reported().length, 1);
+    assert.equal(fixture.takeNotifications().length, 1);
   });
 });
 
@@ -633,7 +633,7 @@ describe('notification monitor', () => {
       clusters: [buildCluster('lab', { freshness: { lastSuccessMs: fixture.clock.now() } })],
     });
     await fixture.advance(10_000);
-    fixture.unread.add('c0');
+    fixture.pausedConnections.add('c0');
     fixture.connections.c0?.setState(notRead);
     await fixture.advance(5 * minute);
     const [reported, ...none] = fixture.texts();

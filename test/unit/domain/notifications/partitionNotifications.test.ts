@@ -24,7 +24,7 @@ async function openSplit() {
     /** The watchdog resets the node, which then no longer reports its quorum status. */
     reset: () => fixture.change({ quorum: { state: 'quorate', views: [] } }),
     heal: () => fixture.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
-    transitions: () => fixture.reported().map(({ transition }) => transition),
+    transitions: () => fixture.takeNotifications().map(({ transition }) => transition),
   };
 }
 
@@ -41,7 +41,7 @@ describe('network partition notifications', () => {
       await fixture.advance(afterMs);
       fixture[second]();
       await fixture.advance(15 * minute);
-      const notifications = fixture.reported();
+      const notifications = fixture.takeNotifications();
       assert.deepEqual(
         notifications.map((notification) => notification.transition),
         [transition],
@@ -58,11 +58,11 @@ describe('network partition notifications', () => {
   ] as const) {
     it(`report ${transitions[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
       const fixture = await openSplit();
-      for (const kind of muted) fixture.off.add(kind);
+      for (const kind of muted) fixture.mutedKinds.add(kind);
       fixture.split();
       fixture.lose();
       await fixture.advance(minute);
-      const notifications = fixture.reported();
+      const notifications = fixture.takeNotifications();
       assert.deepEqual(
         notifications.map(({ transition }) => transition),
         transitions,
@@ -77,7 +77,7 @@ describe('network partition notifications', () => {
     fixture.split();
     fixture.lose();
     await fixture.advance(minute);
-    const [notification] = fixture.reported();
+    const [notification] = fixture.takeNotifications();
     fixture.reset();
     await fixture.advance(minute);
     assert.equal(notification?.isRelevant(), true);
@@ -96,7 +96,7 @@ describe('network partition notifications', () => {
     assert.deepEqual(fixture.transitions(), ['partitioned']);
     fixture.lose();
     await fixture.advance(minute);
-    const [notification, ...none] = fixture.reported();
+    const [notification, ...none] = fixture.takeNotifications();
     assert.deepEqual([notification?.transition, none], ['nodeLost', []]);
     assert.match(notification?.text ?? '', /pve4/);
     fixture.close();
@@ -110,7 +110,7 @@ describe('network partition notifications', () => {
     fixture.lose();
     await fixture.advance(15 * minute);
     assert.deepEqual(
-      fixture.reported().map(({ transition }) => transition),
+      fixture.takeNotifications().map(({ transition }) => transition),
       ['nodeLost', 'partitioned'],
     );
     fixture.close();
@@ -120,12 +120,12 @@ describe('network partition notifications', () => {
     const fixture = await openSplit();
     fixture.change({ quorum: { state: 'notQuorate' } });
     await fixture.advance(10_000);
-    const [minority] = fixture.reported();
+    const [minority] = fixture.takeNotifications();
     fixture.split();
     fixture.lose();
     await fixture.advance(minute);
     assert.deepEqual(
-      [minority?.isRelevant(), fixture.reported().map(({ transition }) => transition)],
+      [minority?.isRelevant(), fixture.takeNotifications().map(({ transition }) => transition)],
       [false, ['partitioned']],
     );
     fixture.heal();

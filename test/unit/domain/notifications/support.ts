@@ -27,7 +27,7 @@ const fiveNodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
 export async function openNotificationFixture({
   connections = ['c0'],
   records: extraRecords,
-  cluster: first = {},
+  cluster: initialCluster = {},
 }: NotificationFixtureOptions = {}) {
   const records: Partial<FleetRecords> = {
     nodes: fiveNodes.map((name, index) => buildNode(name, { ip: `10.0.0.${index + 1}` })),
@@ -39,8 +39,11 @@ export async function openNotificationFixture({
     ],
     ...extraRecords,
   };
-  const five = { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 };
-  let overrides: ClusterOverrides = { ...first, quorum: { ...five, ...first.quorum } };
+  const fiveNodeQuorum = { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 };
+  let overrides: ClusterOverrides = {
+    ...initialCluster,
+    quorum: { ...fiveNodeQuorum, ...initialCluster.quorum },
+  };
   const fixture = openModel(
     Object.fromEntries(
       connections.map((id) => [id, { clusters: [buildCluster('prod', overrides)], ...records }]),
@@ -63,25 +66,25 @@ export async function openNotificationFixture({
   });
   const send = (upserted: Partial<FleetRecords>, removed: string[] = []): void => {
     const nowMs = clock.now();
-    const read = {
+    const clusterOverrides = {
       ...overrides,
       freshness: { lastSuccessMs: nowMs, lastAttemptMs: nowMs, ...overrides.freshness },
     };
     for (const id of connections)
       if (!pausedConnections.has(id))
         fixture.connections[id]?.change(
-          { clusters: [buildCluster('prod', read)], ...upserted },
+          { clusters: [buildCluster('prod', clusterOverrides)], ...upserted },
           removed,
           nowMs,
         );
   };
   return {
     ...fixture,
-    watch: monitor,
+    monitor,
     /** Notification kinds that are turned off. */
-    off: mutedKinds,
+    mutedKinds: mutedKinds,
     /** Connections that receive no updates. */
-    unread: pausedConnections,
+    pausedConnections: pausedConnections,
     /** Changes the cluster and other records, as of now. */
     change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []): void {
       overrides = { ...overrides, ...cluster, quorum: { ...overrides.quorum, ...cluster.quorum } };
@@ -98,7 +101,7 @@ export async function openNotificationFixture({
     /** Returns the texts of the notifications since the last call. */
     texts: (): string[] => notifications.splice(0).map(({ text }) => text),
     /** Returns the notifications since the last call. */
-    reported: (): Notification[] => notifications.splice(0),
+    takeNotifications: (): Notification[] => notifications.splice(0),
     close(): void {
       monitor.dispose();
       predictions.dispose();

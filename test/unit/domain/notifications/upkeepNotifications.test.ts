@@ -34,7 +34,7 @@ describe('backup, replication and storage notifications', () => {
     );
     await fixture.advance(30_000);
     const buttons = fixture
-      .reported()
+      .takeNotifications()
       .flatMap(({ buttons: list }) => list.map(({ label, argument }) => [label, argument]));
     assert.deepEqual(
       buttons.filter(([label]) => label !== notificationMessages.showAlarms()),

@@ -9,7 +9,7 @@ import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.t
 
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 
-const allowedActions = { allowed: true, code: null, message: null };
+const allowedDecision = { allowed: true, code: null, message: null };
 const denied = (message: string) => ({ allowed: false, code: 'x', message });
 
 /** Builds a request that mira created two hours ago, as the server reports it to tom. */
@@ -43,8 +43,8 @@ export function requestWith(fields: Record<string, unknown> = {}): ApprovalReque
     },
     history: [{ at: nowMs / 1000 - 7_200, actor: 'mira', to_state: 'pending', note: 'decommissioned' }],
     allowedActions: {
-      approve: allowedActions,
-      reject: allowedActions,
+      approve: allowedDecision,
+      reject: allowedDecision,
       execute: denied('This request is pending.'),
     },
     ...fields,
@@ -56,7 +56,7 @@ export function ownRequest(fields: Record<string, unknown> = {}): ApprovalReques
   return requestWith({
     allowedActions: {
       approve: denied('You asked for this, so somebody else decides.'),
-      reject: allowedActions,
+      reject: allowedDecision,
       execute: denied('This request is pending.'),
     },
     ...fields,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { ServerRejectionError } from '../../../../src/client/apiCaller.ts';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
-import { ServerRejectionError } from '../../../../src/client/contractCalls.ts';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
@@ -136,7 +136,7 @@ describe('ChangesPoller', () => {
         respond = resolve;
       });
     const poll = poller.refresh();
-    const changed = poller.identityChanged('api');
+    const changed = poller.onIdentityChanged('api');
     server.me = () => Promise.reject(new ServerRejectionError(401, null, 'This key is revoked.'));
     respond(meWith({ actor: 'mira' }));
     await Promise.all([poll, changed]);
@@ -149,7 +149,7 @@ describe('ChangesPoller', () => {
     server.requests = [requestWith()];
     await poller.refresh();
     server.requests = [];
-    await poller.identityChanged('api');
+    await poller.onIdentityChanged('api');
     assert.equal(poller.snapshot('api')?.requests.length, 0);
   });
 });

@@ -422,9 +422,9 @@ describe('the page of an approval request', () => {
     const offers = (fields: Partial<RequestPageInput>) =>
       operationButton('shutdown', []).label in decisions(page(fields));
     const runningGuest = 'guest:c.prod/105';
-    assert.ok(offers({ runningGuest }));
+    assert.ok(offers({ runningGuestId: runningGuest }));
     assert.ok(!offers({}));
-    assert.ok(!offers({ runningGuest, request: requestWith({ state: 'rejected' }) }));
+    assert.ok(!offers({ runningGuestId: runningGuest, request: requestWith({ state: 'rejected' }) }));
   });
 });
 

@@ -14,14 +14,14 @@ import { openPlanPage, runPageKey } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { requestWith, snapshotWith } from './approvalRequestSupport.ts';
-import { buildRun, FakePort } from './support.ts';
+import { buildRun, FakeIntentApi } from './support.ts';
 
 describe('the page of a run that created an approval request', () => {
   const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
   const place = { connectionId: 'api', runUuid: 'run-1' };
   let clock: FakeClock;
   let model: FleetModel;
-  let port: FakePort;
+  let port: FakeIntentApi;
   let changed: Emitter<void>;
   let snapshot: ChangesSnapshot | undefined;
   let watching: number;
@@ -31,7 +31,7 @@ describe('the page of a run that created an approval request', () => {
   beforeEach(() => {
     clock = new FakeClock();
     model = new FleetModel(clock);
-    port = new FakePort();
+    port = new FakeIntentApi();
     changed = new Emitter();
     snapshot = undefined;
     watching = 0;
@@ -44,7 +44,7 @@ describe('the page of a run that created an approval request', () => {
         run: async (command, argument) => void commands.push([command, argument]),
         copy: async () => undefined,
       },
-      { document: () => null, getIntentPort: () => port },
+      { document: () => null, getIntentApi: () => port },
       {
         snapshot: () => snapshot,
         onDidChange: changed.event,

@@ -110,7 +110,7 @@ export function buildRun(statuses: readonly string[], overrides: object = {}): I
 }
 
 /** An in-memory server that returns the configured replies and records its requests. */
-export class FakePort implements IntentApi {
+export class FakeIntentApi implements IntentApi {
   planReply: PlanReply | Error = buildPlan();
   applyReply: IntentRun | Error = buildRun(['queued', 'queued', 'queued']);
   knownRun: IntentRun | null | Error = null;
@@ -159,7 +159,7 @@ export function openSession() {
     guests: [buildGuest(101), buildGuest(105)],
   });
   model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
-  const port = new FakePort();
+  const intentApi = new FakeIntentApi();
   const window = { trusted: true };
   let number = 0;
   const session = new IntentSession({
@@ -167,10 +167,10 @@ export function openSession() {
     language: 'yaml',
     model,
     clock,
-    getIntentPort: () => port,
+    getIntentApi: () => intentApi,
     isTrusted: () => window.trusted,
     newUuid: () => `run-${++number}`,
   });
   session.setText(documentText);
-  return { clock, model, connection, port, window, session };
+  return { clock, model, connection, port: intentApi, window, session };
 }

@@ -35,7 +35,7 @@ const log = (fields: object) =>
     exit_status: 'OK',
     read_at: Date.UTC(2026, 2, 1, 12, 30, 5) / 1000,
     lines: ['create full clone of drive scsi0', 'TASK OK'],
-    left_out: 'none',
+    omittedPart: 'none',
     ...fields,
   });
 
@@ -76,15 +76,15 @@ describe('the log of a task', () => {
 
   it('says which lines are missing', () => {
     assert.match(
-      taskLogText(log({ left_out: 'beginning' }), 'x', 'lab'),
+      taskLogText(log({ omittedPart: 'beginning' }), 'x', 'lab'),
       messagePattern(taskLogTextMessages.startOmitted),
     );
     assert.match(
-      taskLogText(log({ left_out: 'end' }), 'x', 'lab'),
+      taskLogText(log({ omittedPart: 'end' }), 'x', 'lab'),
       messagePattern(taskLogTextMessages.endOmitted),
     );
     assert.match(
-      taskLogText(log({ left_out: 7 }), 'x', 'lab'),
+      taskLogText(log({ omittedPart: 7 }), 'x', 'lab'),
       messagePattern(taskLogTextMessages.mayBeIncomplete),
     );
     assert.match(taskLogText(log({ lines: [] }), 'x', 'lab'), messagePattern(taskLogTextMessages.noOutput));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { capitalize } from '../../../../src/base/text.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
-import type { TableModel } from '../../../../src/contract/panels.ts';
+import type { TableModel } from '../../../../src/contract/pageElements.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
@@ -14,6 +14,7 @@ import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts'
 import type { PageContent, PageServices } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { buildDegradedFleet, failedBackupUpid } from '../../../support/degradedCluster.ts';
 import { readCeph } from '../../../support/fakeCeph.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import {
@@ -28,7 +29,6 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { buildBackups, buildSite } from '../../../support/overviewFleet.ts';
-import { buildTroubledFleet, failedBackupUpid } from '../../../support/troubledCluster.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
@@ -92,7 +92,7 @@ describe('the cluster page', () => {
       open(fleet)
         .build()
         .tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value));
-    assert.deepEqual(marked(buildTroubledFleet()), ['storage', 'backups']);
+    assert.deepEqual(marked(buildDegradedFleet()), ['storage', 'backups']);
     assert.deepEqual(marked(buildFleet()), []);
   });
 
@@ -291,7 +291,7 @@ describe('the summary strip of the cluster page', () => {
 
 describe('the Storage tab', () => {
   it("shows Ceph's health, OSDs and pools, and failing replication jobs", () => {
-    const { text, table } = open(buildTroubledFleet(), 'storage');
+    const { text, table } = open(buildDegradedFleet(), 'storage');
     for (const expected of [
       capitalize(cephStateMessages.degraded()),
       'pve3 · ssd · 1 · 1 · 0',
@@ -305,19 +305,19 @@ describe('the Storage tab', () => {
   });
 
   it('names the OSDs that are down', () => {
-    assert.match(open(buildTroubledFleet(), 'storage').text(), /osd\.4/);
+    assert.match(open(buildDegradedFleet(), 'storage').text(), /osd\.4/);
   });
 
   it("says so if the server does not report Ceph's health", () => {
     assertIncludes(
-      open(buildTroubledFleet({ ceph: null }), 'storage').text(),
+      open(buildDegradedFleet({ ceph: null }), 'storage').text(),
       cephStateMessages.healthNotReported(),
     );
     assert.ok(!open(buildFleet(), 'storage').text().includes(cephStateMessages.healthNotReported()));
   });
 
   it('shows replication as last known when the data is stale', async () => {
-    const { fixture, text } = open(buildTroubledFleet(), 'storage');
+    const { fixture, text } = open(buildDegradedFleet(), 'storage');
     await fixture.clock.advance(120_000);
     assertIncludes(text(), `pve3 · ${stateMessages.lastKnown({ state: messages.upToDate() })}`);
   });
@@ -337,7 +337,7 @@ describe('the Storage tab', () => {
 
 describe('the Backups tab', () => {
   it('lists failed and missed backups, and names the guests without a job', () => {
-    const { text, table } = open(buildTroubledFleet(), 'backups');
+    const { text, table } = open(buildDegradedFleet(), 'backups');
     assert.deepEqual(
       table('backupProblems').rows.map(({ cells, open: action }) => [cells.problem?.text, action]),
       [
@@ -350,7 +350,7 @@ describe('the Backups tab', () => {
   });
 
   it('leads with the problems, their logs and a backup of the affected guests', () => {
-    const { build, table } = open(buildTroubledFleet(), 'backups');
+    const { build, table } = open(buildDegradedFleet(), 'backups');
     const [first, second] = build().blocks;
     assert.equal(first?.id, 'backupProblems');
     const { rows } = table('backupProblems');
@@ -366,19 +366,19 @@ describe('the Backups tab', () => {
 
   it('never hides a critical alarm behind its own warning', () => {
     const nodes = [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 60_000), buildNode('pve3')];
-    const kindOn = (tab: ClusterTab, fleet = buildTroubledFleet()) =>
+    const kindOn = (tab: ClusterTab, fleet = buildDegradedFleet()) =>
       open({ ...fleet, nodes }, tab)
         .build()
         .banners[0]?.id.split(' ')[0];
-    assert.equal(open(buildTroubledFleet(), 'backups').build().banners[0]?.id.split(' ')[0], 'backupFailed');
+    assert.equal(open(buildDegradedFleet(), 'backups').build().banners[0]?.id.split(' ')[0], 'backupFailed');
     assert.equal(kindOn('backups'), 'nodeLost');
     assert.equal(kindOn('tasks'), 'nodeLost');
     const { quorum } = buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } });
-    assert.equal(kindOn('backups', buildTroubledFleet({ quorum })), 'quorumLost');
+    assert.equal(kindOn('backups', buildDegradedFleet({ quorum })), 'quorumLost');
   });
 
   it('opens the guests of the cluster that have no backup', async () => {
-    const { input, commands, build } = open(buildTroubledFleet(), 'backups');
+    const { input, commands, build } = open(buildDegradedFleet(), 'backups');
     build();
     await input('noBackup');
     await input('constructor');
@@ -399,7 +399,7 @@ describe('the Backups tab', () => {
   });
 
   it('says that a list of problems is incomplete', () => {
-    const fleet = buildTroubledFleet({ backups: buildBackups({ isComplete: false }) });
+    const fleet = buildDegradedFleet({ backups: buildBackups({ isComplete: false }) });
     assert.equal(open(fleet, 'backups').table('backupProblems').notice, messages.backupProblemsIncomplete());
   });
 

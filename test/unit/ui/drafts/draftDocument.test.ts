@@ -46,7 +46,7 @@ describe('the document of a guided flow', () => {
     const node = {
       value: 'pve1',
       detail: null,
-      is_doubtful: false,
+      hasWarning: false,
       unavailableReason: null,
       storage: 'nas',
       storages: [],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
-import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
+import type { Banner, Cell, TableRow } from '../../../../src/contract/pageElements.ts';
 import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
@@ -59,7 +59,7 @@ function page(
   overrides: Partial<ModelConnection> = {},
 ): FullHaStatus {
   const { model } = openModel({ demo: records }, overrides);
-  return new HaStatusHarness(model, selected).whole(builtAtMs);
+  return new HaStatusHarness(model, selected).fullContent(builtAtMs);
 }
 
 /** Finds a banner by the suffix of its id, or an alarm banner by its kind. */
@@ -275,7 +275,7 @@ describe('the HA tab', () => {
     const { model } = openModel({ demo: buildFleet() });
     const card = () =>
       new HaStatusHarness(model, prod)
-        .whole(builtAtMs)
+        .fullContent(builtAtMs)
         .header.cards.find(({ id }) => id === 'failureTolerance');
     const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
     const details = [`vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`];
@@ -361,7 +361,7 @@ describe('the HA tab', () => {
       ['lab', 'prod (demo)', 'prod (other)'],
     );
     assert.deepEqual(
-      shown.whole(builtAtMs).tables.resources.rows.map(({ id }) => id),
+      shown.fullContent(builtAtMs).tables.resources.rows.map(({ id }) => id),
       ['ha:demo.prod/vm:101', 'ha:demo.prod/vm:102'],
     );
   });
@@ -438,7 +438,7 @@ describe('banners of the HA tab', () => {
       const fixture = openModel({ demo: buildFleet() });
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
       onlyConnection(fixture).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
-      const view = new HaStatusHarness(fixture.model, prod).whole(builtAtMs);
+      const view = new HaStatusHarness(fixture.model, prod).fullContent(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
       const alarm = fixture.model.alarms.all().find(({ id }) => id === shown.id) ?? assert.fail();
       for (const pattern of patterns)
@@ -456,7 +456,7 @@ describe('banners of the HA tab', () => {
       const { model } = openModel({
         demo: buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }),
       });
-      const view = new HaStatusHarness(model, prod).whole(builtAtMs);
+      const view = new HaStatusHarness(model, prod).fullContent(builtAtMs);
       const shown = banner(view, isRejection(code as FleetErrorCode) ? 'connection' : 'unreachable');
       assert.match(
         shown.summary,
@@ -475,7 +475,7 @@ describe('banners of the HA tab', () => {
   it('names the route that an outdated server lacks', () => {
     const fixture = openModel({ demo: buildFleet() });
     onlyConnection(fixture).capabilities = { version: '0.0.10', fleet: false, ha: false };
-    const shown = banner(new HaStatusHarness(fixture.model, prod).whole(builtAtMs), '/tooOld');
+    const shown = banner(new HaStatusHarness(fixture.model, prod).fullContent(builtAtMs), '/tooOld');
     assert.equal(shown.summary, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
     assert.equal(
       shown.reason,
@@ -543,7 +543,7 @@ describe('banners of the HA tab', () => {
   it('reports stale data, duplicates, unparsable entries and failed sections', () => {
     const { clock, model } = openModel({ demo: buildFleet() });
     clock.sleep(120_000);
-    const stale = new HaStatusHarness(model, prod).whole(clock.now());
+    const stale = new HaStatusHarness(model, prod).fullContent(clock.now());
     assert.equal(banner(stale, 'unreachable').sinceMs, builtAtMs);
     assert.match(
       bannerText(banner(page(buildFleet('prod', { duplicateOf: 'lab' })), '/duplicate')),
@@ -582,7 +582,7 @@ describe('patches of the HA tab', () => {
     const fixture = openModel({ demo: records });
     await fixture.clock.advance(300);
     const view = new HaStatusHarness(fixture.model, selected);
-    view.whole(fixture.clock.now());
+    view.fullContent(fixture.clock.now());
     let last: HaStatusChange | null = null;
     fixture.model.onDidChange(() => {
       last = view.next(fixture.clock.now());
@@ -643,7 +643,7 @@ describe('patches of the HA tab', () => {
   it('restart after switching to another cluster', async () => {
     const fixture = await openView(joinFleets(buildFleet('prod'), buildFleet('lab')));
     fixture.view.page.navigateTo?.('cluster:demo.lab');
-    const model = fixture.view.whole(fixture.clock.now());
+    const model = fixture.view.fullContent(fixture.clock.now());
     assert.ok(model.tables.nodes.rows.every(({ id }) => id.startsWith('node:demo.lab/')));
     onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
     const patch = await fixture.next();
@@ -661,13 +661,13 @@ describe('a long table of the HA tab', () => {
       demo: { ...buildFleet(), resources: [...many(2_500), buildResource(9_000, { state: 'error' })] },
     });
     const view = new HaStatusHarness(model, prod);
-    const first = view.whole(builtAtMs);
+    const first = view.fullContent(builtAtMs);
     const { rows, pendingRows } = first.tables.resources;
     assert.equal(rows[0]?.id, 'ha:demo.prod/vm:9000');
     assert.equal(rows[1]?.id, 'ha:demo.prod/vm:100');
     assert.ok(first.more && rows.length < 500, 'the first message is short');
     assert.equal(rows.length + (pendingRows ?? 0), 2_501);
-    const parts = view.rest(builtAtMs).map(({ tables }) => tables.resources);
+    const parts = view.remainingUpdates(builtAtMs).map(({ tables }) => tables.resources);
     assert.equal(parts.at(-1)?.pendingRows, undefined);
     const all = [...idsOf(rows), ...parts.flatMap((part) => idsOf(part?.upserted))];
     assert.deepEqual([all.length, new Set(all).size], [2_501, 2_501]);
@@ -676,7 +676,7 @@ describe('a long table of the HA tab', () => {
   it('omits a record that is removed while its row is pending', async () => {
     const fixture = openModel({ demo: { ...buildFleet(), resources: many(1_000) } });
     const view = new HaStatusHarness(fixture.model, prod);
-    view.whole(builtAtMs);
+    view.fullContent(builtAtMs);
     const reported: (string | undefined)[] = [];
     fixture.model.onDidChange(() => {
       const patch = view.next(fixture.clock.now());
@@ -684,7 +684,9 @@ describe('a long table of the HA tab', () => {
     });
     onlyConnection(fixture).change({}, ['ha:prod/vm:1099']);
     await fixture.clock.advance(250);
-    reported.push(...view.rest(builtAtMs).flatMap(({ tables }) => idsOf(tables.resources?.upserted)));
+    reported.push(
+      ...view.remainingUpdates(builtAtMs).flatMap(({ tables }) => idsOf(tables.resources?.upserted)),
+    );
     assert.ok(reported.includes('ha:demo.prod/vm:1098'));
     assert.ok(!reported.includes('ha:demo.prod/vm:1099'));
   });
@@ -692,8 +694,8 @@ describe('a long table of the HA tab', () => {
   it('reports quorum loss immediately and then marks every row as last known', async () => {
     const fixture = openModel({ demo: { ...buildFleet(), resources: many(2_500) } });
     const view = new HaStatusHarness(fixture.model, prod);
-    view.whole(builtAtMs);
-    view.rest(builtAtMs);
+    view.fullContent(builtAtMs);
+    view.remainingUpdates(builtAtMs);
     const patches: (HaStatusChange | null)[] = [];
     fixture.model.onDidChange(() => patches.push(view.next(fixture.clock.now())));
     onlyConnection(fixture).change({
@@ -704,7 +706,7 @@ describe('a long table of the HA tab', () => {
     assertIncludes(patch?.tables.resources?.notice, staleNoQuorum);
     assert.equal(patch?.tables.resources?.pendingRows, undefined, 'the page has all rows already');
     assert.equal(patch?.more, true);
-    const rows = [...patches, ...view.rest(builtAtMs)].flatMap(
+    const rows = [...patches, ...view.remainingUpdates(builtAtMs)].flatMap(
       (each) => each?.tables.resources?.upserted ?? [],
     );
     assert.equal(new Set(idsOf(rows)).size, 2_500);

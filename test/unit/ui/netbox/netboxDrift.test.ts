@@ -7,14 +7,14 @@ import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxStatuses.t
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
-import { differenceOfAllKinds, objectUrl } from './pageFixture.ts';
-import { changeOf, reportOf, stateOf } from './support.ts';
+import { objectUrl, reportWithAllDifferences } from './pageFixture.ts';
+import { buildChange, buildReport, buildState } from './support.ts';
 
 describe('the NetBox drift report', () => {
   it('has one problem per object, at its line in the document', () => {
     const { text, problems } = driftDocument(
       'netbox.example.net',
-      differenceOfAllKinds,
+      reportWithAllDifferences,
       (subject) => subject,
     );
     assert.deepEqual(
@@ -30,11 +30,11 @@ describe('the NetBox drift report', () => {
 
   it('has at most 200 problems, but lists every object', () => {
     const changes = Array.from({ length: 250 }, (_, index) =>
-      changeOf({ subject: `vm:prod/${100 + index}` }),
+      buildChange({ subject: `vm:prod/${100 + index}` }),
     );
     const { text, problems } = driftDocument(
       'netbox.example.net',
-      reportOf({ changes }),
+      buildReport({ changes }),
       (subject) => subject,
     );
     assert.deepEqual([problems.length, text.includes('vm:prod/349')], [200, true]);
@@ -49,13 +49,13 @@ describe('the NetBox facts on a page', () => {
   const snapshot: NetBoxSnapshot = {
     connectionId: 'api',
     connectionName: 'api',
-    state: stateOf(),
+    state: buildState(),
     objects: [
       objectOf('cluster:prod', 'Production', null),
       objectOf('device:prod/pve1', 'pve1', 'Hypervisor'),
       objectOf('vm:prod/105', 'web-1', 'Web server'),
     ],
-    driftReport: differenceOfAllKinds,
+    driftReport: reportWithAllDifferences,
     comparedAtMs: 0,
     isComparing: false,
     failure: null,

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { differenceOfAllKinds, objectUrl, openFixture, type PageFixture } from './pageFixture.ts';
-import { reportOf } from './support.ts';
+import { objectUrl, openFixture, type PageFixture, reportWithAllDifferences } from './pageFixture.ts';
+import { buildReport } from './support.ts';
 
 describe('the NetBox page', () => {
   let fixture: PageFixture;
   let difference: NetBoxReport;
 
   beforeEach(async () => {
-    difference = differenceOfAllKinds;
+    difference = reportWithAllDifferences;
     fixture = await openFixture(() => difference);
   });
   afterEach(() => fixture.dispose());
@@ -48,7 +48,7 @@ describe('the NetBox page', () => {
   });
 
   it('disables the update if there are no differences', async () => {
-    difference = reportOf();
+    difference = buildReport();
     await fixture.poller.compare('api');
     assert.equal(content().buttons[0]?.disabledReason, netboxViewMessages.noDifferences());
     assert.ok(pageText(content()).includes(`prod: ${netboxViewMessages.inSync()}`));

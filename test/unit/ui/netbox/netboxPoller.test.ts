@@ -5,12 +5,12 @@ import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
-import { reportOf, stateOf } from './support.ts';
+import { buildReport, buildState } from './support.ts';
 
 /** A server that syncs to NetBox and records its requests. */
 class FakeServer {
   readonly requests: string[] = [];
-  state: NetBoxState | null = stateOf();
+  state: NetBoxState | null = buildState();
   isLive = true;
   failure: Error | null = null;
   comparisonFailure: Error | null = null;
@@ -23,9 +23,9 @@ class FakeServer {
     };
     const netbox: NetBoxClient = {
       state: () => respond('state', this.state),
-      difference: () => respond('difference', reportOf()),
+      difference: () => respond('difference', buildReport()),
       objects: () => respond('objects', []),
-      update: () => respond('update', stateOf({ running: { step: 'clusters', done: 0, total: null } })),
+      update: () => respond('update', buildState({ running: { step: 'clusters', done: 0, total: null } })),
     };
     return { id: 'api', name: 'prod-api', netbox, isLive: this.isLive };
   }
@@ -67,7 +67,7 @@ describe('NetBoxPoller', () => {
     await settle();
     await poller.update('api', {});
     assert.equal(poller.snapshot('api')?.state.running?.step, 'clusters');
-    server.state = stateOf({ lastUpdate: reportOf({ run: 'ffff0000', dryRun: false }) });
+    server.state = buildState({ lastUpdate: buildReport({ run: 'ffff0000', dryRun: false }) });
     await clock.advance(1_000);
     assert.equal(poller.snapshot('api')?.state.running, null);
     assert.equal(server.times('difference'), 2);
@@ -85,8 +85,8 @@ describe('NetBoxPoller', () => {
   });
 
   const stateChanges: [string, NetBoxState][] = [
-    ['a plugin job has written to NetBox', stateOf({ lastPluginWriteMs: 1 })],
-    ['the NetBox URL changes', stateOf({ url: 'https://other.example.net' })],
+    ['a plugin job has written to NetBox', buildState({ lastPluginWriteMs: 1 })],
+    ['the NetBox URL changes', buildState({ url: 'https://other.example.net' })],
   ];
   for (const [when, state] of stateChanges)
     it(`discards the comparison and reloads the objects when ${when}`, async () => {

@@ -4,15 +4,15 @@ import { netboxRows, parseRowId } from '../../../../src/ui/netbox/netboxRows.ts'
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { differenceOfAllKinds } from './pageFixture.ts';
-import { changeOf, reportOf, stateOf } from './support.ts';
+import { reportWithAllDifferences } from './pageFixture.ts';
+import { buildChange, buildReport, buildState } from './support.ts';
 
 const snapshot = (overrides: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
   connectionId: 'api',
   connectionName: 'prod-api',
-  state: stateOf(),
+  state: buildState(),
   objects: [],
-  driftReport: reportOf(),
+  driftReport: buildReport(),
   comparedAtMs: 0,
   isComparing: false,
   failure: null,
@@ -29,7 +29,7 @@ const rowsOf = (overrides: Partial<NetBoxSnapshot>) => {
 
 describe('the rows of the NetBox view', () => {
   it('list each cluster with its differences', () => {
-    const disk = changeOf({
+    const disk = buildChange({
       action: 'create',
       kind: 'disk',
       object: 'web-1 scsi1',
@@ -37,7 +37,9 @@ describe('the rows of the NetBox view', () => {
       url: null,
       fields: [],
     });
-    const { children, description } = rowsOf({ driftReport: reportOf({ changes: [changeOf(), disk] }) });
+    const { children, description } = rowsOf({
+      driftReport: buildReport({ changes: [buildChange(), disk] }),
+    });
     const oneDifference = netboxViewMessages.differences({ count: 1 });
     assert.equal(description, `${oneDifference} · prod-api`);
     assert.deepEqual(
@@ -50,7 +52,7 @@ describe('the rows of the NetBox view', () => {
   });
 
   it('have IDs that identify their subjects', () => {
-    const { id, children } = rowsOf({ driftReport: differenceOfAllKinds });
+    const { id, children } = rowsOf({ driftReport: reportWithAllDifferences });
     const prod = children.find(({ label }) => label === 'prod') ?? assert.fail();
     assert.deepEqual(
       [id, prod.id, ...prod.children.map((row) => row.id)].map((each) => parseRowId(each)?.subject),
@@ -70,10 +72,12 @@ describe('the rows of the NetBox view', () => {
       stateFor({ failure: 'prod-api cannot be read now.' })?.code,
       netboxViewMessages.unavailable.code,
     );
-    const unread = reportOf({ skippedClusters: [{ cluster: 'prod', reason: 'no answer in time' }] });
+    const unread = buildReport({ skippedClusters: [{ cluster: 'prod', reason: 'no answer in time' }] });
     assert.equal(stateFor({ driftReport: unread })?.tone, 'unknown');
     assert.equal(rowsOf({ driftReport: unread }).children[1]?.description, netboxViewMessages.notCompared());
-    const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', reason: 'disks were not read' }] });
+    const left = buildReport({
+      failed: [{ object: 'web-1', cluster: 'prod', reason: 'disks were not read' }],
+    });
     assert.equal(stateFor({ driftReport: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
     assert.deepEqual(
       rowsOf({ driftReport: left }).children.map(({ description }) => description),

@@ -5,13 +5,16 @@ import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
-import { changeOf, reportOf, stateOf } from './support.ts';
+import { buildChange, buildReport, buildState } from './support.ts';
 
 export const objectUrl = 'https://netbox.example.net/virtualization/virtual-machines/9/';
 
 /** A report with one difference of each kind. */
-export const differenceOfAllKinds = reportOf({
-  changes: [changeOf(), changeOf({ subject: 'vm:prod/106', object: 'db', action: 'create', url: null })],
+export const reportWithAllDifferences = buildReport({
+  changes: [
+    buildChange(),
+    buildChange({ subject: 'vm:prod/106', object: 'db', action: 'create', url: null }),
+  ],
   possibleMatches: [
     {
       name: 'prod/107',
@@ -53,10 +56,10 @@ export async function openFixture(difference: () => NetBoxReport): Promise<PageF
     api: { clusters: [buildCluster('prod')], guests: [buildGuest(105, { name: 'web-1' })] },
   });
   const netbox: NetBoxClient = {
-    state: async () => stateOf(),
+    state: async () => buildState(),
     difference: async () => difference(),
     objects: async () => [],
-    update: async () => stateOf(),
+    update: async () => buildState(),
   };
   const poller = new NetBoxPoller({
     clock,

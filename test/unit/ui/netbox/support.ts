@@ -4,7 +4,7 @@ import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 /** Builders for the NetBox reports and states that UI tests use. */
 
 /** Builds a change to the memory of VM 105. */
-export function changeOf(overrides: Partial<NetBoxChange> = {}): NetBoxChange {
+export function buildChange(overrides: Partial<NetBoxChange> = {}): NetBoxChange {
   return {
     action: 'update',
     kind: 'virtual machine',
@@ -20,7 +20,7 @@ export function changeOf(overrides: Partial<NetBoxChange> = {}): NetBoxChange {
 }
 
 /** Builds a dry-run report without differences. */
-export function reportOf(overrides: Partial<NetBoxReport> = {}): NetBoxReport {
+export function buildReport(overrides: Partial<NetBoxReport> = {}): NetBoxReport {
   return {
     run: 'a1b2c3d4',
     dryRun: true,
@@ -43,7 +43,7 @@ export function reportOf(overrides: Partial<NetBoxReport> = {}): NetBoxReport {
 }
 
 /** Builds the state of an idle NetBox sync. */
-export function stateOf(overrides: Partial<NetBoxState> = {}): NetBoxState {
+export function buildState(overrides: Partial<NetBoxState> = {}): NetBoxState {
   return {
     url: 'https://netbox.example.net',
     running: null,

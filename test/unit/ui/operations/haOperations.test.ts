@@ -200,7 +200,7 @@ describe('recovery from the HA error state', () => {
       state: 'stopped',
       exit_status: 'x',
       read_at: null,
-      left_out: 'none',
+      omittedPart: 'none',
     } as const;
     const lines = recoveryLines(
       [{ ...failed, log: { ...log, lines: ['looking', '', 'TASK ERROR: no such disk'] } }],

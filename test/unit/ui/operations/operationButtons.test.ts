@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
-import type { ActionButton } from '../../../../src/contract/panels.ts';
+import type { ActionButton } from '../../../../src/contract/pageElements.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';

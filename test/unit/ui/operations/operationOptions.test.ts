@@ -11,7 +11,7 @@ describe('the choices for an option', () => {
     const { choices } = optionChoicesSchema.parse({
       choices: [
         { value: 'free', detail: '30 GiB of memory free afterwards' },
-        { value: 'full', detail: '2 GiB of memory short', is_doubtful: true },
+        { value: 'full', detail: '2 GiB of memory short', hasWarning: true },
         { value: 'off', detail: '60 GiB of memory free afterwards', unavailableReason: 'is offline' },
         { detail: 'a row of a newer server' },
       ],

@@ -162,7 +162,7 @@ describe('failover countdowns in the UI', () => {
         resources: [buildResource(101, { node: 'pve2' }), buildResource(102, { node: 'pve3' })],
       },
     );
-    const { tables } = new HaStatusHarness(fixture.model, 'cluster:c0.prod').whole(builtAtMs);
+    const { tables } = new HaStatusHarness(fixture.model, 'cluster:c0.prod').fullContent(builtAtMs);
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
       cell?.milestones?.map(({ event }) => event),

@@ -249,7 +249,7 @@ describe('the HA resources of a node that has just gone offline', () => {
     tree.row(category);
     connection.change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
     await clock.advance(1_000);
-    const { header, tables } = new HaStatusHarness(model, clusterId).whole(clock.now());
+    const { header, tables } = new HaStatusHarness(model, clusterId).fullContent(clock.now());
     assert.equal(tables.resources.rows.filter(({ tone }) => tone === 'fail').length, 3);
     for (const text of [
       header.cards.find(({ id }) => id === 'stack')?.facts[0]?.value,

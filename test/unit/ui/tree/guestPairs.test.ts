@@ -13,7 +13,7 @@ import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import type { FleetTree } from '../../../../src/ui/tree/treeRow.ts';
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import { buildFleet, buildGuest, buildResource } from '../../../support/fleetBuilders.ts';
-import { seeded } from '../../../support/randomGuests.ts';
+import { createSeededRandom } from '../../../support/randomGuests.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
@@ -157,7 +157,7 @@ describe('a guest with HA in the tree', () => {
   for (const grouping of guestGroupings)
     it(`stays consistent in the "${grouping}" grouping as records are added and removed`, async () => {
       const fixture = openTree({}, grouping);
-      const random = seeded(16);
+      const random = createSeededRandom(16);
       const oneOf = <T>(...choices: T[]): T => choices[Math.floor(random() * choices.length)] as T;
       for (let step = 0; step < 200; step += 1) {
         if (step === 100) fixture.tree.filter = { ...emptyFilter, text: 'pve2' };

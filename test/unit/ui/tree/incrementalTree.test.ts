@@ -35,8 +35,8 @@ describe('the cached rows of the clusters tree', () => {
           () => connection.change({ resources: [buildResource(vmid, { cluster, node })] }),
           () =>
             connection.change({}, [random.pick([`guest:${cluster}/${vmid}`, `ha:${cluster}/vm:${vmid}`])]),
-          () => connection.show(buildFleet(cluster)),
-          () => connection.show(joinFleets(...keys.map((key) => buildFleet(key)))),
+          () => connection.setRecords(buildFleet(cluster)),
+          () => connection.setRecords(joinFleets(...keys.map((key) => buildFleet(key)))),
           () => Object.assign(tree, { guestGrouping: random.pick(guestGroupings) }),
           () => Object.assign(tree, { filter: { ...emptyFilter, text: random.pick(['', node]) } }),
           () => read(tree, random.pick([1, 1, 2, 3, 5])),

@@ -205,8 +205,8 @@ function haMoveOperation(
     },
     async blocker(resource, options, api) {
       const { vmid, haState, entry } = resource;
-      const first = notManagedBlocker(resource);
-      if (first !== null) return first;
+      const notManaged = notManagedBlocker(resource);
+      if (notManaged !== null) return notManaged;
       if (entry !== null && requestedStateOf(entry) === 'ignored')
         return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
       if (isHaInTransition(haState))

@@ -90,7 +90,7 @@ export const migrate = guestOperation(declaration, {
               ...(assessment.hasLocalDisks ? [copyText] : []),
               ...warnings.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
             ].join(' · '),
-            is_doubtful: warnings.length > 0,
+            hasWarning: warnings.length > 0,
             unavailableReason: summarize(blockersOf(findings)) || null,
           };
         }),

@@ -173,7 +173,7 @@ export const moveDisk = guestOperation(declaration, {
             storage === null
               ? guestStepMessages.diskOnHost({ size: formatBytes(sizeBytes) })
               : guestStepMessages.diskOnStorage({ size: formatBytes(sizeBytes), storage }),
-          is_doubtful: false,
+          hasWarning: false,
           unavailableReason: snapshotByVolume.has(volume)
             ? guestStepMessages.diskChoiceInSnapshot({ snapshot: snapshotByVolume.get(volume) ?? '' })
             : null,
@@ -182,9 +182,9 @@ export const moveDisk = guestOperation(declaration, {
     },
     async storage(guest, { api, chosen }) {
       const disk = (await readDisks(api, guest)).find(({ key }) => key === chosen.disk);
-      const { unavailableReason: blocker, choices } = await listTargets(api, guest, disk);
+      const { unavailableReason, choices } = await listTargets(api, guest, disk);
       return {
-        unavailableReason: blocker,
+        unavailableReason,
         choices: choices
           .map((choice) =>
             choice.value === disk?.storage

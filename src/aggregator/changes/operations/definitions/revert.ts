@@ -39,10 +39,10 @@ export const revert = guestOperation(declaration, {
       const pending = pendingSettings(await readGuestState(api, node, kind, vmid));
       return {
         unavailableReason: pending.length === 0 ? guestStepMessages.noPendingChanges() : null,
-        choices: pending.map(({ key, currentValue: current, next }) => ({
+        choices: pending.map(({ key, currentValue, next }) => ({
           value: key,
-          detail: revertDetail(key, current, next),
-          is_doubtful: false,
+          detail: revertDetail(key, currentValue, next),
+          hasWarning: false,
           unavailableReason: null,
         })),
       };

@@ -65,7 +65,7 @@ export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
             ...(vmstate === true ? [guestStepMessages.snapshotWithMemory()] : []),
             ...(description?.trim() ? [description.trim()] : []),
           ].join(' · '),
-          is_doubtful: false,
+          hasWarning: false,
           unavailableReason: null,
         })),
       };

@@ -10,10 +10,10 @@ import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBu
 
 export const hourMs = 3_600_000;
 
-export const saved = (vmid: number): string => `INFO: Finished Backup of VM ${vmid} (00:00:01)`;
-export const locked = (vmid: number): string =>
+export const finishedLine = (vmid: number): string => `INFO: Finished Backup of VM ${vmid} (00:00:01)`;
+export const lockErrorLine = (vmid: number): string =>
   `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`;
-export const begun = (options: string): string => `INFO: starting new backup job: vzdump ${options}`;
+export const jobStartLine = (options: string): string => `INFO: starting new backup job: vzdump ${options}`;
 
 /** The next run of `nightly` is 14 hours after the fixture's start, on a Wednesday at noon UTC. */
 const startMs = Date.UTC(2026, 5, 10, 12);
@@ -60,9 +60,9 @@ export class BackupCluster {
 
   /** Adds a successful run of a job for all guests on both nodes. */
   addRun(hoursAgo: number, storage = 'pbs'): void {
-    const command = begun(`--all 1 --storage ${storage}`);
-    this.addTask(hoursAgo, [command, ...[101, 102, 103].map(saved)]);
-    this.addTask(hoursAgo, [command, saved(201)], { node: 'pve2' });
+    const command = jobStartLine(`--all 1 --storage ${storage}`);
+    this.addTask(hoursAgo, [command, ...[101, 102, 103].map(finishedLine)]);
+    this.addTask(hoursAgo, [command, finishedLine(201)], { node: 'pve2' });
   }
 
   /** Replaces the tracker with one that has read nothing. */

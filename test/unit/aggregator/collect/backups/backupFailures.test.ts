@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
-import { BackupCluster, begun, hourMs, locked, nightly, saved } from './backupCluster.ts';
+import {
+  BackupCluster,
+  finishedLine,
+  hourMs,
+  jobStartLine,
+  lockErrorLine,
+  nightly,
+} from './backupCluster.ts';
 
-const toPbs = begun('--all 1 --storage pbs');
+const toPbs = jobStartLine('--all 1 --storage pbs');
 const jobErrors = { status: 'job errors' };
 
 describe('failed backups', () => {
@@ -18,7 +25,11 @@ describe('failed backups', () => {
   });
 
   it("are found in the node's history and in a log of several pages, which is read once", async () => {
-    cluster.addTask(10, [toPbs, saved(101), ...Array(6_000).fill('INFO: 1%'), locked(102)], jobErrors);
+    cluster.addTask(
+      10,
+      [toPbs, finishedLine(101), ...Array(6_000).fill('INFO: 1%'), lockErrorLine(102)],
+      jobErrors,
+    );
     await cluster.read();
     await cluster.read();
     assert.deepEqual(cluster.tracker.summary.failed?.[0]?.guests, [
@@ -28,11 +39,11 @@ describe('failed backups', () => {
   });
 
   it('last until the guest is backed up to the same storage, also after a restart', async () => {
-    cluster.addTask(10, [toPbs, locked(101), locked(102), saved(103)], jobErrors);
+    cluster.addTask(10, [toPbs, lockErrorLine(101), lockErrorLine(102), finishedLine(103)], jobErrors);
     cluster.addRun(8, 'local');
-    cluster.addTask(7, [begun('101 --storage local'), saved(101)], { vmid: 101 });
+    cluster.addTask(7, [jobStartLine('101 --storage local'), finishedLine(101)], { vmid: 101 });
     assert.deepEqual(await cluster.failures(), [[101, 102]]);
-    cluster.addTask(1, [begun('101 --storage pbs'), saved(101)], { vmid: 101, node: 'pve2' });
+    cluster.addTask(1, [jobStartLine('101 --storage pbs'), finishedLine(101)], { vmid: 101, node: 'pve2' });
     assert.deepEqual(await cluster.failures(), [[102]]);
     cluster.restart();
     assert.deepEqual(await cluster.failures(), [[102]]);
@@ -40,9 +51,9 @@ describe('failed backups', () => {
 
   it('are reported once per guest and storage', async () => {
     cluster.jobs.push({ ...nightly, id: 'second', storage: 'nas' });
-    cluster.addTask(34, [toPbs, locked(101), locked(102)], jobErrors);
-    cluster.addTask(10, [toPbs, locked(101), saved(102)], jobErrors);
-    cluster.addTask(9, [begun('--all 1 --storage nas'), locked(101)], jobErrors);
+    cluster.addTask(34, [toPbs, lockErrorLine(101), lockErrorLine(102)], jobErrors);
+    cluster.addTask(10, [toPbs, lockErrorLine(101), finishedLine(102)], jobErrors);
+    cluster.addTask(9, [jobStartLine('--all 1 --storage nas'), lockErrorLine(101)], jobErrors);
     await cluster.read();
     assert.deepEqual(
       cluster.tracker.summary.failed?.map(({ storage, guests }) => [storage, guests?.length]),
@@ -55,8 +66,11 @@ describe('failed backups', () => {
 
   it('end with any later backup, or after a week, if no job writes to that storage', async () => {
     for (const vmid of [101, 102])
-      cluster.addTask(5, [begun(`${vmid} --storage usb`), locked(vmid)], { vmid, ...jobErrors });
-    cluster.addTask(4, [begun('101 --storage local'), saved(101)], { vmid: 101 });
+      cluster.addTask(5, [jobStartLine(`${vmid} --storage usb`), lockErrorLine(vmid)], {
+        vmid,
+        ...jobErrors,
+      });
+    cluster.addTask(4, [jobStartLine('101 --storage local'), finishedLine(101)], { vmid: 101 });
     assert.deepEqual(await cluster.failures(), [[102]]);
     await cluster.clock.advance(7 * 24 * hourMs);
     assert.deepEqual(await cluster.failures(), []);
@@ -64,7 +78,11 @@ describe('failed backups', () => {
 
   it('include a deleted guest only while a job names it', async () => {
     cluster.jobs = [{ ...nightly, all: 0, vmid: '101,999' }];
-    cluster.addTask(10, [begun('101 999 --storage pbs'), saved(101), locked(999)], jobErrors);
+    cluster.addTask(
+      10,
+      [jobStartLine('101 999 --storage pbs'), finishedLine(101), lockErrorLine(999)],
+      jobErrors,
+    );
     assert.deepEqual(await cluster.failures(), [[999]]);
     cluster.jobs = [{ ...nightly, all: 0, vmid: '101' }];
     assert.deepEqual(await cluster.failures(), []);
@@ -76,7 +94,7 @@ describe('failed backups', () => {
     ['--quiet 1 --pool web --storage pbs', [103]],
   ] as const)
     it(`include the guests that an aborted task did not reach: vzdump ${options}`, async () => {
-      cluster.addTask(10, [begun(options), saved(101)], { status: 'interrupted by signal' });
+      cluster.addTask(10, [jobStartLine(options), finishedLine(101)], { status: 'interrupted by signal' });
       assert.deepEqual(await cluster.failures(), [missed]);
       assert.equal(cluster.tracker.summary.failed?.[0]?.isUpperBound, false);
       cluster.addRun(1);

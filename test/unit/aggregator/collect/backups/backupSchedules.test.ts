@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { backupMessages } from '../../../../../src/aggregator/collect/backups/backupMessages.ts';
 import { defaultThresholds } from '../../../../../src/contract/model/usageLevel.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBuilders.ts';
-import { BackupCluster, begun, hourMs, nightly, saved } from './backupCluster.ts';
+import { BackupCluster, finishedLine, hourMs, jobStartLine, nightly } from './backupCluster.ts';
 
 const all = (state: string): string[] => Array(4).fill(state);
 
@@ -25,7 +25,7 @@ describe('backup schedules', () => {
 
   it('are judged per node, and not on an offline one', async () => {
     cluster.addRun(34);
-    cluster.addTask(10, [begun('--all 1 --storage pbs'), ...[101, 102, 103].map(saved)]);
+    cluster.addTask(10, [jobStartLine('--all 1 --storage pbs'), ...[101, 102, 103].map(finishedLine)]);
     assert.deepEqual(await cluster.states(), ['ok', 'ok', 'ok', 'missed']);
     cluster.records = {
       ...cluster.records,
@@ -75,9 +75,9 @@ describe('backup schedules', () => {
       { id: 'database', schedule: '02:00', storage: 'pbs', vmid: '102' },
       { ...nightly, id: 'local', storage: 'local' },
     ];
-    cluster.addTask(58, [begun('102 --storage pbs'), saved(102)], { vmid: 102 });
+    cluster.addTask(58, [jobStartLine('102 --storage pbs'), finishedLine(102)], { vmid: 102 });
     for (let hour = 0; hour < 30; hour += 1)
-      cluster.addTask(hour, [begun('101 --storage pbs'), saved(101)], { vmid: 101 });
+      cluster.addTask(hour, [jobStartLine('101 --storage pbs'), finishedLine(101)], { vmid: 101 });
     cluster.addRun(10, 'local');
     assert.deepEqual(
       (await cluster.read()).jobs?.map(({ state }) => state),
@@ -92,7 +92,7 @@ describe('backup schedules', () => {
     ];
     cluster.addRun(5 * 24 + 10);
     for (let hour = 0.5; hour < 140; hour += 1)
-      cluster.addTask(hour, [begun('101 --storage nas'), saved(101)], { vmid: 101 });
+      cluster.addTask(hour, [jobStartLine('101 --storage nas'), finishedLine(101)], { vmid: 101 });
     assert.deepEqual(await cluster.states(), all('ok'));
   });
 
@@ -100,7 +100,7 @@ describe('backup schedules', () => {
     cluster.jobs = [{ id: 'hourly', schedule: 'hourly', storage: 'nas', vmid: '101' }, nightly];
     cluster.addRun(8 * 24 + 10);
     for (let hour = 0; hour < 220; hour += 1)
-      cluster.addTask(hour, [begun('101 --storage nas'), saved(101)], { vmid: 101 });
+      cluster.addTask(hour, [jobStartLine('101 --storage nas'), finishedLine(101)], { vmid: 101 });
     assert.deepEqual(await cluster.states(), all('missed'));
   });
 
@@ -111,8 +111,8 @@ describe('backup schedules', () => {
 
   it('do not count a guest as missed that was created or migrated after the last run', async () => {
     cluster.jobs = [{ ...nightly, all: 0, vmid: '101,202' }];
-    cluster.addTask(250, [begun('101 202 --storage pbs')], { node: 'pve2' });
-    cluster.addTask(10, [begun('101 --storage pbs'), saved(101)], { vmid: 101 });
+    cluster.addTask(250, [jobStartLine('101 202 --storage pbs')], { node: 'pve2' });
+    cluster.addTask(10, [jobStartLine('101 --storage pbs'), finishedLine(101)], { vmid: 101 });
     cluster.records = {
       ...cluster.records,
       guests: [101, 202].map((vmid) => buildGuest(vmid, { node: 'pve2' })),
@@ -138,8 +138,10 @@ describe('backup schedules', () => {
   });
 
   it('report a task that runs for twice as long as any before as stalled, instead of the runs that it blocks', async () => {
-    cluster.addTask(82, [begun('--all 1 --storage pbs'), saved(101)], { durationMs: 20 * hourMs });
-    cluster.addTask(34, [begun('--all 1 --storage pbs')], { status: null });
+    cluster.addTask(82, [jobStartLine('--all 1 --storage pbs'), finishedLine(101)], {
+      durationMs: 20 * hourMs,
+    });
+    cluster.addTask(34, [jobStartLine('--all 1 --storage pbs')], { status: null });
     assert.deepEqual((await cluster.read()).stalled, []);
     await cluster.clock.advance(7 * hourMs);
     const { stalled, jobs } = await cluster.read();

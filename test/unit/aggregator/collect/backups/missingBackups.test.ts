@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { buildGuest, buildStorage } from '../../../../support/fleetBuilders.ts';
-import { BackupCluster, begun, hourMs, nightly, saved } from './backupCluster.ts';
+import { BackupCluster, finishedLine, hourMs, jobStartLine, nightly } from './backupCluster.ts';
 
 const contentPath = '/nodes/pve1/storage/pbs/content';
 const auditor = { '/': { 'Sys.Audit': 1, 'Datastore.Audit': 1 } };
@@ -93,7 +93,7 @@ describe('a backup that was removed from its storage', () => {
 
   it('is not reported from a list that is older than the last backup', async () => {
     await checkAfter(0);
-    cluster.addTask(0, [begun('102 --storage pbs'), saved(102)], { vmid: 102, durationMs: 0 });
+    cluster.addTask(0, [jobStartLine('102 --storage pbs'), finishedLine(102)], { vmid: 102, durationMs: 0 });
     await cluster.clock.advance(5 * 60_000);
     cluster.responses.set(contentPath, new Error('timeout'));
     assert.deepEqual(await checkAfter(0), [[], false]);

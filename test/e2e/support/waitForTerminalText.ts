@@ -6,7 +6,7 @@ import type { Workbench } from './workbench.ts';
  * Waits until the most recently opened terminal shows a text. Requires `terminal.integrated.gpuAcceleration` to be
  * off.
  */
-export async function terminalText({ page }: Workbench, expected: RegExp): Promise<void> {
+export async function waitForTerminalText({ page }: Workbench, expected: RegExp): Promise<void> {
   const rows = page.locator('.terminal-wrapper .xterm-rows').last();
   await waitUntil(
     `the terminal to show ${expected}`,

@@ -15,7 +15,7 @@ export interface StoredAcknowledgement extends Acknowledgement {
   /** The severity at that time; `null` if it was not recorded. */
   readonly severity: AlarmSeverity | null;
   /** Whether a server removes it when the alarm ends. */
-  readonly isEndedByServer?: boolean;
+  readonly isClearedByServer?: boolean;
 }
 
 /** Stored acknowledgments are dropped after 30 days, unless they have a later expiry time. */
@@ -32,7 +32,7 @@ export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm
  * Tracks acknowledged alarms. It combines those reported by servers with local ones, for servers that cannot store
  * them.
  */
-export class Acknowledgements {
+export class AcknowledgementTracker {
   readonly #local = new Map<string, StoredAcknowledgement>();
   readonly #changed = new Emitter<void>();
   readonly #saveRequested = new Emitter<readonly StoredAcknowledgement[]>();
@@ -66,8 +66,8 @@ export class Acknowledgements {
     { comment = null, expiresAtMs = null }: Partial<Pick<Acknowledgement, 'comment' | 'expiresAtMs'>> = {},
   ): void {
     for (const alarm of alarms) {
-      const extent = { severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
-      this.#local.set(alarm.id, { alarmId: alarm.id, by, atMs, comment, expiresAtMs, ...extent });
+      const scope = { severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
+      this.#local.set(alarm.id, { alarmId: alarm.id, by, atMs, comment, expiresAtMs, ...scope });
     }
     this.#changed.fire();
     this.#saveRequested.fire([...this.#local.values()]);
@@ -105,12 +105,13 @@ export class Acknowledgements {
 
 /** Whether an acknowledgment still covers the alarm. */
 function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
-  const { alarmId, severity, guests, atMs, isEndedByServer } = acknowledgement;
+  const { alarmId, severity, guests, atMs, isClearedByServer } = acknowledgement;
   if (baseAlarmId(alarmId) !== baseAlarmId(alarm.id)) return false;
   // An alarm that started after it was acknowledged is a new occurrence. Start times differ between servers and after a
   // restart, so this check is skipped if the server removes ended acknowledgments itself.
-  const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayHaveStartedEarlier !== true;
-  if (isLater && isEndedByServer !== true) return false;
+  const isNewOccurrence =
+    alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayHaveStartedEarlier !== true;
+  if (isNewOccurrence && isClearedByServer !== true) return false;
   return isCoveredByAcknowledgement(
     { id: alarmId, severity, guests },
     { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) },

@@ -28,24 +28,24 @@ export interface JsonSchema {
  * `gives` and `may give` are required and optional response fields. `needs` and `takes` are required and optional
  * request fields.
  */
-export type Obligation = 'gives' | 'may give' | 'needs' | 'takes';
+export type FieldRequirement = 'gives' | 'may give' | 'needs' | 'takes';
 
-interface Found {
+interface FieldSummary {
   readonly types: Set<string>;
   isRequired: boolean;
 }
 
 /** Returns lines in the format `WHERE gives PATH: TYPES`. References are resolved against `root`. */
-export function schemaPromises(
+export function schemaGuarantees(
   where: string,
   schema: JsonSchema,
   direction: 'answer' | 'request',
   root: unknown = schema,
 ): string[] {
-  const found = new Map<string, Found>();
+  const found = new Map<string, FieldSummary>();
   visit(schema, '', true, []);
   return [...found].flatMap(([path, { types, isRequired }]) => {
-    const verb: Obligation =
+    const verb: FieldRequirement =
       direction === 'answer' ? (isRequired ? 'gives' : 'may give') : isRequired ? 'needs' : 'takes';
     return types.size === 0
       ? []

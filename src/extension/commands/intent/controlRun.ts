@@ -12,9 +12,9 @@ const runRowSchema = z.object({
 });
 
 /** Pauses or resumes a run, or cancels the steps that have not started yet. */
-export async function changeRun(
+export async function controlRun(
   { services, poller }: ChangeViews,
-  change: 'pause' | 'resume' | 'cancel',
+  action: 'pause' | 'resume' | 'cancel',
   argument: unknown,
 ): Promise<void> {
   const row = runRowSchema.safeParse(argument);
@@ -23,7 +23,7 @@ export async function changeRun(
   const active = services.registry.active.get(connectionId);
   if (active === undefined) throw new UserFacingError(intentCommandMessages.runConnectionDisabled());
   try {
-    await active.intent[`${change}Run`](runUuid);
+    await active.intent[`${action}Run`](runUuid);
   } catch (error) {
     throw new UserFacingError(formatIntentError(error, active.setting.name));
   }

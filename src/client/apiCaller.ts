@@ -44,8 +44,8 @@ export function isUnsupportedRoute(error: unknown): boolean {
   return toFleetError(error).code === 'unsupported';
 }
 
-/** Calls the routes of the HTTP contract. See {@link contractCalls}. */
-interface ContractCalls {
+/** Calls the routes of the HTTP contract. See {@link createApiCaller}. */
+interface ApiCaller {
   /** Returns the raw response body. */
   callText(route: AnyRoute, options: CallOptions): Promise<string>;
   call<Reply extends z.ZodType>(
@@ -60,7 +60,7 @@ interface ContractCalls {
  *
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
-export function contractCalls(client: () => Promise<HttpClient>): ContractCalls {
+export function createApiCaller(client: () => Promise<HttpClient>): ApiCaller {
   const callText = async (route: AnyRoute, options: CallOptions): Promise<string> => {
     if (route.method === 'DELETE') throw new Error('this client does not support DELETE routes');
     const http = await client();

@@ -9,7 +9,7 @@ const hourMs = 3_600_000;
 export const failedBackupUpid = 'UPID:pve1:1:1:1:vzdump::root@pam:';
 
 /** A cluster with a down OSD, a failing replication job, and failed, missed and missing backups. */
-export function buildTroubledFleet(overrides: ClusterOverrides = {}, guestName = 'db'): FleetRecords {
+export function buildDegradedFleet(overrides: ClusterOverrides = {}, guestName = 'db'): FleetRecords {
   const fleet = buildFleet('prod', {
     ceph: cephSchema.parse({
       state: 'read',

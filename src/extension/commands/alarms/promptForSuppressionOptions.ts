@@ -9,7 +9,7 @@ import { showQuickPick } from '../../quickPick.ts';
 const hourMs = 3_600_000;
 
 /** The duration and comment of an acknowledgment, a silence or an "intentionally off" mark. */
-export interface Note {
+export interface SuppressionOptions {
   /** `null` for no time limit. */
   readonly durationMs: number | null;
   readonly comment: string | null;
@@ -20,10 +20,10 @@ export interface Note {
  *
  * @param unlimited the label for no time limit, and whether it is the default choice.
  */
-export async function promptForNote(
+export async function promptForSuppressionOptions(
   title: string,
   unlimited: { readonly label: string; readonly isDefault: boolean },
-): Promise<Note | undefined> {
+): Promise<SuppressionOptions | undefined> {
   const withExpiry = [
     ...[1, 4, 12].map((count) => ({ label: messages.hours({ count }), durationMs: count * hourMs })),
     ...[1, 3, 7, 30].map((count) => ({ label: messages.days({ count }), durationMs: count * 24 * hourMs })),

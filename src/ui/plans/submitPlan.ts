@@ -18,16 +18,16 @@ export type SubmitResult =
  * Submits a plan. If the connection is lost, the run is looked up by its ID, so that it is neither lost nor started
  * twice.
  */
-export async function submitApply(
-  port: IntentApi,
+export async function submitPlan(
+  api: IntentApi,
   cluster: string,
   request: ApplyRequest,
 ): Promise<SubmitResult> {
   try {
-    return { kind: 'started', initialRun: await port.apply(cluster, request) };
+    return { kind: 'started', initialRun: await api.apply(cluster, request) };
   } catch (error) {
     if (error instanceof IntentRejectedError) return { kind: 'refused', error };
-    if (!(await isUnknownToServer(port, request.runUuid))) return { kind: 'started', initialRun: null };
+    if (!(await isUnknownToServer(api, request.runUuid))) return { kind: 'started', initialRun: null };
     return {
       kind: 'notStarted',
       error: new PlanError(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),
@@ -36,9 +36,9 @@ export async function submitApply(
 }
 
 /** Whether the server confirms that it does not know the run. A failed request confirms nothing. */
-async function isUnknownToServer(port: IntentApi, runUuid: string): Promise<boolean> {
+async function isUnknownToServer(api: IntentApi, runUuid: string): Promise<boolean> {
   try {
-    return (await port.run(runUuid)) === null;
+    return (await api.run(runUuid)) === null;
   } catch {
     return false;
   }

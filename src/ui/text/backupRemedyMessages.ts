@@ -1,7 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** The next step for a backup problem of one guest. */
-export const backupStepMessages = defineMessages('backupStep', {
+export const backupRemedyMessages = defineMessages('backupRemedy', {
   missed: 'Back up the guest, and check pvescheduler on its node.',
   tooOld: 'Back up the guest, and check the schedule of its job.',
   missing: 'Back up the guest, and check the retention settings and prune jobs of the storage.',

@@ -1,7 +1,7 @@
 import { type SimulatorOptions, startSimulator } from '../../../src/simulator/simulator.ts';
 import { access, eventually, setConnections } from './access.ts';
 
-export type Simulated = Awaited<ReturnType<typeof connectSimulator>>;
+export type SimulatorConnection = Awaited<ReturnType<typeof connectSimulator>>;
 
 /**
  * Starts a simulator in this process, stores its secret, and returns a connection setting for it. It runs at five
@@ -35,7 +35,7 @@ export async function connectSimulator(id: string, options: SimulatorOptions = {
 }
 
 /** Makes a simulator the only connection and waits until its clusters are loaded. */
-export async function showSimulator(simulated: Simulated): Promise<void> {
+export async function showSimulator(simulated: SimulatorConnection): Promise<void> {
   const { services } = await access();
   await setConnections([simulated.setting]);
   for (const { name } of simulated.simulator.clusters) {

@@ -9,31 +9,33 @@ import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { FilledStore } from './fillStore.ts';
 import { type RunningStore, runNode } from './runningStore.ts';
-import { type JsonSchema, schemaPromises } from './schemaPromises.ts';
+import { type JsonSchema, schemaGuarantees } from './schemaGuarantees.ts';
 
 const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, file), 'utf8'));
 
 /** Cached, because it is the same for every store and starts a dozen processes. */
-let commandLinePromises: Promise<string[]> | undefined;
+let commandLineGuarantees: Promise<string[]> | undefined;
 
 /** Returns the sorted list of guarantees. It adds keys and runs to the store of `running`. */
-export async function currentPromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
-  commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
+export async function currentGuarantees(running: RunningStore, filled: FilledStore): Promise<string[]> {
+  commandLineGuarantees ??= Promise.all([optionGuarantees(), exitCodeGuarantees()]).then((lists) =>
+    lists.flat(),
+  );
   const lines = [
-    ...manifestPromises(),
-    ...documentPromises(),
-    ...(await routePromises(running, filled)),
-    ...(await permissionPromises(running, filled)),
-    ...(await exportPromises(running, filled)),
-    ...(await streamPromises(running, filled)),
-    ...readyLinePromises(running),
-    ...(await commandLinePromises),
+    ...manifestGuarantees(),
+    ...documentGuarantees(),
+    ...(await routeGuarantees(running, filled)),
+    ...(await permissionGuarantees(running, filled)),
+    ...(await exportGuarantees(running, filled)),
+    ...(await streamGuarantees(running, filled)),
+    ...readyLineGuarantees(running),
+    ...(await commandLineGuarantees),
   ];
   return [...new Set(lines)].sort();
 }
 
 /** Lists the extension's commands, settings and views, and the npm scripts. */
-function manifestPromises(): string[] {
+function manifestGuarantees(): string[] {
   const { contributes, activationEvents, scripts } = readJson('package.json');
   const settings = [contributes.configuration].flat().flatMap(({ properties }) => Object.entries(properties));
   return [
@@ -52,20 +54,20 @@ function manifestPromises(): string[] {
       .filter((name) => name !== 'prepare')
       .map((name) => `npm run ${name}`),
     ...settings.flatMap(([name, schema]) => {
-      const { default: byDefault } = schema as JsonSchema;
+      const { default: defaultValue } = schema as JsonSchema;
       return [
-        `Setting ${name} is by default ${JSON.stringify(byDefault)}`,
-        ...schemaPromises(`Setting ${name}`, schema as JsonSchema, 'request'),
+        `Setting ${name} is by default ${JSON.stringify(defaultValue)}`,
+        ...schemaGuarantees(`Setting ${name}`, schema as JsonSchema, 'request'),
       ];
     }),
   ];
 }
 
-function documentPromises(): string[] {
+function documentGuarantees(): string[] {
   const config = z.toJSONSchema(aggregatorConfigSchema, { io: 'input', unrepresentable: 'any' });
   return [
-    ...schemaPromises('Intent document', readJson('schemas/proxbox-intent.schema.json'), 'request'),
-    ...schemaPromises('Aggregator configuration', config as JsonSchema, 'request'),
+    ...schemaGuarantees('Intent document', readJson('schemas/proxbox-intent.schema.json'), 'request'),
+    ...schemaGuarantees('Aggregator configuration', config as JsonSchema, 'request'),
   ];
 }
 
@@ -78,7 +80,7 @@ interface Operation {
 type Operations = readonly (readonly [route: string, operation: Operation])[];
 
 async function operationsOf(running: RunningStore, { keys }: FilledStore): Promise<[Operations, unknown]> {
-  const { body: document } = await running.ask(keys.asker ?? '', 'GET', '/openapi.json');
+  const { body: document } = await running.request(keys.asker ?? '', 'GET', '/openapi.json');
   const operations = Object.entries(document.paths as Record<string, Record<string, Operation>>).flatMap(
     ([route, methods]) =>
       Object.entries(methods).map(
@@ -88,7 +90,7 @@ async function operationsOf(running: RunningStore, { keys }: FilledStore): Promi
   return [operations, document];
 }
 
-async function routePromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
+async function routeGuarantees(running: RunningStore, filled: FilledStore): Promise<string[]> {
   const [operations, document] = await operationsOf(running, filled);
   return operations.flatMap(([route, { parameters = [], requestBody, responses }]) => {
     const query = parameters.filter((parameter) => parameter.in === 'query');
@@ -98,15 +100,15 @@ async function routePromises(running: RunningStore, filled: FilledStore): Promis
     return [
       `Route ${route}`,
       ...query.flatMap(({ name, required, schema }) =>
-        schemaPromises(
+        schemaGuarantees(
           `${route} with query`,
           { properties: { [name]: schema }, required: required ? [name] : [] },
           'request',
           document,
         ),
       ),
-      ...(body === undefined ? [] : schemaPromises(route, body, 'request', document)),
-      ...(responseSchema === undefined ? [] : schemaPromises(route, responseSchema, 'answer', document)),
+      ...(body === undefined ? [] : schemaGuarantees(route, body, 'request', document)),
+      ...(responseSchema === undefined ? [] : schemaGuarantees(route, responseSchema, 'answer', document)),
     ];
   });
 }
@@ -130,12 +132,12 @@ function harmlessRequests({
 }
 
 /** Lists the permissions that each route accepts, by calling it with one key per permission. */
-async function permissionPromises(running: RunningStore, filled: FilledStore): Promise<string[]> {
+async function permissionGuarantees(running: RunningStore, filled: FilledStore): Promise<string[]> {
   const admin = filled.keys.admin ?? '';
   const callers: (readonly [string, string])[] = [['nobody', '']];
   for (const permission of permissions) {
     const keyRequest = { actor: `only ${permission}`, permissions: [...new Set(['view', permission])] };
-    const created = await running.ask(admin, 'POST', '/auth/keys', keyRequest);
+    const created = await running.request(admin, 'POST', '/auth/keys', keyRequest);
     callers.push([permission, created.body.raw_key]);
   }
   const bodies = harmlessRequests(filled);
@@ -149,17 +151,17 @@ async function permissionPromises(running: RunningStore, filled: FilledStore): P
     bodyOf: (who: string) => unknown,
   ): Promise<void> => {
     const statuses = await Promise.all(
-      callers.map(async ([who, key]) => (await running.ask(key, method, route, bodyOf(who))).status),
+      callers.map(async ([who, key]) => (await running.request(key, method, route, bodyOf(who))).status),
     );
-    const admitted = callers
+    const acceptedCallers = callers
       .filter((_person, index) => statuses[index] !== 401 && statuses[index] !== 403)
       .map(([who]) => who);
     const who =
-      admitted.length === callers.length
+      acceptedCallers.length === callers.length
         ? 'everybody'
-        : admitted.length === callers.length - 1 && admitted[0] !== 'nobody'
+        : acceptedCallers.length === callers.length - 1 && acceptedCallers[0] !== 'nobody'
           ? 'every key'
-          : admitted.join(', ');
+          : acceptedCallers.join(', ');
     lines.push(`${what} lets in ${who}`);
   };
   for (const [operation] of operations) {
@@ -181,10 +183,10 @@ async function permissionPromises(running: RunningStore, filled: FilledStore): P
   return lines;
 }
 
-async function exportPromises(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
+async function exportGuarantees(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
   const lines: string[] = [];
   for (const route of ['/audit/export?format=csv', '/fleet/events/export?format=csv']) {
-    const { text } = await running.ask(keys.asker ?? '', 'GET', route);
+    const { text } = await running.request(keys.asker ?? '', 'GET', route);
     const columns =
       text
         .replace(/^\uFEFF/, '')
@@ -195,7 +197,7 @@ async function exportPromises(running: RunningStore, { keys }: FilledStore): Pro
   return lines;
 }
 
-async function streamPromises(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
+async function streamGuarantees(running: RunningStore, { keys }: FilledStore): Promise<string[]> {
   const abort = new AbortController();
   const response = await fetch(`${running.url}/fleet/stream`, {
     headers: { 'x-proxbox-api-key': keys.asker ?? '' },
@@ -215,8 +217,8 @@ async function streamPromises(running: RunningStore, { keys }: FilledStore): Pro
 }
 
 /** Lists the options in the help texts. */
-async function optionPromises(): Promise<string[]> {
-  const helps = {
+async function optionGuarantees(): Promise<string[]> {
+  const helpCommands = {
     'npm run aggregator': ['src/aggregator/cli.ts'],
     'npm run aggregator keys': ['src/aggregator/cli.ts', 'keys'],
     'npm run aggregator sync': ['src/aggregator/cli.ts', 'sync'],
@@ -226,7 +228,7 @@ async function optionPromises(): Promise<string[]> {
     'npm run setup': ['scripts/setup.mjs'],
   };
   const lines: string[] = [];
-  for (const [program, args] of Object.entries(helps)) {
+  for (const [program, args] of Object.entries(helpCommands)) {
     const { stdout } = await runNode([...args, '--help']);
     const options = stdout.matchAll(/--[a-z][\w-]*/g);
     const subcommands = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
@@ -239,7 +241,7 @@ async function optionPromises(): Promise<string[]> {
 }
 
 /** Lists the fields of the lines that the programs print when they are ready. */
-function readyLinePromises(running: RunningStore): string[] {
+function readyLineGuarantees(running: RunningStore): string[] {
   const { clusters, admin } = running.simulator;
   return [
     ...fieldsOf(running.ready).map((field) => `The aggregator's first line has ${field}`),
@@ -247,15 +249,15 @@ function readyLinePromises(running: RunningStore): string[] {
   ];
 }
 
-function fieldsOf(value: unknown, place = ''): string[] {
-  if (Array.isArray(value)) return value.slice(0, 1).flatMap((item) => fieldsOf(item, `${place}[]`));
-  if (typeof value !== 'object' || value === null) return [place];
+function fieldsOf(value: unknown, parentPath = ''): string[] {
+  if (Array.isArray(value)) return value.slice(0, 1).flatMap((item) => fieldsOf(item, `${parentPath}[]`));
+  if (typeof value !== 'object' || value === null) return [parentPath];
   return Object.entries(value).flatMap(([name, item]) =>
-    fieldsOf(item, place === '' ? name : `${place}.${name}`),
+    fieldsOf(item, parentPath === '' ? name : `${parentPath}.${name}`),
   );
 }
 
-async function exitPromises(): Promise<string[]> {
+async function exitCodeGuarantees(): Promise<string[]> {
   const lines: string[] = [];
   for (const [when, ...args] of [
     ['without a configuration'],

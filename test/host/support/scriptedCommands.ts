@@ -27,7 +27,7 @@ export async function runCommand(
   { picks = [], buttons = [], typed = '', line }: Answers = {},
 ): Promise<string[]> {
   const shownMessages: string[] = [];
-  const left = [...picks];
+  const remainingPicks = [...picks];
   const recordMessage = (text: unknown, options: unknown, ...offered: readonly unknown[]) => {
     const detail =
       typeof options === 'object' && options !== null && 'detail' in options ? options.detail : '';
@@ -35,7 +35,7 @@ export async function runCommand(
     return [options, ...offered].find((button) => buttons.some((expected) => expected === button));
   };
   const pick = (items: unknown, options: unknown) => {
-    const expected = left.shift();
+    const expected = remainingPicks.shift();
     const found = (items as readonly vscode.QuickPickItem[]).filter(({ label }) =>
       expected?.split('|').includes(label),
     );
@@ -58,7 +58,7 @@ export async function runCommand(
   wrap('showQuickPick', pick);
   wrap('showInputBox', (options) => line ?? (options as vscode.InputBoxOptions).value);
   await withTypedInput(typed, run);
-  assert.deepEqual(left, [], 'every expected quick pick was shown');
+  assert.deepEqual(remainingPicks, [], 'every expected quick pick was shown');
   return shownMessages;
 }
 

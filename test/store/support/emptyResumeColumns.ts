@@ -1,5 +1,5 @@
 /** The empty column values of a run that is not a drain and cannot be resumed after an interruption. */
-export const notContinued = {
+export const emptyResumeColumns = {
   key_id: null,
   at_once: null,
   active_at_ms: null,

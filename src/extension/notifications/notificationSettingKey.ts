@@ -10,6 +10,6 @@ const settingNames: { readonly [Kind in NotificationKind]?: string } = {
 };
 
 /** Returns the setting that turns a kind of notification on or off, without the `proxbox.` prefix. */
-export function notificationSettingOf(kind: NotificationKind): string {
+export function notificationSettingKey(kind: NotificationKind): string {
   return `notifications.${settingNames[kind] ?? kind}`;
 }

@@ -7,7 +7,7 @@ import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConf
 import type { NetBoxReport } from '../../../src/contract/netboxReport.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 
-const usualArguments: SyncArguments = {
+const defaultArguments: SyncArguments = {
   config: 'test.yaml',
   isDryRun: false,
   clusters: [],
@@ -42,7 +42,7 @@ export function syncOnce(
     {},
   );
   return runSync(
-    { ...usualArguments, ...args },
+    { ...defaultArguments, ...args },
     { config, clock: systemClock, logger: nullLogger, onProgress: () => undefined },
   );
 }

@@ -1,7 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Notices about data that a page loads on demand. */
-export const readNoticeMessages = defineMessages('readNotice', {
+export const dataNoticeMessages = defineMessages('dataNotice', {
   warning: 'Warning',
   omitted: '{count} more {count:notice is|notices are} not shown.',
   staleData: 'The data shown is from {time}.',

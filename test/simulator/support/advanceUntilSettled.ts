@@ -1,7 +1,7 @@
 import type { FakeClock } from '../../support/fakeClock.ts';
 
 /** Advances the simulator's clock until a promise settles, and returns its result and the elapsed simulated time. */
-export async function passTime<T>(
+export async function advanceUntilSettled<T>(
   clock: FakeClock,
   pending: Promise<T>,
   stepMs = 100,

@@ -68,7 +68,7 @@ const stageQuery = {
 };
 
 /** The result of a stage as the plugin interprets it. */
-export interface StageEnd {
+export interface StageResult {
   readonly status: number;
   readonly ok: boolean;
   readonly message: string;
@@ -82,7 +82,7 @@ export interface PluginReply {
 }
 
 /** A client that calls an aggregator as the plugin does. */
-export class PluginCalls {
+export class PluginClient {
   readonly #url: string;
   key: string;
 
@@ -118,7 +118,7 @@ export class PluginCalls {
    * Runs a stage as a plugin job does. Only frames with an `event:` line and one `data:` line are parsed, and the last
    * `complete` event determines the result.
    */
-  async stage(path: string, query: Readonly<Record<string, string>> = {}): Promise<StageEnd> {
+  async stage(path: string, query: Readonly<Record<string, string>> = {}): Promise<StageResult> {
     const response = await this.openStage(path, query);
     const text = await response.text();
     if (response.status !== 200) return { status: response.status, ok: false, message: text, warnings: [] };
@@ -157,10 +157,18 @@ export class PluginCalls {
   /** Sends the calls that the plugin makes when a backend is saved with a key, and when a job starts. */
   async checkKey(): Promise<'accepted' | 'registered' | string> {
     const bootstrap = await this.call('GET', '/auth/bootstrap-status', undefined, true);
-    const { needs_bootstrap: needs, has_db_keys: has } = bootstrap.body as Record<string, unknown>;
-    if (bootstrap.status !== 200 || typeof needs !== 'boolean' || typeof has !== 'boolean' || needs === has)
+    const { needs_bootstrap: needsBootstrap, has_db_keys: hasDbKeys } = bootstrap.body as Record<
+      string,
+      unknown
+    >;
+    if (
+      bootstrap.status !== 200 ||
+      typeof needsBootstrap !== 'boolean' ||
+      typeof hasDbKeys !== 'boolean' ||
+      needsBootstrap === hasDbKeys
+    )
       return 'inconsistent bootstrap status';
-    if (needs) {
+    if (needsBootstrap) {
       const body = { api_key: this.key, label: 'netbox-fastapi-pending' };
       const { status } = await this.call('POST', '/auth/register-key', body, true);
       return status === 201 ? 'registered' : `not registered: ${status}`;
@@ -168,7 +176,7 @@ export class PluginCalls {
     const { status, body } = await this.call('GET', '/auth/keys');
     if (status !== 200) return `refused: ${status}`;
     const { keys } = body as { keys: Record<string, unknown>[] };
-    const isFit = ({
+    const isValidKey = ({
       id,
       label,
       is_active: isActive,
@@ -179,6 +187,6 @@ export class PluginCalls {
       typeof label === 'string' &&
       typeof isActive === 'boolean' &&
       typeof createdAt === 'number';
-    return keys.length > 0 && keys.every(isFit) ? 'accepted' : 'invalid authenticated key list';
+    return keys.length > 0 && keys.every(isValidKey) ? 'accepted' : 'invalid authenticated key list';
   }
 }

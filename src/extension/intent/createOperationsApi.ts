@@ -1,4 +1,4 @@
-import { ServerRejectionError } from '../../client/contractCalls.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { IntentRejectedError, type OperationsApi } from '../../ui/changes/intentApi.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import type { Services } from '../services.ts';
@@ -7,7 +7,7 @@ import type { Services } from '../services.ts';
  * Wraps a connection's intent client so that its errors have user-facing messages. Returns `null` if the connection
  * is disabled.
  */
-export function createIntentPort({ registry }: Services, connectionId: string): OperationsApi | null {
+export function createOperationsApi({ registry }: Services, connectionId: string): OperationsApi | null {
   const active = registry.active.get(connectionId);
   if (active === undefined) return null;
   const { intent, setting } = active;

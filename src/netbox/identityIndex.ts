@@ -32,7 +32,7 @@ export function localName(id: string): string {
 }
 
 /** Maps NetBox objects to Proxmox objects, using the links stored by the sync, by another plugin backend or by users. */
-export class Identities {
+export class IdentityIndex {
   readonly #actual: ActualObjects;
   readonly #desired: DesiredObjects;
   readonly #tracked = new MultiMap<string, ActualObject>();

@@ -1,10 +1,10 @@
-import type { Obligation } from './schemaPromises.ts';
+import type { FieldRequirement } from './schemaGuarantees.ts';
 
 /** Compares the recorded interface of a release with the current one. */
 
 interface Field {
   readonly where: string;
-  readonly verb: Obligation;
+  readonly verb: FieldRequirement;
   readonly path: string;
   readonly types: readonly string[];
 }
@@ -14,7 +14,7 @@ function readField(line: string): Field | null {
   const match = /^(.+?) (gives|may give|needs|takes) (\S+): (.*)$/.exec(line);
   if (match === null) return null;
   const [, where = '', verb, path = '', types = ''] = match;
-  return { where, verb: verb as Obligation, path, types: types.split(' ') };
+  return { where, verb: verb as FieldRequirement, path, types: types.split(' ') };
 }
 
 const isResponse = ({ verb }: Field): boolean => verb === 'gives' || verb === 'may give';
@@ -42,7 +42,7 @@ function narrowedLimits(before: readonly string[], after: readonly string[]): st
 const isLimit = (type: string): boolean => /^m(in|ax)\w+=/.test(type);
 
 /** Whether a consumer of the accepted types can handle the offered type. */
-const fits = (offered: string, accepted: readonly string[]): boolean =>
+const isCompatible = (offered: string, accepted: readonly string[]): boolean =>
   accepted.includes(offered) ||
   accepted.includes('anything') ||
   (offered === 'integer' && accepted.includes('number')) ||
@@ -52,10 +52,10 @@ const fits = (offered: string, accepted: readonly string[]): boolean =>
 function restrictToKnown(line: string, known: ReadonlySet<string>): string {
   const match = /^(.+ lets in )(.+)$/.exec(line);
   if (match === null) return line;
-  const [, what = '', who = ''] = match;
-  return `${what}${who
+  const [, prefix = '', permissionList = ''] = match;
+  return `${prefix}${permissionList
     .split(', ')
-    .filter((one) => known.has(one))
+    .filter((permission) => known.has(permission))
     .join(', ')}`;
 }
 
@@ -82,13 +82,13 @@ export function breakingChanges(released: readonly string[], current: readonly s
     if (line.endsWith(' gives value: anything')) continue;
     releasedKeys.add(keyOf(before));
     const after = fields.get(keyOf(before));
-    const does = isResponse(before) ? 'gives' : 'takes';
+    const verbText = isResponse(before) ? 'gives' : 'takes';
     if (after === undefined) {
-      broken.push(`${before.where} no longer ${does} ${before.path}`);
+      broken.push(`${before.where} no longer ${verbText} ${before.path}`);
     } else if (isResponse(before)) {
       if (before.verb === 'gives' && after.verb !== 'gives')
         broken.push(`${before.where} no longer always gives ${before.path}`);
-      const unexpected = after.types.filter((type) => !fits(type, before.types));
+      const unexpected = after.types.filter((type) => !isCompatible(type, before.types));
       if (unexpected.length > 0)
         broken.push(
           `${before.where} gives ${before.path} as ${unexpected.join(' or ')}, and only gave ${before.types.join(' or ')}`,
@@ -96,7 +96,7 @@ export function breakingChanges(released: readonly string[], current: readonly s
     } else {
       if (before.verb === 'takes' && after.verb === 'needs')
         broken.push(`${before.where} now demands ${before.path}, which could be left out`);
-      const rejected = before.types.filter((type) => !isLimit(type) && !fits(type, after.types));
+      const rejected = before.types.filter((type) => !isLimit(type) && !isCompatible(type, after.types));
       if (rejected.length > 0)
         broken.push(`${before.where} no longer takes ${rejected.join(' or ')} as ${before.path}`);
       for (const limit of narrowedLimits(before.types, after.types))
@@ -108,8 +108,8 @@ export function breakingChanges(released: readonly string[], current: readonly s
   for (const field of fields.values()) {
     const isItem = field.path.endsWith('[]');
     const parent = isItem ? field.path.slice(0, -2) : field.path.replace(/(^|\.)[^.]+$/, '');
-    const isNewDemand = field.verb === 'needs' && !releasedKeys.has(keyOf(field));
-    if (isNewDemand && releasedKeys.has(keyOf({ ...field, path: parent === '' ? 'value' : parent })))
+    const isNewlyRequired = field.verb === 'needs' && !releasedKeys.has(keyOf(field));
+    if (isNewlyRequired && releasedKeys.has(keyOf({ ...field, path: parent === '' ? 'value' : parent })))
       broken.push(`${field.where} now demands ${field.path}, which did not exist`);
   }
   return broken;

@@ -24,7 +24,7 @@ interface Change {
 }
 
 /** Changes a server-wide rule: self-approval, request expiration, or the warning about plaintext passwords. */
-export async function changeRules(views: ChangeViews): Promise<void> {
+export async function changeApprovalRules(views: ChangeViews): Promise<void> {
   const server = await pickServer(views, intentCommandMessages.selectServerForRules());
   if (server === undefined) return;
   const name = plainText(server.name, 60);

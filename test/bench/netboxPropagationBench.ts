@@ -8,10 +8,10 @@ import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
 /** The number of renames. Their times are not aligned with the 10s update cycle of Proxmox's lists. */
 const renames = 6;
-const apartMs = 3_700;
+const renameIntervalMs = 3_700;
 
 /** Measures how long a rename in Proxmox takes to reach NetBox, in one cluster with ten guests per node. */
-export async function measureFollowing(
+export async function measureChangePropagation(
   netbox: NetBoxUnderTest,
   nodeCounts: readonly number[],
 ): Promise<Figure[]> {
@@ -39,21 +39,21 @@ async function measureCluster(netbox: NetBoxUnderTest, nodes: number): Promise<F
       netbox: { url: netbox.url, token: netbox.token, followChanges: true, callDeadlineMs: 600_000 },
     });
     try {
-      for (let isFull = false; !isFull; await pause(500)) {
+      for (let isSynced = false; !isSynced; await pause(500)) {
         const reply = await fetch(`${server.url}/netbox`, { headers: { 'x-proxbox-api-key': benchKey } });
         const { running, lastUpdate } = parseResponse(netboxStateSchema, await reply.json());
-        isFull = running === null && lastUpdate !== null;
+        isSynced = running === null && lastUpdate !== null;
       }
-      const machines = (
-        (await proxmox.get('/cluster/resources?type=vm')) as Record<string, unknown>[]
-      ).filter(({ type }) => type === 'qemu');
+      const vms = ((await proxmox.get('/cluster/resources?type=vm')) as Record<string, unknown>[]).filter(
+        ({ type }) => type === 'qemu',
+      );
       const times: number[] = [];
       for (let index = 0; index < renames; index += 1) {
-        await pause(apartMs);
-        const machine = machines[Math.floor((index * machines.length) / renames)];
+        await pause(renameIntervalMs);
+        const vm = vms[Math.floor((index * vms.length) / renames)];
         const name = `renamed-${index}`;
         const startedMs = performance.now();
-        await proxmox.write('PUT', `/nodes/${machine?.node}/qemu/${machine?.vmid}/config`, { name });
+        await proxmox.write('PUT', `/nodes/${vm?.node}/qemu/${vm?.vmid}/config`, { name });
         while (!(await isInNetBox(name))) await pause(50);
         times.push(performance.now() - startedMs);
       }
