@@ -39,6 +39,7 @@ guests:
 `,
 );
 const workbench = await launchWorkbench({
+  hasAllBuiltIns: true,
   folder: workspace,
   viewport: { width: 1440, height: 810 },
 });

@@ -116,6 +116,7 @@ export function cleanNpmEnv(extra = {}) {
 export function findBrowser() {
   const candidates = [
     process.env.PROXBOX_CHROMIUM,
+    '/usr/bin/chromium-headless-shell',
     '/usr/bin/chromium',
     '/usr/bin/chromium-browser',
     '/usr/bin/google-chrome',

@@ -21,7 +21,6 @@ export async function launchBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       '--disable-dev-shm-usage',
-      ...(process.env.XARGS?.split(' ') ?? []),
     ],
   });
 }

@@ -25,6 +25,7 @@ function hasFonts() {
 /** For each package, a check for the file or command that it provides, regardless of how that was installed. */
 const checks = {
   chromium: () => findBrowser() !== undefined,
+  'chromium-headless-shell': () => findBrowser() !== undefined,
   'fonts-dejavu-core': hasFonts,
   'libkrb5-dev': () => existsSync('/usr/include/gssapi/gssapi.h'),
   'g++': () => hasCommand('g++'),

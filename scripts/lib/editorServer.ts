@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type EditorHostName, editorHost, rootDir } from './base.mjs';
 import { findNode } from './node.mjs';
@@ -71,7 +71,21 @@ export interface EditorServerOptions {
   readonly reconnectWithinSeconds?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
+  /** Loads only the built-in extensions that this extension works with, which makes the workbench start faster. */
+  readonly isMinimal?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
+}
+
+const requiredBuiltIns = ['theme-defaults', 'json', 'json-language-features', 'yaml', 'ini', 'log'];
+
+/** Links the required built-in extensions into the data folder, and returns their folder. */
+function linkRequiredBuiltIns({ host, dataDir }: EditorServerOptions): string {
+  const folder = path.join(dataDir, 'built-in');
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  for (const name of requiredBuiltIns)
+    symlinkSync(path.join(editorHost(host).vscodeDir, 'extensions', name), path.join(folder, name));
+  return folder;
 }
 
 export interface EditorServer {
@@ -112,6 +126,7 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
       ...(options.reconnectWithinSeconds
         ? ['--reconnection-grace-time', String(options.reconnectWithinSeconds)]
         : []),
+      ...(options.isMinimal ? ['--builtin-extensions-dir', linkRequiredBuiltIns(options)] : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
     { env: { ...neutralEditorEnv(), ...options.env } },

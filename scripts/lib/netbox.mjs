@@ -93,8 +93,13 @@ export async function setUpNetBox() {
   if (findNetBox() !== undefined) return;
   await runStep('Python environment', await setUpPython(), ['-m', 'venv', '--clear', venvDir]);
   // Most of the installed code is never imported, and optimizing the PostgreSQL driver takes longer than it saves.
-  await runStep(`NetBox ${netboxVersion}`, path.join(venvDir, 'bin', 'pip'), ['install', '-q', '--no-compile', ...packages], {
-    env: { ...process.env, CFLAGS: `${process.env.CFLAGS ?? ''} -O0` },
-  });
+  await runStep(
+    `NetBox ${netboxVersion}`,
+    path.join(venvDir, 'bin', 'pip'),
+    ['install', '-q', '--no-compile', ...packages],
+    {
+      env: { ...process.env, CFLAGS: `${process.env.CFLAGS ?? ''} -O0` },
+    },
+  );
   writeFileSync(stampFile, packages.join(' '));
 }

@@ -59,7 +59,11 @@ export const allComponents = [
 
 /** The packages required to build an editor host's native modules. */
 const buildPackages = ['libkrb5-dev', 'g++', 'make', 'python3'];
-const browserPackages = ['chromium', 'fonts-dejavu-core'];
+
+/** Debian has a Chromium without a user interface, which is smaller and uses less CPU. */
+const isDebian =
+  existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
+const browserPackages = [isDebian ? 'chromium-headless-shell' : 'chromium', 'fonts-dejavu-core'];
 
 function readJson(file) {
   try {

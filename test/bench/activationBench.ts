@@ -63,7 +63,11 @@ export async function measureActivation(): Promise<Figure[]> {
   const timingsFile = path.join(workDir, 'times');
   await installVsix(dataDir, await ensureVsix());
   instrumentEntryPoint(dataDir, timingsFile);
-  const workbench = await launchWorkbench({ dataDir, settings: { 'proxbox.connections': connections } });
+  const workbench = await launchWorkbench({
+    dataDir,
+    hasAllBuiltIns: true,
+    settings: { 'proxbox.connections': connections },
+  });
   // The list is sorted by activation time and renders only the visible rows.
   await workbench.page.setViewportSize({ width: 1280, height: 2400 });
   try {

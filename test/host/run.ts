@@ -128,6 +128,7 @@ async function main(): Promise<number> {
     host,
     dataDir,
     smokeTestDriver: true,
+    isMinimal: true,
     env: {
       PROXBOX_TEST_REPORT: process.env.PROXBOX_TEST_REPORT ?? path.join(workDir, 'report.jsonl'),
       PROXBOX_TEST_GREP: grep,

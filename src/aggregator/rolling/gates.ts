@@ -40,7 +40,9 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
     ...(ceph === null ? [] : cephHealthWaitReasons(ceph, plan.accepted)),
     ...alarmWaitReasons(alarms, input),
   ];
-  return waitReasons.sort((a, b) => Number(b.kind === 'pauseIfPersistent') - Number(a.kind === 'pauseIfPersistent'));
+  return waitReasons.sort(
+    (a, b) => Number(b.kind === 'pauseIfPersistent') - Number(a.kind === 'pauseIfPersistent'),
+  );
 }
 
 /**

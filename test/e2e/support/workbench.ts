@@ -38,6 +38,8 @@ export interface WorkbenchOptions {
   readonly extension?: 'vsix' | 'development';
   /** Settings of any scope, in addition to those that turn off distractions. */
   readonly settings?: Readonly<Record<string, unknown>>;
+  /** Loads all built-in extensions, as a user's editor does. */
+  readonly hasAllBuiltIns?: boolean;
   /** Folder to open. Defaults to an empty one. */
   readonly folder?: string;
   readonly theme?: ThemeName;
@@ -155,7 +157,12 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
     const isDevelopment = options.extension === 'development';
     const extensions = path.join(dataDir, 'extensions');
     if (!isDevelopment && !existsSync(extensions)) symlinkSync(await installedExtensions(), extensions);
-    server = await startEditorServer({ dataDir, smokeTestDriver: isDevelopment, env: options.env });
+    server = await startEditorServer({
+      dataDir,
+      smokeTestDriver: isDevelopment,
+      isMinimal: options.hasAllBuiltIns !== true,
+      env: options.env,
+    });
     browser = await launchBrowser();
     const context = await browser.newContext({ viewport: options.viewport ?? { width: 1280, height: 800 } });
     context.setDefaultTimeout(waitMs);

@@ -80,7 +80,18 @@ export async function startNetBox(log: (text: string) => void): Promise<RealNetB
     const token = /^token (\S+)$/m.exec(stdout)?.[1] ?? '';
     const server = serve(
       path.join(programs, 'gunicorn'),
-      ['--bind', `127.0.0.1:${port}`, '--workers', '2', '--threads', '4', '--timeout', '300', 'netbox.wsgi'],
+      [
+        '--bind',
+        `127.0.0.1:${port}`,
+        '--workers',
+        '2',
+        '--threads',
+        '4',
+        '--timeout',
+        '300',
+        '--preload',
+        'netbox.wsgi',
+      ],
       { NETBOX_ROOT: home },
     );
     const url = `http://127.0.0.1:${port}`;
@@ -133,8 +144,9 @@ SECRET_KEY = '${randomBytes(32).toString('hex')}'
 API_TOKEN_PEPPERS = {1: '${randomBytes(32).toString('hex')}'}
 TIME_ZONE = 'Europe/Berlin'
 PLUGINS = ['netbox_proxbox']
-import os, gc
-if os.environ.get('XGC'): gc.set_threshold(200_000, 50, 100)
+# Less frequent garbage collection makes requests faster.
+import gc
+gc.set_threshold(200_000, 50, 100)
 `;
 }
 
