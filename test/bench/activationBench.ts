@@ -4,7 +4,7 @@ import path from 'node:path';
 import { installVsix } from '../../scripts/lib/editorServer.ts';
 import { ensureVsix } from '../../scripts/lib/vsix.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';
-import type { Figure } from './figure.ts';
+import { type Figure, median } from './figure.ts';
 
 /** Benchmarks the activation time of the extension. */
 
@@ -50,10 +50,6 @@ exports.activate = (context) => {
 };
 `,
   );
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
 /** Measures the activation time of the installed extension in the real host, with the demo connected. */

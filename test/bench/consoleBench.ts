@@ -67,10 +67,6 @@ function timed(work: () => void): number {
   return performance.now() - start;
 }
 
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
-}
-
 /** Measures the view models with 10,000 HA resources and 10,000 guests in one cluster. */
 export async function measureConsole(): Promise<BenchResult[]> {
   const clock = new FakeClock(builtAtMs);

@@ -1,6 +1,8 @@
 // Runs the benchmarks, prints the results as a table and writes them to bench-results.json. Nothing is asserted.
 // Every figure depends on the machine's speed, so compare only figures from the same run.
-import { statSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { measureActivation } from './activationBench.ts';
 import { measureAggregator } from './aggregatorBench.ts';
 import { measureAlarmAccuracy } from './alarmAccuracyBench.ts';
@@ -10,7 +12,7 @@ import { measureConsole } from './consoleBench.ts';
 import { measureDelivery } from './deliveryBench.ts';
 import { measureEventLoop } from './eventLoopBench.ts';
 import { measureFailover } from './failoverBench.ts';
-import type { Figure } from './figure.ts';
+import { combineRuns, type Figure, formatFigure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
 import { measureFleetAlarms } from './fleetAlarmsBench.ts';
 import { measureFleetSize } from './fleetSizeBench.ts';
@@ -57,24 +59,34 @@ const benchmarks = {
   fleet: measureFleetSize,
   'fleet-alarms': measureFleetAlarms,
 };
-const selected = process.argv.slice(2);
+const { values, positionals: selected } = parseArgs({
+  allowPositionals: true,
+  options: { runs: { type: 'string', default: '1' } },
+});
+const runs = Number(values.runs);
 const unknown = selected.filter((name) => !Object.hasOwn(benchmarks, name));
-if (unknown.length > 0) {
+if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
   console.error(
-    `bench: no ${unknown.join(', ')}. There are ${Object.keys(benchmarks).join(', ')}; none named: all.`,
+    `Usage: npm run bench -- [--runs COUNT] [NAME…]\nNames: ${Object.keys(benchmarks).join(', ')}`,
   );
   process.exit(2);
 }
-const figures: Figure[] = [];
-for (const [name, measure] of Object.entries(benchmarks))
-  if (selected.length === 0 || selected.includes(name)) figures.push(...(await measure()));
-for (const { name, value, unit, goal } of figures) {
-  const shown = `${Number(value.toFixed(value < 10 ? 2 : 0))} ${unit}`;
-  console.log(
-    `${name.padEnd(72)} ${shown.padStart(12)}${goal === undefined ? '' : `   goal ≤ ${goal} ${unit}${value > goal ? '   MISSED' : ''}`}`,
-  );
-}
 const file = new URL('../../bench-results.json', import.meta.url);
-writeFileSync(file, `${JSON.stringify({ node: process.version, figures }, null, 2)}\n`);
+
+/** Runs the benchmarks in a new process, so that no run inherits the heap or compiled code of another. */
+function runInChild(): Figure[] {
+  execFileSync(process.execPath, [import.meta.filename, ...selected], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  return JSON.parse(readFileSync(file, 'utf8')).figures;
+}
+
+const figures: Figure[] = [];
+if (runs > 1) figures.push(...combineRuns(Array.from({ length: runs }, runInChild)));
+else
+  for (const [name, measure] of Object.entries(benchmarks))
+    if (selected.length === 0 || selected.includes(name)) figures.push(...(await measure()));
+for (const figure of figures) console.log(formatFigure(figure));
+writeFileSync(file, `${JSON.stringify({ node: process.version, runs, figures }, null, 2)}\n`);
 console.log(`written: bench-results.json, ${statSync(file).size} B`);
 process.exit(0);

@@ -4,7 +4,7 @@ import type { DispatchedOperation } from '../../src/contract/operate/compatOpera
 import { eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
 import { clusterClient } from '../support/clusterClient.ts';
-import type { Figure } from './figure.ts';
+import { type Figure, median } from './figure.ts';
 
 const rounds = 20;
 /** A container that HA does not manage. */
@@ -66,8 +66,4 @@ async function waitForCompletion(
     async () => (await service.request('mira', 'GET', url ?? '')).body as unknown as IntentRun,
     ({ state }) => state === 'done',
   );
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }

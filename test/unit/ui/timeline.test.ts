@@ -624,6 +624,22 @@ describe('timeline page', () => {
   });
 });
 
+describe('a timeline with two queries to one server', () => {
+  it('reports the failure of one query although the other succeeds later', async () => {
+    const fixture = fixtureWith([]);
+    const [source] = feedSources(fixture.model, defaultFilter);
+    assert.ok(source);
+    onlyConnection(fixture).timeline = async ({ vmid }) => {
+      if (vmid === 101) throw new ClientError(fleetError('timeout', 'no response'));
+      await new Promise(setImmediate);
+      return buildEvents([]);
+    };
+    const feed = new TimelineFeed([{ ...source, queries: [{ vmid: 101 }, {}] }], () => ago(60));
+    await feed.refresh();
+    assert.equal(feed.snapshot().errors.get('demo')?.code, 'timeout');
+  });
+});
+
 describe('loading events in pages', () => {
   const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();

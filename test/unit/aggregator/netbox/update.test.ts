@@ -524,6 +524,17 @@ for (const [target, start] of netboxTargets())
       );
     });
 
+    it('numbers a third guest of the same name after the existing two', async () => {
+      const web = { name: 'web' };
+      await update(netbox, fleetOf({ guests: { 101: web, 102: web } }));
+      const { outcome } = await update(netbox, fleetOf({ guests: { 101: web, 102: web, 103: web } }));
+      assert.deepEqual(failuresOf(outcome), []);
+      assert.deepEqual(
+        (await netbox.all(vms)).map(({ name }) => name),
+        ['web', 'web (2)', 'web (3)'],
+      );
+    });
+
     it("gives an orphan's address to its successor, and its name once that is available", async () => {
       const first = { name: 'web', parts: { hostName: 'web' } };
       await update(netbox, fleetOf({ guests: { 101: first } }));
