@@ -34,7 +34,7 @@ const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' };
 const dayMs = 24 * 3_600_000;
 
 /** Creates a cluster CA with the subject that Proxmox uses. `id` distinguishes the CAs of different clusters. */
-export async function createAuthority(id: string): Promise<CertificateAuthority> {
+export async function createCa(id: string): Promise<CertificateAuthority> {
   const keys = await generateKeyPair();
   const created = await X509CertificateGenerator.createSelfSigned({
     ...validity(),

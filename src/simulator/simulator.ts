@@ -3,7 +3,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import type { AdminCluster } from './admin/adminRoute.ts';
 import { AdminServer } from './admin.ts';
 import { AccessControl } from './auth.ts';
-import { type Certificate, createAuthority, createNodeCertificate } from './certificate.ts';
+import { type Certificate, createCa, createNodeCertificate } from './certificate.ts';
 import { pveproxyIdleTimeoutMs } from './connections.ts';
 import { FaultRegistry } from './faults/fault.ts';
 import { RequestLog } from './requestLog.ts';
@@ -246,7 +246,7 @@ async function issueCertificates(
   for (const node of cluster.nodes.values())
     node.fingerprint = randomBytes(32).toString('hex').toUpperCase().match(/../g)?.join(':') ?? '';
   if (listeningNodes.length === 0) return new Map();
-  const authority = await createAuthority(randomUUID());
+  const authority = await createCa(randomUUID());
   cluster.caCertificatePem = authority.cert;
   const created = listeningNodes.map(async (node): Promise<[string, Certificate]> => {
     const hosts = host === undefined ? [node.ip] : [node.ip, host];

@@ -46,9 +46,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
         ((await dialog.textContent()) ?? '').includes(String(fingerprint)),
         'the whole fingerprint is shown',
       );
-      await workbench.screenshot(
-        button === tlsPromptMessages.trustAuthorityButton() ? 'authority' : 'certificate',
-      );
+      await workbench.screenshot(button === tlsPromptMessages.trustCaButton() ? 'authority' : 'certificate');
       await dialog.getByText(button, { exact: true }).click();
     };
     await workbench.runCommand('Proxbox: Add Connection…');
@@ -59,9 +57,9 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
     await workbench.quickInput().locator('input').first().fill(cluster.token);
     await choose(messagePattern(tlsPromptMessages.trustCertificateItem));
     await trust(tlsPromptMessages.trustCertificateButton(), cluster.fingerprint);
-    await choose(messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: 'lab' }));
+    await choose(messagePattern(tlsPromptMessages.trustCaItem, { cluster: 'lab' }));
     await trust(
-      tlsPromptMessages.trustAuthorityButton(),
+      tlsPromptMessages.trustCaButton(),
       new X509Certificate(String(cluster.authority)).fingerprint256,
     );
     await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');

@@ -201,7 +201,7 @@ describe('connections in a real extension host', () => {
   it('reconnect after their aggregator is killed, without losing any rows', async () => {
     const rows = await completeRowCount();
     const counts: number[] = [];
-    const subscription = parts.services.model.onDidChangeNow(() => counts.push(rowCount()));
+    const subscription = parts.services.model.onDidChangeSync(() => counts.push(rowCount()));
     const child = childOf(process.pid, 'aggregator.js');
     process.kill(child, 'SIGKILL');
     try {

@@ -39,7 +39,7 @@ describe('the status bar item in a real extension host', () => {
       const quorum = parts.services.model.clusters()[0]?.record.quorum.state;
       if (quorum !== 'quorate') seen.add(text() ?? '');
     };
-    const subscription = parts.services.model.onDidChangeNow(recordText);
+    const subscription = parts.services.model.onDidChangeSync(recordText);
     try {
       await showSimulator(simulated);
     } finally {

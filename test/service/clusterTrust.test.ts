@@ -9,7 +9,7 @@ import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.
 import type { ClusterAddresses } from '../../src/contract/model/clusterAddresses.ts';
 import { clusterAddressesSchema } from '../../src/contract/model/clusterAddresses.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
-import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, type ServiceOptions, startService } from './harness.ts';
@@ -160,7 +160,7 @@ describe('nodes with individual certificates', () => {
 
 describe("a cluster's CA", () => {
   it('validates a node under any address, unlike a CA file', async () => {
-    const authority = await createAuthority('lab');
+    const authority = await createCa('lab');
     const { key, cert } = await createNodeCertificate(authority, 'pve1', []);
     const server = https.createServer({ key, cert }, (_request, response) => response.end('{}'));
     // An address that the certificate does not name.

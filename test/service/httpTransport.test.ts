@@ -9,7 +9,7 @@ import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import type { FleetErrorCode } from '../../src/contract/model/fleetError.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
 import type { HttpFailure } from '../../src/http/httpFailure.ts';
-import { type Certificate, createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { type Certificate, createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 
 const key = 'the-key-that-must-not-leak';
@@ -21,7 +21,7 @@ describe('requests to an aggregator', () => {
   let certificate: Certificate;
 
   before(async () => {
-    certificate = await createNodeCertificate(await createAuthority('test'), 'aggregator.test', []);
+    certificate = await createNodeCertificate(await createCa('test'), 'aggregator.test', []);
   });
   afterEach(async () => {
     seenKeys.length = 0;

@@ -15,7 +15,7 @@ import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
-import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { LiveCluster } from '../../src/simulator/world/world.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -211,7 +211,7 @@ const incidents: readonly Incident[] = [
     cluster: 'lab',
     isPreexisting: true,
     stage: async (_service, { world }) => {
-      const authority = await createAuthority('lab');
+      const authority = await createCa('lab');
       for (const node of world.nodes.values())
         node.certificate = (await createNodeCertificate(authority, node.name, [], -0.5)).cert;
     },

@@ -18,7 +18,7 @@ import {
 import { notificationText } from '../../src/aggregator/notifications/notificationText.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
-import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { nodeAlarm } from '../support/notifications/fakeFleet.ts';
 import { startAlertmanager, startMailpit, startNtfy } from '../support/notifications/realReceivers.ts';
@@ -236,7 +236,7 @@ describe('the real receivers', () => {
         writeFileSync(path.join(folder, name), text);
         return path.join(folder, name);
       };
-      const authority = await createAuthority('mail');
+      const authority = await createCa('mail');
       const { cert, key } = await createNodeCertificate(authority, 'localhost', ['127.0.0.1']);
       const files = ['--smtp-tls-cert', write('cert.pem', cert), '--smtp-tls-key', write('key.pem', key)];
       const mailpit = required(

@@ -8,7 +8,7 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { findProxy } from '../../scripts/lib/proxies.mjs';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { type Certificate, createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { type Certificate, createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { SocketReader } from '../support/consoles/socketReader.ts';
 import {
@@ -96,7 +96,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
 
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-proxy-'));
-    const authority = await createAuthority('proxy');
+    const authority = await createCa('proxy');
     trusted = authority.cert;
     certificate = await createNodeCertificate(authority, name, []);
     const config = path.join(folder, 'config.json');

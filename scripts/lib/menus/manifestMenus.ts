@@ -39,7 +39,7 @@ function commandOf(operation: GuestOperation): Entry {
     title: `${commandTitle}${prompts ? '…' : ''}`,
     category: 'Proxbox',
     icon: `$(${icon})`,
-    enablement: `!(viewItem =~ /!off_(guests|${operation})\\b/) && !(menuTags =~ /\\boff_(guests|${operation})\\b/)`,
+    enablement: `!(viewItem =~ /!disabled_(guests|${operation})\\b/) && !(menuTags =~ /\\bdisabled_(guests|${operation})\\b/)`,
   };
 }
 

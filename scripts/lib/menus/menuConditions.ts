@@ -30,7 +30,7 @@ export function guests(tags = '', unless?: string): Required<Rows> {
 
 /** Selects the rows whose operations are disabled for a reason; see `disabledTags`. */
 export function disabledBy(reason: string): Required<Rows> {
-  return { tree: `viewItem =~ /!why_${reason}\\b/`, page: `menuTags =~ /\\bwhy_${reason}\\b/` };
+  return { tree: `viewItem =~ /!reason_${reason}\\b/`, page: `menuTags =~ /\\breason_${reason}\\b/` };
 }
 
 /** Limits a selection to the rows of clusters that are not simulated. */

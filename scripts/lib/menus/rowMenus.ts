@@ -29,7 +29,7 @@ const item = (id: string, group: string, selection: Rows, when?: string): MenuIt
   ...selection,
 });
 
-const writes = 'proxbox.writesOffered';
+const writes = 'proxbox.supportsChanges';
 const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
 const linkableKinds = 'cluster|node|guest|ha';
@@ -81,7 +81,7 @@ export const rowMenu: readonly MenuItem[] = [
   item(
     'menu.edit',
     '3_operate@5',
-    guests(without('why_writesOff'), 'why_writesOff'),
+    guests(without('reason_writesOff'), 'reason_writesOff'),
     `${trusted} && ${writes}`,
   ),
   item('menu.create', '3_operate@5', rows('cluster|node'), `${trusted} && ${writes}`),
@@ -198,7 +198,7 @@ export const submenus: Readonly<
       item(
         'intent.turnOffWrites',
         '3_operate@2',
-        rows('cluster', without('why_writesOff'), 'why_writesOff'),
+        rows('cluster', without('reason_writesOff'), 'reason_writesOff'),
         `${trusted} && ${writes}`,
       ),
     ],
@@ -242,7 +242,7 @@ export const submenus: Readonly<
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),
       item('row.revealNode', '2_tree@2', { ...guests(), page: `${rows('guest|ha').page} && hasNode` }),
       item('row.openInProxmox', '3_external@1', real(rows(linkableKinds))),
-      item('row.openInNetBox', '3_external@2', rows(linkableKinds), 'proxbox.netboxKept'),
+      item('row.openInNetBox', '3_external@2', rows(linkableKinds), 'proxbox.hasNetBox'),
     ],
   },
   copy: {

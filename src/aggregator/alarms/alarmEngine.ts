@@ -83,7 +83,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
     this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(stripConnectionId(id, ownConnectionId)));
-    disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
+    disposables.add(this.model.onDidChangeSync(() => this.#scheduleEvaluation()));
     disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
     disposables.add(
       this.model.errors.onDidFail(({ clusterId, part, error }) =>

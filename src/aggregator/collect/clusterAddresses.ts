@@ -40,7 +40,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     ),
   ]);
   const certificates = certificateResponses.map(parseNodeCertificates);
-  const authority = readCertificate(certificates.find((entry) => entry.ca?.pem)?.ca?.pem ?? '');
+  const ca = readCertificate(certificates.find((entry) => entry.ca?.pem)?.ca?.pem ?? '');
   const joinNodes = parsePveRows(
     pveJoinNode,
     isJsonObject(join) && Array.isArray(join.nodelist) ? join.nodelist : [],
@@ -54,10 +54,10 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
         joinInfo,
         readCertificate(certificate?.presented?.pem ?? ''),
         certificate?.isCustom === true,
-        authority,
+        ca,
       );
     }),
-    ca: authority && { pem: authority.pem, certificate: authority.details },
+    ca: ca && { pem: ca.pem, certificate: ca.details },
     error,
   };
 }
@@ -67,16 +67,15 @@ function toNodeAddress(
   joinInfo: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
   certificate: ParsedCertificate | null,
   isCustomCertificate: boolean,
-  authority: ParsedCertificate | null,
+  ca: ParsedCertificate | null,
 ): NodeAddress {
   return {
     name: member.name ?? '',
     address: member.ip ?? joinInfo?.pve_addr ?? null,
     names: isCustomCertificate ? [...(certificate?.names ?? [])] : [],
     online: member.online,
-    isResponding: member.local === true,
+    isLocal: member.local === true,
     fingerprint256: certificate?.details.fingerprint256 ?? joinInfo?.pve_fp ?? null,
-    signedByCluster:
-      certificate === null || authority === null ? null : certificate.isSignedBy(authority.pem),
+    signedByCluster: certificate === null || ca === null ? null : certificate.isSignedBy(ca.pem),
   };
 }

@@ -92,7 +92,7 @@ export class ClusterMetadata {
         });
         const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
         return {
-          authority: known.find(({ ca: authority }) => authority !== null)?.ca?.fingerprint ?? null,
+          caFingerprint: known.find(({ ca }) => ca !== null)?.ca?.fingerprint ?? null,
           byNode: fingerprintsByNode(nodes),
           earliestExpiryMs: first?.endMs ?? null,
           earliestExpiryNode: first?.node ?? null,

@@ -49,7 +49,7 @@ export function buildCluster(
     placementModel: placementModel(parts),
     endpoints: [...context.endpoints],
     duplicateOf: context.duplicateOf,
-    caFingerprint: context.metadata.certificates?.authority ?? null,
+    caFingerprint: context.metadata.certificates?.caFingerprint ?? null,
     missingReadPrivileges:
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],

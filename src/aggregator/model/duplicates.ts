@@ -66,7 +66,7 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
 function clusterIdentifiers({ urls, fingerprint: { caFingerprint, nodes } }: FingerprintedCluster): string[] {
   return [
     ...urls,
-    ...(caFingerprint === null ? [] : [`authority ${caFingerprint}`]),
+    ...(caFingerprint === null ? [] : [`ca ${caFingerprint}`]),
     ...[...nodes].flatMap(([name, certificate]) =>
       certificate === null ? [] : [`node ${certificate} ${name}`],
     ),

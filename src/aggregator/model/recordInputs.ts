@@ -18,7 +18,7 @@ export interface KnownMetadata {
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
     /** The fingerprint of the cluster's CA. */
-    readonly authority: string | null;
+    readonly caFingerprint: string | null;
     readonly byNode: ReadonlyMap<string, string>;
     /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
     readonly earliestExpiryMs: number | null;

@@ -79,7 +79,7 @@ export class ChangeSyncTrigger implements Disposable {
   /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed. */
   recordOwnChanges(subjects: readonly string[]): void {
     const { followChanges, followOwnChanges } = this.#options.config;
-    // Proxmox's lists show some changes only after ten seconds, but its configurations show them immediately.
+    // Sync now instead of waiting for Proxmox's lists, which can lag ten seconds behind the configurations.
     if (!(followChanges || followOwnChanges) || subjects.length === 0) return;
     for (const subject of subjects) this.#changedByAggregator.add(subject);
     this.#scheduleSync();

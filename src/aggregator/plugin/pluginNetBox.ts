@@ -116,7 +116,7 @@ export class PluginNetBoxRegistration {
 
   #findConfigured(url: string): ResolvedNetBox | null {
     const { configured } = this.#options;
-    return configured !== null && authorityOf(configured.url) === authorityOf(url) ? configured : null;
+    return configured !== null && findClusterCa(configured.url) === findClusterCa(url) ? configured : null;
   }
 }
 
@@ -132,7 +132,7 @@ function urlOf(fields: PluginNetBoxEndpoint): string {
 }
 
 /** `host:port`. */
-function authorityOf(url: string): string {
+function findClusterCa(url: string): string {
   const { protocol, hostname, port } = new URL(url);
   return `${hostname}:${port === '' ? (protocol === 'https:' ? 443 : 80) : port}`;
 }

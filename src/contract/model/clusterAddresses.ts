@@ -14,7 +14,7 @@ export const nodeAddressSchema = z.object({
   names: lenientRows(z.string()),
   online: lenientFlag,
   /** Whether this node sent the response. */
-  isResponding: wireName('answered', z.boolean().catch(false)),
+  isLocal: wireName('answered', z.boolean().catch(false)),
   /** SHA-256 of the certificate that its API presents, or `null` if not reported. */
   fingerprint256: lenientText,
   /** Whether the cluster CA signed that certificate, or `null` if not reported. */

@@ -51,7 +51,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** Fires at most once per 250 ms. Views use this event. */
   readonly onDidChange: Event<ModelChange>;
   /** Fires synchronously, for listeners that must not miss a transition. */
-  readonly onDidChangeNow: Event<ModelChange>;
+  readonly onDidChangeSync: Event<ModelChange>;
 
   /** @param backgroundBudget limits predictions and checks. Default: no limit. */
   constructor(clock: Clock, backgroundBudget: TimeBudget | null = null) {
@@ -67,7 +67,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
       this.#events.publish(change);
     });
     this.onDidChange = this.#events.batched;
-    this.onDidChangeNow = this.#events.immediate;
+    this.onDidChangeSync = this.#events.immediate;
   }
 
   dispose(): void {
@@ -102,7 +102,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     this.#scheduleTick();
   }
 
-  /** Fires {@link onDidChange} for the pending changes now, so that the monitors see them. */
+  /** Fires {@link onDidChange} for the pending changes now, so that listeners need not wait for the next batch. */
   flushChanges(): void {
     this.#events.flush();
   }

@@ -17,6 +17,7 @@ import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { type LrmContext, lrmState } from '../states/haStackStates.ts';
 import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
+import { labelAfterCount } from '../states/labelAfterCount.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
 import {
   isNodeOffline,
@@ -26,7 +27,6 @@ import {
   type ShutdownMode,
 } from '../states/nodeStates.ts';
 import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
-import { rollUpCategory } from '../states/rollUpCategory.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
@@ -132,7 +132,7 @@ function nodeCategory(node: ClusterNode, state: StateView): string | null {
   }
   if (isNodeOffline(node) === true && state.tone !== 'warn')
     return node.haState === 'gone' ? rollUpMessages.removed() : rollUpMessages.offline();
-  return state.tone === 'neutral' || state.tone === 'off' ? null : rollUpCategory(state);
+  return state.tone === 'neutral' || state.tone === 'off' ? null : labelAfterCount(state);
 }
 
 /** Evaluates the health of an HA resource. */
@@ -156,7 +156,7 @@ export function evaluateGuest(guest: Guest, context: GuestContext): Health {
 /** Evaluates the health of an HA rule from the placement of its resources. */
 export function evaluateRule(rule: HaRule, members: readonly PlacedMember[]): Health {
   const state = ruleState(rule, ruleViolations(rule, members));
-  const category = isProblemTone(state.tone) ? rollUpCategory(state) : null;
+  const category = isProblemTone(state.tone) ? labelAfterCount(state) : null;
   return {
     state,
     category: state.tone === 'unknown' ? rollUpMessages.unknown() : category,

@@ -3,7 +3,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestStateMessages } from './guestStateMessages.ts';
-import { rollUpCategory } from './rollUpCategory.ts';
+import { labelAfterCount } from './labelAfterCount.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
@@ -201,7 +201,7 @@ export function guestCategory(state: StateView): string | null {
     case 'fail':
     case 'warn':
     case 'held':
-      return rollUpCategory(state);
+      return labelAfterCount(state);
     case 'unknown':
       return rollUpMessages.unknown();
     default:

@@ -2,8 +2,8 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestState, type InactiveStatus } from './guestStates.ts';
 import { haResourceStateMessages } from './haResourceStateMessages.ts';
+import { labelAfterCount } from './labelAfterCount.ts';
 import type { ShutdownMode } from './nodeStates.ts';
-import { rollUpCategory } from './rollUpCategory.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { isProblemTone, lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
@@ -367,7 +367,7 @@ export function resourceCategory(resource: HaResource, state: StateView): string
     case 'error':
       return rollUpMessages.inError();
     case 'freeze':
-      return state.tone === 'warn' ? rollUpCategory(state) : rollUpMessages.frozen();
+      return state.tone === 'warn' ? labelAfterCount(state) : rollUpMessages.frozen();
     case 'not found':
       return rollUpMessages.missing();
     case 'ignore':
@@ -383,6 +383,6 @@ export function resourceCategory(resource: HaResource, state: StateView): string
       return rollUpMessages.notReported();
     default:
       if (state.tone === 'unknown') return rollUpMessages.unknown();
-      return isProblemTone(state.tone) ? rollUpCategory(state) : null;
+      return isProblemTone(state.tone) ? labelAfterCount(state) : null;
   }
 }

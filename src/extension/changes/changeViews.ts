@@ -111,7 +111,7 @@ export class ChangeViews implements ChangeContext, Disposable {
     const value = pendingDecisionCount(snapshots);
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
     const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
-    void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', supportsChanges);
+    void vscode.commands.executeCommand('setContext', 'proxbox.supportsChanges', supportsChanges);
     const hasRequests = snapshots.some(({ requests }) => requests.length > 0);
     void vscode.commands.executeCommand('setContext', 'proxbox.has.request', hasRequests);
     const hasRollingUpdates = snapshots.some(({ rollingUpdates = [] }) => rollingUpdates.length > 0);

@@ -17,7 +17,7 @@ import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts
 
 /** The connection wizard step that discovers the other nodes of a cluster and trusts their certificates. */
 
-type Choice = 'authority' | 'eachNode' | 'typed';
+type Choice = 'ca' | 'eachNode' | 'typed';
 
 /**
  * Wizard step that offers to connect to all nodes of a cluster, so that it stays reachable when one fails, and
@@ -40,7 +40,7 @@ export async function nodeTrustStep(
     const answer = await showPickStep(position, promptText(cluster, addresses), choices);
     if (answer === 'back' || answer === 'cancelled') return answer;
     if (answer.value === 'typed') return 'next';
-    if (answer.value === 'authority') {
+    if (answer.value === 'ca') {
       if (addresses.ca === null || !(await confirmClusterCa(addresses.ca, cluster.name))) continue;
       trustClusterCa(draft, nodes, addresses.ca.pem);
     } else {
@@ -77,10 +77,10 @@ function choicesFor(
   // If the draft already trusts the CA, this choice is useful only for adding nodes.
   if (ca !== null && hasCaSignedNodes(addresses) && (hasUnlistedNodes || isPinned)) {
     items.push({
-      label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
-      description: tlsPromptMessages.trustAuthorityDescription(),
+      label: `$(shield) ${tlsPromptMessages.trustCaItem({ cluster: plainText(name, 40) })}`,
+      description: tlsPromptMessages.trustCaDescription(),
       detail: caSummary(ca),
-      value: 'authority',
+      value: 'ca',
     });
   }
   if (hasUnlistedNodes) {
@@ -110,7 +110,7 @@ function choicesFor(
 }
 
 function caSummary({ certificate }: ClusterCa): string {
-  return tlsPromptMessages.authoritySummary({
+  return tlsPromptMessages.caSummary({
     subject: plainText(certificate.subject, 60),
     fingerprint: plainText(certificate.fingerprint256, 100),
   });

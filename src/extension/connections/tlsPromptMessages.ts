@@ -43,8 +43,8 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   nodeTrustQuestion: '{cluster} has {count} {count:node|nodes}. Select how to verify {count:it|them}.',
   detailsForbidden: 'Some details are missing because the token lacks Sys.Audit on /.',
   detailsUnavailable: 'Some details could not be read.',
-  trustAuthorityItem: 'Trust the Certificate Authority of {cluster}…',
-  trustAuthorityDescription: 'Covers all nodes, including new nodes and renewed certificates',
+  trustCaItem: 'Trust the Certificate Authority of {cluster}…',
+  trustCaDescription: 'Covers all nodes, including new nodes and renewed certificates',
   trustCertificateItem: 'Trust This Certificate…',
   trustEachNodeItem: 'Trust the Certificate of Each Node…',
   renewalDescription: 'You will be prompted again when a certificate is renewed',
@@ -54,7 +54,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   caFileDialogTitle: 'Select a CA File for This Connection (PEM)',
   certificateSummary:
     '{subject}, issued by {issuer}, valid from {validFrom} to {validTo}, SHA-256 {fingerprint}',
-  authoritySummary: '{subject}, SHA-256 {fingerprint}',
+  caSummary: '{subject}, SHA-256 {fingerprint}',
   nodeAtHost: '{node} at {host}',
   fingerprintPending: 'Not reported. You will be prompted when the node is reachable.',
   fingerprintMatches: '{fingerprint} (matches the fingerprint reported by the cluster)',
@@ -64,10 +64,10 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   trustCertificateAdvice:
     'Before you trust the certificate, compare its fingerprint with the one shown on the server. If the fingerprint has changed but the certificate was not renewed, the connection may be under attack.',
   trustCertificateButton: 'Trust This Certificate',
-  trustAuthorityQuestion: 'Trust all nodes signed by the certificate authority of {cluster}?',
-  trustAuthorityAdvice:
+  trustCaQuestion: 'Trust all nodes signed by the certificate authority of {cluster}?',
+  trustCaAdvice:
     'The cluster reported this certificate. To verify it in Proxmox, select a node and open System > Certificates > pve-root-ca.pem.',
-  trustAuthorityButton: 'Trust This Authority',
+  trustCaButton: 'Trust This Authority',
   trustFingerprintsQuestion: 'Trust these certificates for {cluster}?',
   trustFingerprintsAdvice:
     'To verify these SHA-256 fingerprints in Proxmox, select a node and open System > Certificates. You will be prompted again when a certificate is renewed.',

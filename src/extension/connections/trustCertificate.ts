@@ -29,9 +29,9 @@ export async function confirmCertificate(
 /** Asks whether to trust a cluster's CA, which signs the certificates of all its nodes. */
 export async function confirmClusterCa({ certificate }: ClusterCa, cluster: string): Promise<boolean> {
   return confirm(
-    tlsPromptMessages.trustAuthorityQuestion({ cluster: plainText(cluster, 60) }),
-    [...certificateLines(certificate), '', tlsPromptMessages.trustAuthorityAdvice()],
-    tlsPromptMessages.trustAuthorityButton(),
+    tlsPromptMessages.trustCaQuestion({ cluster: plainText(cluster, 60) }),
+    [...certificateLines(certificate), '', tlsPromptMessages.trustCaAdvice()],
+    tlsPromptMessages.trustCaButton(),
     certificate.fingerprint256,
   );
 }

@@ -79,6 +79,6 @@ export class NetBoxViews implements Disposable {
     updateNetBoxStatuses(this.services.model, snapshots);
     this.#diagnostics.show(snapshots);
     this.view.refresh();
-    void vscode.commands.executeCommand('setContext', 'proxbox.netboxKept', snapshots.length > 0);
+    void vscode.commands.executeCommand('setContext', 'proxbox.hasNetBox', snapshots.length > 0);
   }
 }

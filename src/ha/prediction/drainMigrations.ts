@@ -66,7 +66,7 @@ export class DrainMigrations {
     );
     if (others.length === 0) return resource;
     if (outcome === 'stuck') this.redirectableSids.add(sid);
-    const hint = readinessMessages.otherNodesPossible({ nodes: others.join(', ') });
+    const hint = readinessMessages.canMigrateFirst({ nodes: others.join(', ') });
     return { ...resource, reason: joinSentences(reason, hint) };
   }
 

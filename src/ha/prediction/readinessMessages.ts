@@ -13,7 +13,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   movesToSatisfyRules: 'It will be moved to satisfy its rules.',
   restartMigration: 'It will restart because containers cannot be live-migrated.',
   liveMigration: 'It will be live-migrated.',
-  otherNodesPossible: 'You can migrate it to {nodes} first.',
+  canMigrateFirst: 'You can migrate it to {nodes} first.',
   migrationRisk: '{sid}: {risk}',
   migrationsAtRisk:
     'Live migration may fail for {count} {count:guest|guests} because the target node has a different CPU.',

@@ -63,7 +63,7 @@ export function parseAllocation(volid: string): { readonly storage: string; read
   return match === null ? null : { storage: match[1] ?? '', gib: Number(match[2]) };
 }
 
-/** Returns the boot disk, whose size guest lists report. */
+/** Returns the boot disk. Guest lists report its size as the guest's disk size. */
 export function bootDisk(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk | undefined {
   const disks = disksOf(type, config);
   if (type === 'lxc') return disks.find(({ key }) => key === 'rootfs');

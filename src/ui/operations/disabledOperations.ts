@@ -49,13 +49,13 @@ function disabledCommands(
 }
 
 /**
- * Returns the context tags that disable a record's menu items: `off_start` for one command, or `off_guests` for a
- * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
+ * Returns the context tags that disable a record's menu items: `disabled_start` for one command, or `disabled_guests` for a
+ * whole group. A tag such as `reason_locked` shows the menu item that explains the reason.
  */
 export function disabledTags(model: FleetModel, id: string): string[] {
   const tags = disabledCommands(model, id).flatMap(({ group, disabled, isGroupDisabled }) => [
-    ...(isGroupDisabled ? [`off_${group}`] : disabled.map(({ command }) => `off_${command}`)),
-    ...disabled.map(({ rejection }) => `why_${rejection.reason}`),
+    ...(isGroupDisabled ? [`disabled_${group}`] : disabled.map(({ command }) => `disabled_${command}`)),
+    ...disabled.map(({ rejection }) => `reason_${rejection.reason}`),
   ]);
   return [...new Set(tags)];
 }

@@ -69,7 +69,7 @@ class OverviewPage extends BasePage implements PageController {
     this.#alarms = new AlarmList(services);
     this.#rows = new ClusterRowCache(model, clock);
     this.#rankings = new Rankings(model, rankingOptions);
-    this.disposables.add(model.onDidChangeNow((change) => this.#rows.invalidate(change)));
+    this.disposables.add(model.onDidChangeSync((change) => this.#rows.invalidate(change)));
     this.disposables.add(
       model.onDidChange(({ ticked }) => {
         if (ticked) this.#rows.sampleCpu();

@@ -57,13 +57,13 @@ export function failureVerdict(
   const remedy = shownCause?.nextStep ?? (unmanaged.length > 0 ? messages.addToHa() : null);
   const offline = prediction.alreadyOffline;
   // The next step for a quorum or Ceph problem already covers offline nodes.
-  const shouldSuggestRestore =
+  const shouldSuggestPowerOn =
     offline.length > 0 &&
     !isQuorumLost &&
     expectedBlockReasons(prediction.ceph).length === 0 &&
     (tone !== 'ok' || hasNoSpareVote(quorum));
   const nextStepText = joinSentences(
-    shouldSuggestRestore ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
+    shouldSuggestPowerOn ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
     remedy,
   );
   const isOnlyUnmanaged =

@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
-import { rollUpCategory } from '../../domain/states/rollUpCategory.ts';
+import { labelAfterCount } from '../../domain/states/labelAfterCount.ts';
 import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 
 /** Counts the nodes by state in a cluster that has lost quorum. */
@@ -18,7 +18,7 @@ export function countNodesWithoutQuorum(model: FleetModel, clusterId: string): T
     if (state === undefined) continue;
     tally.add({
       state,
-      category: online === true ? null : online === false ? rollUpCategory(state) : rollUpMessages.unknown(),
+      category: online === true ? null : online === false ? labelAfterCount(state) : rollUpMessages.unknown(),
       isTimeDependent: false,
     });
   }

@@ -22,7 +22,7 @@ export interface TreeRow {
   readonly badgeLetter: BadgeLetter | null;
   /**
    * The kind followed by tags for menu conditions: `node+lost`, `ha+error`, `guest+managed`. `!start` marks an
-   * operation that does not apply, and `!off_start` one that is currently disabled.
+   * operation that does not apply, and `!disabled_start` one that is currently disabled.
    */
   readonly contextValue: string;
   readonly collapsible: 'none' | 'collapsed' | 'expanded';

@@ -33,9 +33,9 @@ export async function connectNodes(
   await trust(tlsPromptMessages.trustCertificateButton());
   // A standalone node is named after its host, such as "edge-01".
   await workbench.choose(
-    messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: new RegExp(`${name}\\S*`) }),
+    messagePattern(tlsPromptMessages.trustCaItem, { cluster: new RegExp(`${name}\\S*`) }),
   );
-  await trust(tlsPromptMessages.trustAuthorityButton());
+  await trust(tlsPromptMessages.trustCaButton());
   await workbench.fillInputBox(messagePattern(connectionSetupMessages.namePrompt), connectionName);
   await workbench.tree('Clusters').waitForRow(row);
 }

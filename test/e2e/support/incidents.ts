@@ -12,7 +12,7 @@ import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
 import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
-import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { briefAlarmMessages } from '../../../src/ui/tree/briefAlarmMessages.ts';
 import { treeMessages } from '../../../src/ui/tree/treeMessages.ts';
@@ -118,9 +118,7 @@ const replaceCertificate =
   async (simulator, workbench) => {
     const node = prod(simulator).nodes.get('px-02');
     assert.ok(node);
-    node.certificate = (
-      await createNodeCertificate(await createAuthority('renewed'), node.name, [], daysLeft)
-    ).cert;
+    node.certificate = (await createNodeCertificate(await createCa('renewed'), node.name, [], daysLeft)).cert;
     await workbench.runCommand('Proxbox: Refresh Clusters');
   };
 

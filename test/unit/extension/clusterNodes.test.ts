@@ -14,7 +14,7 @@ const node = (name: string, rest: Partial<NodeAddress> = {}): NodeAddress => ({
   address: `10.0.0.${name.slice(-1)}`,
   names: [],
   online: true,
-  isResponding: false,
+  isLocal: false,
   fingerprint256: `FP-${name}`,
   signedByCluster: true,
   ...rest,

@@ -39,7 +39,7 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
     .join(' ');
 }
 
-const always = { 'proxbox.writesOffered': true, isWorkspaceTrusted: true };
+const always = { 'proxbox.supportsChanges': true, isWorkspaceTrusted: true };
 
 function treeContext(row: TreeRow | undefined): WhenContext {
   return { ...always, view: 'proxbox.clusters', viewItem: row?.contextValue ?? assert.fail() };
@@ -177,7 +177,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
       });
       const menu = manifest.contributes.menus[side === 0 ? 'view/item/context' : 'webview/context'] ?? [];
       const reasons = menu.flatMap(({ command, when = '' }) => {
-        const source = /\/(\S*why_\S*)\/$/.exec(when)?.[1];
+        const source = /\/(\S*reason_\S*)\/$/.exec(when)?.[1];
         return command !== undefined && source !== undefined && new RegExp(source).test(value)
           ? [command.slice(8)]
           : [];

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { InvalidCaError, parseCaCertificates } from '../../../src/http/caCertificates.ts';
 import { httpMessages } from '../../../src/http/httpMessages.ts';
-import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 describe('a CA file', () => {
   let pem: string;
   let key: string;
   before(async () => {
-    const certificate = await createNodeCertificate(await createAuthority('test'), 'example', []);
+    const certificate = await createNodeCertificate(await createCa('test'), 'example', []);
     pem = new X509Certificate(certificate.cert).toString();
     key = certificate.key;
   });

@@ -10,7 +10,7 @@ import { httpMessages } from '../../../src/http/httpMessages.ts';
 import { bypassesProxy, type ProxyVariables } from '../../../src/http/proxySettings.ts';
 import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
 import { openWebSocket } from '../../../src/http/webSocket.ts';
-import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import { TunnelProxy } from '../../support/tunnelProxy.ts';
 
 /** Mocks DNS lookups with these results in turn, repeating the last one. `null` makes a lookup fail. */
@@ -79,7 +79,7 @@ describe('a server behind a proxy', () => {
   let proxyAddress: string;
 
   before(async () => {
-    const authority = await createAuthority('test');
+    const authority = await createCa('test');
     const certificate = await createNodeCertificate(authority, 'pve.test', []);
     trust = { mode: 'customCa', caPem: authority.cert };
     server = https.createServer(certificate, ({ headers }, response) =>

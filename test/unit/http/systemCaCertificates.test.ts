@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 
 /** Runs in a child process, because a process loads the system CAs only once. */
 const childScript = `
@@ -18,7 +18,7 @@ const childScript = `
 
 describe('a corporate CA', () => {
   it('is trusted only if the system trusts it', async () => {
-    const [company, other] = await Promise.all([createAuthority('company'), createAuthority('other')]);
+    const [company, other] = await Promise.all([createCa('company'), createCa('other')]);
     const server = https.createServer(
       await createNodeCertificate(company, 'pve1', []),
       (_request, response) => response.end('answered'),

@@ -81,5 +81,5 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   choiceRequiredByRollback: 'is required by an open rollback request',
   replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
   backupJobRemoved: 'Backup job {id} contains only this guest and will be removed.',
-  backupJobReduced: 'Backup job {id} will keep {remaining} of its {total} guests.',
+  removedFromBackupJob: 'Backup job {id} will keep {remaining} of its {total} guests.',
 });

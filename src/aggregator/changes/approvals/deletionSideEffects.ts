@@ -44,7 +44,7 @@ export async function readDeletionSideEffects(api: ClusterApi, vmid: number): Pr
             message:
               guests.length === 1
                 ? approvalRequestMessages.backupJobRemoved({ id })
-                : approvalRequestMessages.backupJobReduced({
+                : approvalRequestMessages.removedFromBackupJob({
                     id,
                     remaining: guests.length - 1,
                     total: guests.length,

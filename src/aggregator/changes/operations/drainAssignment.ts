@@ -12,7 +12,7 @@ import { reserveTarget } from '../../../ha/localResources/reserveTarget.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { isPlacementConfigMissing } from '../../../ha/prediction/missingInputs.ts';
 import { simulateDrain } from '../../../ha/prediction/simulateRounds.ts';
-import type { LiveHaRules } from './haConstraints.ts';
+import type { LiveHaRules } from './liveHaRules.ts';
 import { migrationCheckMessages as messages } from './migrationCheckMessages.ts';
 import { blockersOf, findingsOf, type MigrationTarget } from './migrationTargets.ts';
 import { type CheckedTarget, isRisk, isRiskOrUnknown, rankTargets } from './targetRanking.ts';

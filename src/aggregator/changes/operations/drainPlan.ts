@@ -11,7 +11,7 @@ import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { DrainAssignment } from './drainAssignment.ts';
-import { LiveHaRules } from './haConstraints.ts';
+import { LiveHaRules } from './liveHaRules.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import {
   assessMigration,

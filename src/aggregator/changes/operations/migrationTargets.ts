@@ -10,7 +10,7 @@ import { isJsonObject, readText } from '../../../pve/values.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { LiveHaRules } from './haConstraints.ts';
+import { LiveHaRules } from './liveHaRules.ts';
 import { type MigrationCheck, readMigrationCheck, reportedBlockers } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import { type MigratingGuest, readMigratingConfig, readMigrationQueries } from './migrationQueries.ts';

@@ -28,7 +28,7 @@ export interface SentOperation {
   readonly statusBefore: string | null;
   /** The VMID that was reserved for the call, if any. */
   readonly newVmid: number | null;
-  /** Whether Proxmox reported success for this call, as opposed to a task that was looked up afterward. */
+  /** True if Proxmox reported success for this call. False if its task had to be looked up afterward. */
   readonly isConfirmed: boolean;
 }
 

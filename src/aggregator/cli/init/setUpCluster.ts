@@ -146,14 +146,14 @@ async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<
   const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
   if (
     !nodes.some(
-      ({ isResponding, address }) =>
-        isResponding && resolved.some((resolvedAddress) => resolvedAddress.address === address),
+      ({ isLocal, address }) =>
+        isLocal && resolved.some((resolvedAddress) => resolvedAddress.address === address),
     )
   )
     return [];
   const port = /:\d+$/.exec(url)?.[0] ?? '';
-  return nodes.flatMap(({ isResponding, address, names: [host = address] }) =>
-    isResponding || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
+  return nodes.flatMap(({ isLocal, address, names: [host = address] }) =>
+    isLocal || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
   );
 }
 
@@ -165,8 +165,8 @@ function askForUrl(prompter: Prompter | null): Promise<string> {
 /** Accepts a host name, or an address that was copied from the browser with its path and fragment. */
 function toOrigin(text: string): string {
   const hostText = isIPv6(text) ? `[${text}]` : text.trim();
-  const [, scheme = 'https://', authority = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(hostText) ?? [];
-  const url = `${scheme.toLowerCase()}${authority}${/:\d+$/.test(authority) ? '' : ':8006'}`;
+  const [, scheme = 'https://', hostAndPort = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(hostText) ?? [];
+  const url = `${scheme.toLowerCase()}${hostAndPort}${/:\d+$/.test(hostAndPort) ? '' : ':8006'}`;
   if (!endpointConfigSchema.safeParse({ url, noCredential: true }).success)
     throw new CommandError(initMessages.invalidUrl());
   return url;

@@ -109,7 +109,7 @@ function* neededRuns(index: BackupIndex, node: string, failedSinceMs: number): G
   }
 }
 
-/** Proxmox responds with an HTTP error if only this log is missing. */
+/** An HTTP error response only means that this log is missing. */
 function isNodeFailure(error: unknown): boolean {
   return error instanceof HttpFailure && error.code !== 'httpError' && error.code !== 'unsupported';
 }

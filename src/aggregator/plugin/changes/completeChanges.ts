@@ -26,8 +26,8 @@ export interface CompletedChange {
 }
 
 /**
- * Adds the data that the plugin omits from one cluster's changes: everything in a plan, and the disks, interfaces and
- * VMID of a new guest in an apply. A change that cannot be completed is replaced by its error.
+ * Adds the data that the plugin omits from one cluster's changes. Plan requests have no payload, and apply requests
+ * lack a new guest's disks, interfaces and VMID. A change that cannot be completed is replaced by its error.
  *
  * @param reserved VMIDs that are about to be used in this cluster; newly chosen ones are added
  */

@@ -16,6 +16,8 @@ import { stageOf, stageOrder } from './stageScope.ts';
 import { parseIds, resolveStageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
+/** The routes that the NetBox plugin calls to run one stage of a sync job, such as devices or VM disks. */
+
 export interface StageRoutesOptions {
   readonly plugin: Plugin;
   readonly runner: StageRunner;
@@ -41,7 +43,7 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
     });
   for (const { stage, route } of vmStageRoutes)
     registrar.route(route, async ({ params, query }, request, reply) => {
-      // The first stage writes all of the VM's objects, which leaves little for the later ones.
+      // Do not filter by stage: the first request syncs the whole VM, and later stages usually write nothing.
       const selection = selectVms(new Set([params.id]), () => true);
       await streamStage(options, request, reply, query, { stage, selection });
     });
@@ -68,7 +70,7 @@ async function streamStage(
 ): Promise<void> {
   const targets = await resolveStageTargets(plugin, query);
   reply.hijack();
-  // The key was revoked or the client has disconnected, so nothing would abort the stage.
+  // The socket is already closed, so no close event would abort the stage.
   if (reply.raw.destroyed) return;
   const stream = new StageStream(reply.raw, stageSelection.stage, clock);
   const abortController = new AbortController();

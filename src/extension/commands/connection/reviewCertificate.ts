@@ -130,9 +130,9 @@ async function promptToTrustClusterCa(
     name,
     [
       {
-        label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
-        description: tlsPromptMessages.trustAuthorityDescription(),
-        value: 'authority' as const,
+        label: `$(shield) ${tlsPromptMessages.trustCaItem({ cluster: plainText(name, 40) })}`,
+        description: tlsPromptMessages.trustCaDescription(),
+        value: 'ca' as const,
       },
       {
         label: `$(key) ${tlsPromptMessages.trustCertificateItem()}`,

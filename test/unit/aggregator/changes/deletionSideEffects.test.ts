@@ -34,7 +34,7 @@ describe('the side effects of a destroy', () => {
       [
         approvalRequestMessages.replicationJobRemoved({ id: '105-0', target: 'pve2' }),
         approvalRequestMessages.backupJobRemoved({ id: 'nightly' }),
-        approvalRequestMessages.backupJobReduced({ id: 'weekly', remaining: 2, total: 3 }),
+        approvalRequestMessages.removedFromBackupJob({ id: 'weekly', remaining: 2, total: 3 }),
       ],
     );
   });

@@ -74,7 +74,7 @@ function checkGuest(guest: RandomGuest, answers: Answers): void {
     );
   // HA is stuck on the node that it selects, and the readiness check then names the one that the drain uses.
   if (move?.outcome === 'stuck' && step?.action === 'migrate') {
-    const nodes = messagePattern(readinessMessages.otherNodesPossible).exec(move.reason ?? '')?.[0] ?? '';
+    const nodes = messagePattern(readinessMessages.canMigrateFirst).exec(move.reason ?? '')?.[0] ?? '';
     expect('redirected', nodes.includes(step.target ?? '') && readiness.verdict !== 'ready');
     see('redirected');
   }

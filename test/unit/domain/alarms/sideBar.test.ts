@@ -4,9 +4,9 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { labelAfterCount } from '../../../../src/domain/states/labelAfterCount.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
-import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
@@ -128,7 +128,7 @@ describe('alarms in the side bar', () => {
     const branch = tree.row('cat:c0.prod/nodes');
     assert.deepEqual(
       [branch?.description, branch?.badgeLetter],
-      [`3 · 2 ${rollUpCategory({ shortLabel: nodeStateMessages.unreachable() })}`, 'E'],
+      [`3 · 2 ${labelAfterCount({ shortLabel: nodeStateMessages.unreachable() })}`, 'E'],
     );
     tree.dispose();
   });

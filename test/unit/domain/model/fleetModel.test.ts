@@ -179,7 +179,7 @@ describe('fleet model', () => {
     await fixture.clock.advance(300);
     const batches = recordChanges(fixture.model);
     let immediate = 0;
-    fixture.model.onDidChangeNow(() => {
+    fixture.model.onDidChangeSync(() => {
       immediate += 1;
     });
     for (const state of ['migrate', 'error', 'stopped'])

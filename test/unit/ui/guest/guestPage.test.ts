@@ -502,7 +502,7 @@ describe('guest page', () => {
     await fixture.clock.advance(300);
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
     const touched: boolean[] = [];
-    fixture.model.onDidChangeNow((change) => touched.push(view.isAffectedBy(change)));
+    fixture.model.onDidChangeSync((change) => touched.push(view.isAffectedBy(change)));
     onlyConnection(fixture).change({ resources: [buildResource(101, { state: 'error' })] });
     onlyConnection(fixture).change({ guests: [buildGuest(101, { lock: 'backup' })] });
     onlyConnection(fixture).change({

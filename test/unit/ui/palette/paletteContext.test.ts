@@ -20,7 +20,7 @@ function palette(records: Partial<FleetRecords>, context: object = {}, writable 
   return commandsInPalette({
     isWorkspaceTrusted: true,
     'proxbox.hasConnections': true,
-    'proxbox.writesOffered': true,
+    'proxbox.supportsChanges': true,
     ...paletteContext(model, builtAtMs),
     ...context,
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
-import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
+import { labelAfterCount } from '../../../../src/domain/states/labelAfterCount.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { jsonForClipboard } from '../../../../src/ui/tree/copyText.ts';
@@ -138,7 +138,7 @@ describe('a guest with HA in the tree', () => {
     });
     tree.filter = { ...emptyFilter, problemsOnly: true };
     assert.deepEqual(outline(tree), [
-      `${treeMessages.haResources()} | 1 · 1 ${rollUpCategory({ shortLabel: ioError })}`,
+      `${treeMessages.haResources()} | 1 · 1 ${labelAfterCount({ shortLabel: ioError })}`,
       `  vm:101 guest-101 | ${ioError} · ${ignored} · pve1`,
     ]);
     assert.deepEqual(tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101']);

@@ -1,7 +1,7 @@
 import type { StateView } from '../../contract/stateView.ts';
 
 /** Returns the short label of a state in the form that follows a count: "2 paused". Acronyms keep their case. */
-export function rollUpCategory({ shortLabel }: Pick<StateView, 'shortLabel'>): string {
+export function labelAfterCount({ shortLabel }: Pick<StateView, 'shortLabel'>): string {
   return /^\p{Lu}\p{Ll}/u.test(shortLabel)
     ? shortLabel.charAt(0).toLowerCase() + shortLabel.slice(1)
     : shortLabel;

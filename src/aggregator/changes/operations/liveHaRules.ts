@@ -8,7 +8,7 @@ import { type PveHaResource, type PveHaRule, parsePrioritizedNodes } from '../..
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { haStepMessages } from './haStepMessages.ts';
 
-/** Compiles the live HA rules and groups with the engine that also makes the predictions. */
+/** Determines where the cluster's current HA rules and groups allow a guest to run. */
 export class LiveHaRules {
   readonly #facts: ClusterFacts;
   readonly #resources: ReadonlyMap<string, PveHaResource>;
