@@ -71,7 +71,7 @@ export interface EditorServerOptions {
   readonly reconnectWithinSeconds?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
-  /** Loads only the built-in extensions that this extension works with, which makes the workbench start faster. */
+  /** Starts faster, by skipping the user's login shell and the built-in extensions that this one does not use. */
   readonly isMinimal?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
@@ -126,7 +126,9 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
       ...(options.reconnectWithinSeconds
         ? ['--reconnection-grace-time', String(options.reconnectWithinSeconds)]
         : []),
-      ...(options.isMinimal ? ['--builtin-extensions-dir', linkRequiredBuiltIns(options)] : []),
+      ...(options.isMinimal
+        ? ['--force-disable-user-env', '--builtin-extensions-dir', linkRequiredBuiltIns(options)]
+        : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
     { env: { ...neutralEditorEnv(), ...options.env } },

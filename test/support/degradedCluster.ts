@@ -31,7 +31,7 @@ export function buildDegradedFleet(overrides: ClusterOverrides = {}, guestName =
           buckets: [],
           up: 2 - down,
           down,
-          leaving: 0,
+          draining: 0,
           downIds: down === 0 ? [] : [4],
         };
       }),

@@ -5,6 +5,7 @@ import type { FleetCollector } from '../collector.ts';
 import { FleetSignatures } from './fleetSignatures.ts';
 import { GuestPoller } from './guestPoller.ts';
 import type { RunRequest } from './netboxRun.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { SyncThrottle } from './syncThrottle.ts';
 
@@ -122,10 +123,10 @@ export class ChangeSyncTrigger implements Disposable {
       .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);
     const hasStarted = config.followChanges
       ? startSync(
-          { ...(isIncremental ? { changed } : {}), startedBy: 'a change in Proxmox' },
+          { ...(isIncremental ? { changed } : {}), startedBy: netboxSyncMessages.startedByProxmoxChange() },
           isPolled && this.#changedByAggregator.size === 0,
         )
-      : startSync({ subjects: changed, startedBy: 'a change by this server' }, false);
+      : startSync({ subjects: changed, startedBy: netboxSyncMessages.startedByOwnChange() }, false);
     if (!hasStarted) return false;
     this.#changed.clear();
     this.#changedByAggregator.clear();

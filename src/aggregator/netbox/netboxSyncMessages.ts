@@ -6,6 +6,9 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   connectionFailed: 'Cannot connect to NetBox: {cause}',
   syncIncomplete: 'The changes written so far are kept, and the next sync will continue from there.',
   unexpectedError: 'unexpected error',
+  startedByProxmoxChange: 'a change in Proxmox',
+  startedByOwnChange: 'a change by this server',
+  startedBySchedule: 'the schedule',
   busy: 'Another sync to this NetBox instance is running.',
   lockTimeout: 'Timed out waiting for another sync to this NetBox instance to finish.',
   sweepCodeOutdated:

@@ -195,7 +195,7 @@ export class NetBoxSyncService implements Disposable {
     const intervalMs = config.everyMinutes * 60_000;
     this.#nextUpdateAtMs = clock.now() + intervalMs;
     this.#scheduleTimer = clock.setTimeout(() => {
-      this.#trySync({ startedBy: 'the schedule' });
+      this.#trySync({ startedBy: netboxSyncMessages.startedBySchedule() });
       this.#schedule();
     }, intervalMs);
   }

@@ -3,8 +3,8 @@ import type { Message } from '../../base/messageCatalog.ts';
 /** The reason why a rolling update cannot proceed with its current step. */
 export interface WaitReason {
   /**
-   * `wait`: a known condition, for which the run waits without a time limit. `concern`: unknown health or a new
-   * problem, which pauses the run unless it clears quickly.
+   * `wait`: a known condition, for which the run waits without a time limit. `pauseIfPersistent`: unknown health
+   * or a new problem, which pauses the run unless it clears quickly.
    */
   readonly kind: 'wait' | 'pauseIfPersistent';
   readonly message: Message;

@@ -279,7 +279,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         );
       },
       async fillInputBox(prompt, text) {
-        const box = workbench.quickInput().filter({ hasText: prompt }).locator('input').first();
+        await workbench.quickInput().filter({ hasText: prompt }).waitFor();
+        // Do not locate the box by its prompt, which may be a validation message that disappears on input.
+        const box = workbench.quickInput().locator('input').first();
         await box.fill(text);
         await box.press('Enter');
       },

@@ -161,8 +161,8 @@ describe('the page of an approval request', () => {
         )
         .flatMap((block) => (block.kind === 'banner' ? [[block.banner.tone, block.banner.summary]] : []));
     };
-    const withBackup = (backup: object | null, live = 'same') =>
-      lead({ kind: 'read', comparison: compared({ live, last_backup: backup }) });
+    const withBackup = (backup: object | null, liveState = 'same') =>
+      lead({ kind: 'read', comparison: compared({ liveState, last_backup: backup }) });
     assert.deepEqual(withBackup({ state: 'none_visible' }), [
       ['busy', requestPageMessages.awaitingApproval({ action: destroyRequestMessages.command({ guest }) })],
       ['warn', requestPageMessages.noBackup()],
@@ -311,8 +311,8 @@ describe('the page of an approval request', () => {
   });
 
   it('counts unchanged settings only while the same guest exists', () => {
-    const text = (live: string) =>
-      pageText(page({ comparison: { kind: 'read', comparison: compared({ live, message: '' }) } }));
+    const text = (liveState: string) =>
+      pageText(page({ comparison: { kind: 'read', comparison: compared({ liveState, message: '' }) } }));
     assertLines(
       text('same'),
       requestPageMessages.unchanged(),
