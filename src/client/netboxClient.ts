@@ -40,7 +40,7 @@ export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxCli
         throw error;
       }
     },
-    difference: () => call(netboxRoutes.netboxDifference, { timeoutMs: comparisonTimeoutMs }),
+    difference: () => call(netboxRoutes.netboxDiff, { timeoutMs: comparisonTimeoutMs }),
     objects: async () => (await call(netboxRoutes.netboxObjects, { timeoutMs: readTimeoutMs })).objects,
     update: (request) => call(netboxRoutes.updateNetBox, { body: request }),
   };

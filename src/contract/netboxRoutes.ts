@@ -37,7 +37,7 @@ const nameList = z.array(z.string().min(1).max(200)).max(10_000);
 export const netboxUpdateSchema = z.strictObject({
   /** The clusters, nodes and guests to write, by the `subject` of their changes. Default: all. */
   subjects: nameList.optional(),
-  /** The objects to adopt, by the `name` of their possible matches. */
+  /** The possible matches to accept, each identified by its `name` in the report. */
   adopt: nameList.optional(),
   /** Marks or deletes the orphaned VMs instead of writing the difference. */
   sweep: z.strictObject({ code: z.string().max(64), delete: z.boolean().default(false) }).optional(),
@@ -55,7 +55,7 @@ export const netboxRoutes = {
     query: noQuery,
     reply: netboxStateSchema,
   }),
-  netboxDifference: route({
+  netboxDiff: route({
     method: 'GET',
     path: '/netbox/difference',
     isPublic: false,

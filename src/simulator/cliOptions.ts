@@ -36,13 +36,13 @@ const schema = z.strictObject({
     .pipe(z.array(z.enum(releaseNames)).min(1))
     .exactOptional(),
   listenersPerCluster: count.min(1).max(32).exactOptional(),
-  ownAddresses: z.boolean().exactOptional(),
+  ownAddresses: z.boolean().default(false),
   latencyMs: count.max(600_000).exactOptional(),
   unauthorizedDelayMs: count.max(600_000).exactOptional(),
   seed: z.coerce.number().int().exactOptional(),
   speed: z.coerce.number().positive().max(1000).exactOptional(),
   healthy: z.boolean().exactOptional(),
-  calm: z.boolean().exactOptional(),
+  calm: z.boolean().default(false),
   scenario: z.enum(scenarioIds).exactOptional(),
   hostileNames: z.boolean().exactOptional(),
   http: z.boolean().exactOptional(),
@@ -65,8 +65,8 @@ export function parseCliOptions(argv: readonly string[]): CliOptions | null {
     const option = command.options.find((candidate) => candidate.attributeName() === issue?.path[0]);
     throw new Error(`${option?.long}: ${issue?.message}`);
   }
-  const { exitWithParent, ...simulator } = parsed.data;
-  return { simulator, exitWithParent };
+  const { exitWithParent, ownAddresses: perNodeAddresses, calm: noActivity, ...options } = parsed.data;
+  return { simulator: { ...options, perNodeAddresses, noActivity }, exitWithParent };
 }
 
 function createCommand(): Command {
@@ -81,13 +81,13 @@ function createCommand(): Command {
     .option('--ha <N>', help.ha())
     .option('--releases <LIST>', help.releases())
     .option('--listeners-per-cluster <N>', help.listenersPerCluster())
-    .option('--own-addresses', help.ownAddresses())
+    .option('--own-addresses', help.perNodeAddresses())
     .option('--latency-ms <N>', help.latencyMs())
     .option('--unauthorized-delay-ms <N>', help.unauthorizedDelayMs())
     .option('--seed <N>', help.seed())
     .option('--speed <FACTOR>', help.speed())
     .option('--healthy', help.healthy())
-    .option('--calm', help.calm())
+    .option('--calm', help.noActivity())
     .option('--scenario <NAME>', help.scenario({ scenarios: scenarioIds.join(', ') }))
     .option('--hostile-names', help.hostileNames())
     .option('--http', help.http())

@@ -47,7 +47,7 @@ export interface SimulatorOptions {
    * Gives every node its own loopback address, which it reports and listens on, so that all nodes of a cluster use
    * the same port. Requires Linux and overrides `host`.
    */
-  readonly ownAddresses?: boolean;
+  readonly perNodeAddresses?: boolean;
   /**
    * The number of clusters, or their names. Default clusters are used if there are enough of them or the names match,
    * and no size is set. Otherwise the clusters are generated.
@@ -77,12 +77,12 @@ export interface SimulatorOptions {
   /** Removes the clusters' deliberate faults, such as an invalid HA rule and backup warnings. */
   readonly healthy?: boolean;
   /** Disables spontaneous migrations. */
-  readonly calm?: boolean;
+  readonly noActivity?: boolean;
   /** A scenario to start immediately, on the largest suitable cluster. */
   readonly scenario?: ScenarioId;
   /** Plain HTTP instead of HTTPS. */
   readonly http?: boolean;
-  /** API listeners per cluster, each acting as a different node. Defaults to one, or to all nodes with `ownAddresses`. */
+  /** API listeners per cluster, each acting as a different node. Defaults to one, or to all nodes with `perNodeAddresses`. */
   readonly listenersPerCluster?: number;
   readonly clock?: Clock;
 }
@@ -138,7 +138,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
     clock,
     seed: options.seed ?? 1,
     speed: options.speed ?? 1,
-    calm: options.calm ?? false,
+    noActivity: options.noActivity ?? false,
   });
   const clusterServices = new Map<
     string,
@@ -173,7 +173,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
         unauthorizedDelayMs: options.unauthorizedDelayMs ?? pveproxyUnauthorizedDelayMs,
         idleMs: pveproxyIdleTimeoutMs,
       };
-      const count = options.listenersPerCluster ?? (options.ownAddresses === true ? undefined : 1);
+      const count = options.listenersPerCluster ?? (options.perNodeAddresses === true ? undefined : 1);
       const nodes = [...cluster.world.nodes.values()].slice(0, count);
       const certificates = await issueCertificates(
         cluster.world,
@@ -183,7 +183,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       const clusterListeners: NodeListener[] = [];
       for (const [index, node] of nodes.entries()) {
         const certificate = certificates.get(node.name) ?? null;
-        const host = options.ownAddresses === true ? node.ip : (options.host ?? loopback);
+        const host = options.perNodeAddresses === true ? node.ip : (options.host ?? loopback);
         clusterListeners.push(new NodeListener(index, node, host, certificate, services));
       }
       clusterServices.set(name, { ...services, listeners: clusterListeners, token, password });
@@ -270,7 +270,7 @@ async function listen(
   for (const { listeners } of clusterServices) await listeners[0]?.start(nextPort());
   await admin.start(options.adminPort ?? nextPort());
   for (const { listeners } of clusterServices) {
-    const sharedPort = options.ownAddresses === true ? listeners[0]?.port : undefined;
+    const sharedPort = options.perNodeAddresses === true ? listeners[0]?.port : undefined;
     for (const listener of listeners.slice(1)) await listener.start(sharedPort ?? nextPort());
   }
 }
@@ -278,7 +278,7 @@ async function listen(
 function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
   const selected = selectSpecs(options);
   const specs = options.healthy === true ? selected.map(withoutFaults) : selected;
-  return options.ownAddresses === true ? specs.map(withLoopbackAddresses) : specs;
+  return options.perNodeAddresses === true ? specs.map(withLoopbackAddresses) : specs;
 }
 
 /** Assigns each node a loopback address of the form `127.<1 and up>.<cluster>.<node>`. */

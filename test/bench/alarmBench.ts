@@ -19,7 +19,12 @@ import { benchKey } from './size/fleet.ts';
 
 /** Measures, for each staged incident, the time from the alarm in the aggregator's records until the browser shows it. */
 export async function measureAlarms(): Promise<Figure[]> {
-  const simulator = await startSimulator({ clusters: ['prod'], calm: true, speed: 5, ownAddresses: true });
+  const simulator = await startSimulator({
+    clusters: ['prod'],
+    noActivity: true,
+    speed: 5,
+    perNodeAddresses: true,
+  });
   const clusters = simulator.clusters.map(({ name, endpoints, token }) => ({
     name,
     endpoints: endpoints.map(({ url, fingerprint }) => ({ url, token, fingerprint })),

@@ -37,7 +37,8 @@ async function startPollingAggregator(simulator: Simulator) {
   };
 }
 
-const start = (options: SimulatorOptions): Promise<Simulator> => startSimulator({ calm: true, ...options });
+const start = (options: SimulatorOptions): Promise<Simulator> =>
+  startSimulator({ noActivity: true, ...options });
 
 /**
  * Measures the failover when a cluster's first address stops responding, and counts false failures of healthy
@@ -48,7 +49,7 @@ export async function measureConnections(): Promise<Figure[]> {
 }
 
 async function measureEndpointFailover(): Promise<Figure> {
-  const simulator = await start({ clusters: ['lab'], listenersPerCluster: 3, ownAddresses: true });
+  const simulator = await start({ clusters: ['lab'], listenersPerCluster: 3, perNodeAddresses: true });
   const { collector, stop } = await startPollingAggregator(simulator);
   await waitForFreshData(collector, 0, 0, null);
   // A poll publishes its sections as they arrive, so the first poll is complete only when the next one starts.

@@ -46,7 +46,7 @@ export async function measureDelivery(): Promise<Figure[]> {
     guests: 10,
     ha: 5,
     speed: 20,
-    calm: true,
+    noActivity: true,
     http: true,
   });
   const receiver = await startWebhookReceiver();

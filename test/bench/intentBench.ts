@@ -63,7 +63,7 @@ async function measurePlan(file: string): Promise<Figure[]> {
     guests: 400,
     ha: 100,
     latencyMs,
-    calm: true,
+    noActivity: true,
   });
   const [cluster] = simulator.clusters;
   if (cluster === undefined) throw new Error('the simulator has a cluster');

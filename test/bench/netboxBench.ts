@@ -43,7 +43,10 @@ export async function measureNetBox(): Promise<Figure[]> {
 /** Compares the sync with proxbox-api. `BENCH_CLUSTERS=edge` selects demo clusters; the default is all of them. */
 async function measureComparison(python: string): Promise<Figure[]> {
   const clusters = process.env.BENCH_CLUSTERS?.split(',');
-  const simulator = await startSimulator({ calm: true, ...(clusters === undefined ? {} : { clusters }) });
+  const simulator = await startSimulator({
+    noActivity: true,
+    ...(clusters === undefined ? {} : { clusters }),
+  });
   try {
     return await compareWithProxboxApi(python, simulator.clusters);
   } finally {
@@ -58,7 +61,7 @@ const requestsOf = ({ requests }: NetBoxReport): number => requests.reads + requ
 
 /** Measures the sync of the demo (3 clusters, 9 nodes, 46 guests), including the plugin's records. */
 async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Figure[]> {
-  const simulator = await startSimulator({ calm: true });
+  const simulator = await startSimulator({ noActivity: true });
   try {
     if (isReal) await netbox.empty();
     await registerClusters(netbox, simulator.clusters);
@@ -96,7 +99,7 @@ async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Fi
 }
 
 async function measureLarge(netbox: NetBoxUnderTest): Promise<Figure[]> {
-  const simulator = await startSimulator({ clusters: 1, nodes: 5, guests: 300, ha: 50, calm: true });
+  const simulator = await startSimulator({ clusters: 1, nodes: 5, guests: 300, ha: 50, noActivity: true });
   try {
     await netbox.empty();
     const first = await update(simulator, netbox);

@@ -22,7 +22,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
   let workbench: Workbench;
 
   before(async () => {
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
     workbench = await launchWorkbench({ viewport: { width: 1280, height: 900 } });
     await workbench.openViewContainer('Proxbox');
   });
@@ -164,7 +164,7 @@ describe('a connection with only its first address trusted', function () {
   this.timeout(300_000);
 
   it('offers the second certificate for review although the cluster is reachable', async () => {
-    const simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
+    const simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
     const {
       endpoints: [first, second],
       token,

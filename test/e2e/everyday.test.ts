@@ -37,7 +37,7 @@ describe('a workbench that is reloaded', function () {
       path.join(folder, 'shop', 'shop.proxbox-intent.yaml'),
       `version: 1\ncluster: lab\nguests:\n${creates.join('\n')}\n`,
     );
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
     // Slow down the third guest, so that it is still being created during the reload.
     simulator.world
       .cluster('lab')

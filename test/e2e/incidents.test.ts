@@ -25,7 +25,12 @@ describe('incidents in a 1024x768 window while another connection is failing', f
   let workbench: Workbench;
 
   before(async () => {
-    simulator = await startSimulator({ clusters: ['prod'], calm: true, speed: 5, ownAddresses: true });
+    simulator = await startSimulator({
+      clusters: ['prod'],
+      noActivity: true,
+      speed: 5,
+      perNodeAddresses: true,
+    });
     // This connection fails because no token is stored for it.
     const clusters = [{ name: 'frankfurt', endpoints: [{ host: '127.0.0.1', port: 9 }] }];
     const broken = { id: 'frankfurt', name: 'Frankfurt', kind: 'proxmox', enabled: true, clusters };

@@ -19,7 +19,7 @@ describe('the demo next to a real cluster with the same name', function () {
   let workbench: Workbench;
 
   before(async () => {
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
     workbench = await launchWorkbench({
       settings: { 'proxbox.connections': [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }] },
     });

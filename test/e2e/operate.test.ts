@@ -41,7 +41,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   before(async () => {
     simulator = await startSimulator({
-      ...{ clusters: ['lab', 'edge'], calm: true, ownAddresses: true, speed: 10 },
+      ...{ clusters: ['lab', 'edge'], noActivity: true, perNodeAddresses: true, speed: 10 },
     });
     workbench = await launchWorkbench({
       settings: {

@@ -47,7 +47,12 @@ describe("an operator's day", function () {
 
   before(async () => {
     parts = await access();
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, speed: 100, listenersPerCluster: 3 });
+    simulator = await startSimulator({
+      clusters: ['lab'],
+      noActivity: true,
+      speed: 100,
+      listenersPerCluster: 3,
+    });
     const programs = vscode.extensions.getExtension(extensionId)?.extensionPath;
     assert.ok(programs);
     server = await startEmbeddedAggregator(

@@ -49,7 +49,13 @@ export async function startWithStore(
   prepare: (simulator: Simulator) => void = () => undefined,
 ): Promise<RunningStore> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
-  const simulator = await startSimulator({ clusters: ['lab'], calm: true, http: true, speed: 50, seed: 1 });
+  const simulator = await startSimulator({
+    clusters: ['lab'],
+    noActivity: true,
+    http: true,
+    speed: 50,
+    seed: 1,
+  });
   prepare(simulator);
   const registered = await startRegisteredServers();
   const config = path.join(folder, 'config.json');

@@ -29,7 +29,7 @@ describe('command line of the aggregator', () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'aggregator-'));
-    simulator = await startSimulator({ clusters: ['lab'], calm: true });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true });
   });
   after(async () => {
     await simulator.close();
@@ -325,7 +325,7 @@ apiKeys:
     });
 
     it('finishes an active run after its parent exits', async () => {
-      const own = await startSimulator({ clusters: ['lab'], calm: true, speed: 20 });
+      const own = await startSimulator({ clusters: ['lab'], noActivity: true, speed: 20 });
       try {
         const child = start(['--embedded']);
         const { apiKeys: _apiKeys, ...config } = configFor(own.clusters, {

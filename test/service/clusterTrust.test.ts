@@ -34,7 +34,7 @@ describe('nodes with individual certificates', () => {
     simulator: ServiceOptions['simulator'] = {},
   ): Promise<void> => {
     service = await startService({
-      simulator: { clusters: ['lab'], ownAddresses: true, ...simulator },
+      simulator: { clusters: ['lab'], perNodeAddresses: true, ...simulator },
       config,
     });
   };

@@ -117,7 +117,7 @@ export interface Service {
 
 export async function startService(options: ServiceOptions = {}): Promise<Service> {
   // A real node takes 3s to reject a credential, which would reach the timeout here.
-  const simulator = await startSimulator({ calm: true, unauthorizedDelayMs: 0, ...options.simulator });
+  const simulator = await startSimulator({ noActivity: true, unauthorizedDelayMs: 0, ...options.simulator });
   const config = resolveConfig(parseConfig((options.config ?? configFor)(simulator.clusters)), {});
   const logger = options.logger ?? nullLogger;
   const aggregator = await openAggregator({

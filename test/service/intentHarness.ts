@@ -86,7 +86,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
     ...(options.hasRack === true
       ? { specs: [...defaultClusterSpecs(false).filter(({ name }) => clusters.includes(name)), ...rack] }
       : {}),
-    calm: true,
+    noActivity: true,
     speed: 200,
   });
   const config = {

@@ -31,7 +31,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
   let workflowMs = 500;
 
   before(async () => {
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, speed: 20 });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true, speed: 20 });
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-walk-'));
     const config = configFor(simulator.clusters, {
       apiKeys: Object.entries(people).map(([actor, key]) => ({ actor, key, permissions: [...permissions] })),

@@ -42,7 +42,7 @@ describe('the sync command', () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'netbox-sync-'));
-    simulator = await startSimulator({ clusters: ['lab', 'edge'], calm: true });
+    simulator = await startSimulator({ clusters: ['lab', 'edge'], noActivity: true });
     netbox = await startStandIn();
     config = join(folder, 'clusters.json');
     const netboxConfig = { url: netbox.url, tokenEnv: 'TEST_NETBOX_TOKEN' };
@@ -202,7 +202,7 @@ describe('the sync command', () => {
 
 describe('the sync command with the whole demo fleet and the plugin', () => {
   it('needs at most 65 requests, and at most 30 reads when nothing has changed', async () => {
-    const simulator = await startSimulator({ calm: true });
+    const simulator = await startSimulator({ noActivity: true });
     const netbox = await startStandIn({ hasPlugin: true });
     try {
       await registerClusters(netbox, simulator.clusters);

@@ -41,7 +41,7 @@ export class PluginFixture {
 
   static async start(clusters: readonly string[] = ['lab', 'edge']): Promise<PluginFixture> {
     // A real node takes 3 seconds to reject a credential.
-    const options = { calm: true, speed: 200, unauthorizedDelayMs: 0 };
+    const options = { noActivity: true, speed: 200, unauthorizedDelayMs: 0 };
     return new PluginFixture(await startSimulator({ clusters, ...options }));
   }
 

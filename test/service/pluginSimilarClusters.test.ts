@@ -35,7 +35,7 @@ describe("a plugin endpoint with a node's private address", () => {
       host: '127.0.0.2',
       port: fixture.endpoint('lab', 1).port,
       adminPort: 0,
-      calm: true,
+      noActivity: true,
     });
     const { clusters } = configFor([...fixture.simulator.clusters, ...lookalike.clusters]);
     const { plugin } = await fixture.open([], { clusters });

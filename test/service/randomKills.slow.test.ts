@@ -79,7 +79,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
   };
 
   before(async () => {
-    simulator = await startSimulator({ clusters: ['lab'], calm: true, speed: 200 });
+    simulator = await startSimulator({ clusters: ['lab'], noActivity: true, speed: 200 });
     await bundleAggregator(folder);
     const config = configFor(simulator.clusters, {
       apiKeys: Object.entries(people).map(([actor, key]) => ({ actor, key, permissions: [...permissions] })),

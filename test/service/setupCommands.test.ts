@@ -21,7 +21,7 @@ describe('setting up an aggregator', () => {
   before(async () => {
     simulator = await startSimulator({
       ...{ clusters: ['north', 'south'], nodes: 3, guests: 4, ha: 1 },
-      ...{ calm: true, unauthorizedDelayMs: 0, ownAddresses: process.platform === 'linux' },
+      ...{ noActivity: true, unauthorizedDelayMs: 0, perNodeAddresses: process.platform === 'linux' },
     });
     [first = assert.fail(), second = assert.fail()] = simulator.clusters;
   });

@@ -100,7 +100,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
     trusted = authority.cert;
     certificate = await createNodeCertificate(authority, name, []);
     const config = path.join(folder, 'config.json');
-    simulator = await startSimulator({ calm: true, clusters: ['lab'] });
+    simulator = await startSimulator({ noActivity: true, clusters: ['lab'] });
     const all = configFor(simulator.clusters, {
       apiKeys: [{ key, actor: 'mira', permissions: [...permissions] }],
       publicUrl: `https://${name}`,

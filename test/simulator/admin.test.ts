@@ -9,7 +9,7 @@ describe('simulator admin routes', () => {
   const clock = new FakeClock();
   let simulator: Simulator;
   beforeEach(async () => {
-    simulator = await startSimulator({ clock, calm: true, http: true });
+    simulator = await startSimulator({ clock, noActivity: true, http: true });
   });
   afterEach(() => simulator.close());
 

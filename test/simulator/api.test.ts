@@ -8,7 +8,7 @@ describe('simulated API over HTTPS', () => {
   const clock = new FakeClock();
   let simulator: Simulator;
   before(async () => {
-    simulator = await startSimulator({ clock, calm: true, listenersPerCluster: 2 });
+    simulator = await startSimulator({ clock, noActivity: true, listenersPerCluster: 2 });
   });
   after(() => simulator.close());
 
@@ -265,7 +265,7 @@ describe('simulated API over HTTPS', () => {
         releases: ['8.3'],
         http: true,
         clock,
-        calm: true,
+        noActivity: true,
       });
       const [cluster] = old.clusters;
       const result = await call(`${cluster?.url}/api2/json/cluster/ha/resources/vm:1`, {

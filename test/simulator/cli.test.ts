@@ -100,7 +100,10 @@ describe('simulator command', () => {
   it('accepts a number or a list of cluster names', () => {
     assert.equal(parseCliOptions(['--clusters', '7'])?.simulator.clusters, 7);
     assert.deepEqual(parseCliOptions(['--clusters', 'lab,prod'])?.simulator.clusters, ['lab', 'prod']);
-    assert.deepEqual(parseCliOptions(['--own-addresses'])?.simulator, { ownAddresses: true });
-    assert.deepEqual(parseCliOptions([])?.simulator, {});
+    assert.deepEqual(parseCliOptions(['--own-addresses'])?.simulator, {
+      perNodeAddresses: true,
+      noActivity: false,
+    });
+    assert.deepEqual(parseCliOptions(['--calm'])?.simulator, { perNodeAddresses: false, noActivity: true });
   });
 });

@@ -13,7 +13,7 @@ describe('connections to simulated nodes', () => {
   let simulator: Simulator;
   let cluster: SimulatedCluster;
   before(async () => {
-    simulator = await startSimulator({ clock, calm: true, clusters: ['lab'], ownAddresses: true });
+    simulator = await startSimulator({ clock, noActivity: true, clusters: ['lab'], perNodeAddresses: true });
     cluster = simulator.clusters[0]!;
   });
   after(() => simulator.close());

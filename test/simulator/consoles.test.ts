@@ -22,7 +22,7 @@ describe('simulated consoles', () => {
   let cluster: SimulatedCluster;
   const guest = '/nodes/pve2/qemu/101';
   before(async () => {
-    simulator = await startSimulator({ clock, calm: true, specs: [testlab], listenersPerCluster: 3 });
+    simulator = await startSimulator({ clock, noActivity: true, specs: [testlab], listenersPerCluster: 3 });
     [cluster] = simulator.clusters as [SimulatedCluster];
   });
   after(() => simulator.close());

@@ -11,7 +11,7 @@ describe('simulated faults over real sockets', () => {
   before(async () => {
     simulator = await startSimulator({
       clock,
-      calm: true,
+      noActivity: true,
       listenersPerCluster: 2,
       clusters: ['lab'],
       unauthorizedDelayMs: 0,

@@ -49,7 +49,7 @@ describe('simulated responses compared with recordings', () => {
   before(async () => {
     simulator = await startSimulator({
       clock,
-      calm: true,
+      noActivity: true,
       specs: [testlab, standaloneNode],
       listenersPerCluster: 3,
     });

@@ -23,7 +23,7 @@ describe('simulated worlds', () => {
 
   it('guests migrate at random unless the world is calm', async () => {
     const live = await startSimulator({ clock, http: true, clusters: ['prod'] });
-    const calm = await startSimulator({ clock, http: true, clusters: ['prod'], calm: true });
+    const noActivity = await startSimulator({ clock, http: true, clusters: ['prod'], noActivity: true });
     await clock.advance(30 * 60_000);
     const moves = ({ world }: typeof live): number => {
       const { tasks, nodes } = world.cluster('prod').world;
@@ -32,17 +32,17 @@ describe('simulated worlds', () => {
         .filter(({ type }) => type.endsWith('migrate')).length;
     };
     assert.ok(moves(live) >= 3);
-    assert.equal(moves(calm), 0);
+    assert.equal(moves(noActivity), 0);
     const states = live.world.cluster('prod').world.store.managerStatus?.service_status ?? {};
     assert.equal(
       Object.values(states).some(({ state }) => state === 'error' || state === 'recovery'),
       false,
     );
-    await Promise.all([live.close(), calm.close()]);
+    await Promise.all([live.close(), noActivity.close()]);
   });
 
   it('the speed factor shortens all delays', async () => {
-    const fast = await startSimulator({ clock, http: true, clusters: ['prod'], calm: true, speed: 20 });
+    const fast = await startSimulator({ clock, http: true, clusters: ['prod'], noActivity: true, speed: 20 });
     await clock.advance(2000);
     fast.world.command('prod', (behavior, nowMs) => behavior.setNodePower('px-05', false, nowMs));
     await clock.advance(9000);
@@ -84,7 +84,7 @@ describe('simulated worlds', () => {
       nodes: 32,
       guests: 10_000,
       ha: 500,
-      calm: true,
+      noActivity: true,
     });
     const [cluster] = large.clusters;
     const headers = { authorization: `PVEAPIToken=${cluster?.token}` };

@@ -41,7 +41,7 @@ function checkInvariants(cluster: SimCluster): void {
 describe('any mix of simulated writes', () => {
   let pve: WritingClient;
   beforeEach(async () => {
-    pve = await WritingClient.start('lab', { calm: false });
+    pve = await WritingClient.start('lab', { noActivity: false });
   });
   afterEach(() => pve.close());
 

@@ -22,7 +22,7 @@ import type { RecordInputs } from './recordInputs.ts';
 
 /** The inputs of the HA resource records. */
 type ResourceSources = Pick<ClusterParts, 'guests' | 'haResources' | 'managerServices'> & {
-  /** Only the name and failback setting, because the order of a group's nodes varies between responses. */
+  /** Omits the group's nodes, because their order varies between responses and would invalidate the cache. */
   readonly groups: readonly { readonly name: string; readonly nofailback: PveHaGroup['nofailback'] }[];
   readonly services: readonly PveHaStatusRow[];
   readonly isListComplete: boolean;

@@ -34,9 +34,7 @@ export function registerNetBoxRoutes(
 
   registrar.route(netboxRoutes.netboxState, async () => stateOf(await requireService()));
 
-  registrar.route(netboxRoutes.netboxDifference, async () =>
-    translateErrors((await requireService()).compare()),
-  );
+  registrar.route(netboxRoutes.netboxDiff, async () => translateErrors((await requireService()).compare()));
 
   registrar.route(netboxRoutes.netboxObjects, async (_input, request) => {
     const objects = await translateErrors((await requireService()).objects());

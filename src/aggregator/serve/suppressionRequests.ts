@@ -20,7 +20,7 @@ export interface SuppressionRoutesOptions {
   readonly clock: Clock;
 }
 
-/** The maximum age of the lists that a request is checked against, and how long to wait for them. */
+/** Requests are validated against the cluster's records: their maximum age, and how long to wait for fresh ones. */
 export const recordsMaxAgeMs = 60_000;
 export const recordsTimeoutMs = 2_000;
 

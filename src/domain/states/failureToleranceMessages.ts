@@ -40,7 +40,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   lowMemoryTarget: '{target} if {node} fails',
   lowMemoryBadge: 'Low memory if {node} fails',
   lowMemoryMultipleNodesBadge:
-    'Low memory if {node} fails ({others} more single {others:point|points} of failure)',
+    'Low memory if {node} fails (also true for {others} other {others:node|nodes})',
   lowMemoryExplanation:
     'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their full allocation.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',

@@ -13,7 +13,7 @@ export function checkHaRules({
   const node = target.name;
   const sids = [...separatedResources].flatMap(([sid, partnerNode]) => (partnerNode === node ? [sid] : []));
   if (sids.length > 0)
-    return [finding('blocker', 'haRule', messages.keptApart({ node, sids: sids.join(', ') }))];
+    return [finding('blocker', 'haRule', messages.negativeAffinityConflict({ node, sids: sids.join(', ') }))];
   if (priorities === null) return [];
   const priority = priorities.get(node);
   if (priority === undefined) return [finding('blocker', 'haRule', messages.nodeNotAllowed({ node, rule }))];

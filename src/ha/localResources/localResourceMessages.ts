@@ -83,7 +83,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   exceedsNodeMemory: 'It needs {memory} of memory, but {node} has only {available}.',
   insufficientMemory: '{node} may need {size} more memory to run this guest.',
 
-  keptApart: 'An HA rule keeps this guest apart from {sids} on {node}.',
+  negativeAffinityConflict: 'An HA rule keeps this guest apart from {sids} on {node}.',
   nodeNotAllowed: '{node} is not allowed by {rule}, so HA would move the guest back.',
   lowerPriority: '{node} has a lower priority than {preferred} in {rule}, so HA would move the guest back.',
 });

@@ -301,7 +301,7 @@ function explainCurrentNode({ snapshot, round, resource, nodeCandidates, sources
       return explanationMessages.keptTogether({ ...params, others: colocated.join(', ') });
     if (choice.allowed.length === 1) return explanationMessages.onlyAllowedNode({ ...params, rule });
     if (choice.preferred.length === 1) return explanationMessages.preferredNode({ ...params, rule });
-    return explanationMessages.keptApart(params);
+    return explanationMessages.negativeAffinityConflict(params);
   }
   if (candidates.length === 0)
     return explanationMessages.violatesRulesStuck({

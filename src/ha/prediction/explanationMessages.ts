@@ -39,7 +39,8 @@ export const explanationMessages = defineMessages('haExplanation', {
   keptTogether: '{sid} is on {node} because it must run on the same node as {others}.',
   onlyAllowedNode: '{sid} is on {node}. {rule} does not allow any other available node.',
   preferredNode: '{sid} is on {node}. {rule} prefers this node.',
-  keptApart: '{sid} is on {node} because it must be kept apart from resources on the other nodes.',
+  negativeAffinityConflict:
+    '{sid} is on {node} because it must be kept apart from resources on the other nodes.',
   violatesRulesStuck: 'Running {sid} on {node} violates its rules, but no other node is eligible. {reason}',
   nodeNotAllowed: '{sid} is on {node}. {rule} does not allow this node.',
   violatesSeparation:

@@ -43,7 +43,7 @@ export interface WorldOptions {
   /** The speed factor, by which every simulated delay is divided. */
   readonly speed: number;
   /** Disables spontaneous migrations. */
-  readonly calm: boolean;
+  readonly noActivity: boolean;
 }
 
 /** If a simulation step is overdue by this long, the next request runs it. */
@@ -61,7 +61,7 @@ export class World implements Disposable {
   /** Called after every step and every command. */
   onDidChange: (() => void) | null = null;
 
-  constructor({ specs, clock, seed, speed, calm }: WorldOptions) {
+  constructor({ specs, clock, seed, speed, noActivity }: WorldOptions) {
     this.#clock = clock;
     this.speed = speed;
     const nowMs = clock.now();
@@ -75,7 +75,7 @@ export class World implements Disposable {
         cluster: world,
         faults,
         random: clusterRandom.fork('behaviour'),
-        spontaneousMoves: !calm,
+        spontaneousMoves: !noActivity,
         speed,
         nowMs,
       });

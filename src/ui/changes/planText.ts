@@ -111,8 +111,8 @@ export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: bool
 }
 
 /** Whether a change is a deletion that an earlier request already covers. */
-export function isAlreadyRequested({ op, no_change: isNoChange, verdict }: PlanVerdict): boolean {
-  return op === 'delete' && isNoChange && (verdict === 'permitted' || verdict === 'warning');
+export function isAlreadyRequested({ op, no_change: isNoOp, verdict }: PlanVerdict): boolean {
+  return op === 'delete' && isNoOp && (verdict === 'permitted' || verdict === 'warning');
 }
 
 /** Formats the changes and warnings for a confirmation: "2 to create, 1 deletion request, 1 warning". */

@@ -21,7 +21,7 @@ export interface PlanViewInput {
   readonly documentError: { readonly line: number; readonly message: string } | null;
   /** Local time at which the plan expires. */
   readonly expiresAtMs: number | null;
-  /** Returns the one-based line number for an index of the plan. */
+  /** Returns the one-based document line of the plan entry at an index. */
   readonly lineOf: (index: number) => number | null;
   readonly run: RunSnapshot | null;
   /** The approval requests of the run's server; `null` until they are loaded. */

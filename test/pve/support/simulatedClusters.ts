@@ -21,7 +21,7 @@ function clusterSpec(release: ReleaseName): ClusterSpec {
 
 /** Starts one accelerated three-node cluster for each release. Each has a running VM 100 that is not the suite's. */
 export async function startSimulatedClusters(releases: readonly ReleaseName[]): Promise<Simulator> {
-  const simulator = await startSimulator({ specs: releases.map(clusterSpec), calm: true, speed: 50 });
+  const simulator = await startSimulator({ specs: releases.map(clusterSpec), noActivity: true, speed: 50 });
   for (const { world } of simulator.world.clusters.values()) {
     world.bridgeNodes.set('vmbr1', ['pve1']);
     world.bridgeNodes.set(missingBridge, []);

@@ -17,7 +17,7 @@ export class WorldProbe {
       clock: this.clock,
       seed: 1,
       speed,
-      calm: true,
+      noActivity: true,
     });
   }
 

@@ -22,7 +22,7 @@ export class WritingClient {
     const clock = new FakeClock();
     const simulator = await startSimulator({
       clock,
-      calm: true,
+      noActivity: true,
       http: true,
       clusters: [cluster],
       unauthorizedDelayMs: 0,

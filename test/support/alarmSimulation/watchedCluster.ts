@@ -104,7 +104,7 @@ export class WatchedCluster {
       clock,
       seed,
       speed: options.speed ?? 1,
-      calm: true,
+      noActivity: true,
     });
     const cluster = this.#world.cluster(clusterKey);
     this.nodes = [...cluster.world.nodes.keys()];

@@ -65,14 +65,14 @@ export async function applyItem(
     );
   if (options.fingerprint !== null && fingerprintOf(replanned) !== options.fingerprint)
     return finish('failed', reasonCodes.planOutdated, applyResultMessages.guestChangedSincePlan());
-  if (replanned.prepared.isNoChange && diff.op === 'delete') {
+  if (replanned.prepared.isNoOp && diff.op === 'delete') {
     const { vmid } = diff.payload;
     const existingRequest = await options.withStoreRetry(() =>
       options.store.approvalRequests.findOpen(options.cluster.key, vmid),
     );
     item = { ...item, deletion_request_id: existingRequest?.id ?? null };
   }
-  if (replanned.prepared.isNoChange)
+  if (replanned.prepared.isNoOp)
     return finish(
       'skipped',
       replanned.verdict.reason,

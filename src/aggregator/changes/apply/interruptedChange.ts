@@ -35,7 +35,7 @@ export async function interruptedChangeResult(
       );
     const job: TaskJob<ChangeResult> = {
       task: null,
-      searchMs: mayHaveBeenSent ? undefined : 0,
+      taskSearchTimeoutMs: mayHaveBeenSent ? undefined : 0,
       // The task lookup has already waited for the change to appear, so do not wait again.
       timeoutMs: mayHaveBeenSent ? 0 : undefined,
       isEffectVisible: async () => (await readSettings(api, diff, keys, null)).missing.length === 0,

@@ -65,7 +65,7 @@ export class RequestTask {
     this.#job = {
       task: { node, vmid, types: actionOf(record).taskTypes[kind] },
       timeoutMs: nodeTimeoutMs,
-      searchMs: maxStartDelayMs,
+      taskSearchTimeoutMs: maxStartDelayMs,
       isEffectVisible: () => isVmidFree(cluster.api, vmid),
       verify: (call, waitState) => this.#verify(call, waitState),
       unverifiedResult: () => 'retry',

@@ -45,7 +45,7 @@ export interface PreparedChange {
   readonly resolvedDiff?: ParsedDiff;
   /** The size of the guest after the change. Absent unless the change creates a guest, or sets its memory or cores. */
   readonly size?: GuestSize;
-  readonly isNoChange: boolean;
+  readonly isNoOp: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;
   readonly node: string | null;
@@ -60,5 +60,5 @@ export function blockedChange(
   name: string | null,
   node: string | null,
 ): PreparedChange {
-  return { findings, changes: [], ha: [], calls: [], isNoChange: false, name, node, fingerprint };
+  return { findings, changes: [], ha: [], calls: [], isNoOp: false, name, node, fingerprint };
 }

@@ -128,7 +128,9 @@ export function reportedBlockers(
     ...optionalBlocker(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
       migrationCheckMessages.targetLacksMappedDevice({ devices, node }),
     ),
-    ...optionalBlocker(separatedSids, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
+    ...optionalBlocker(separatedSids, 'haRule', (sids) =>
+      localResourceMessages.negativeAffinityConflict({ sids, node }),
+    ),
     ...(blocking.length > separatedSids.length
       ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),

@@ -38,8 +38,8 @@ export interface OperationJobOptions<Target extends Subject, Options> {
 /** How long HA may report that it is working while none of its tasks is running. */
 const maxQueuedMs = 15 * 60_000;
 
-/** How long after an interrupted idempotent call its task may still appear before the step counts as not sent. */
-const idempotentSearchMs = 30_000;
+/** How long to look for the task of an interrupted idempotent call before assuming that it was never sent. */
+const idempotentTaskSearchTimeoutMs = 30_000;
 
 /** Errors of a task that failed before it changed anything, because of a concurrent task. */
 const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:already|not) running$/;
@@ -51,7 +51,7 @@ const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:alrea
 export class OperationJob<Target extends Subject, Options> implements TaskJob<ChangeResult> {
   readonly task: TaskQuery | null;
   readonly timeoutMs: number | undefined;
-  readonly searchMs: number | undefined;
+  readonly taskSearchTimeoutMs: number | undefined;
   readonly stopTask?: (upid: string) => Promise<unknown>;
   readonly #options: OperationJobOptions<Target, Options>;
   #firstCompletedSubject: Target | null = null;
@@ -65,7 +65,8 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const types = operation.taskTypes;
     this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
     this.timeoutMs = operation.timeoutMs;
-    this.searchMs = jobOptions.isRecovery && operation.isIdempotent === true ? idempotentSearchMs : undefined;
+    this.taskSearchTimeoutMs =
+      jobOptions.isRecovery && operation.isIdempotent === true ? idempotentTaskSearchTimeoutMs : undefined;
     if (operation.isCancellable === true)
       this.stopTask = (upid) => sendDelete(context.cluster, taskPath(upid));
   }
@@ -220,7 +221,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
         ? []
         : await listRunningTasks(api, { node, vmid, types }).catch(() => []);
     if (task !== undefined || this.#lastTaskSeenMs === null) this.#lastTaskSeenMs = clock.monotonicMs();
-    // A step that has its own task keeps that UPID, because proxbox-api clients follow it.
+    // Report HA's task only if the step has none of its own, because proxbox-api clients poll the first UPID.
     if (task !== undefined && this.task === null)
       await context.onTask(task.upid, await taskProgress(api, task.upid));
     return clock.monotonicMs() - this.#lastTaskSeenMs < maxQueuedMs;

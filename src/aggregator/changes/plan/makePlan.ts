@@ -248,7 +248,7 @@ async function prepare(
     ...prepared,
     findings: [...earlyFindings, ...prepared.findings],
     // A blocked field was not compared, so the change cannot count as a no-op.
-    isNoChange: prepared.isNoChange && earlyFindings.every(({ verdict }) => verdict !== 'blocked'),
+    isNoOp: prepared.isNoOp && earlyFindings.every(({ verdict }) => verdict !== 'blocked'),
   };
 }
 
@@ -295,17 +295,17 @@ function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): Pl
     name: prepared.name,
     node: prepared.node === '' ? null : prepared.node,
     verdict: worst?.verdict ?? 'permitted',
-    reason: worst?.code ?? (prepared.isNoChange ? 'no_change' : 'default_permit'),
+    reason: worst?.code ?? (prepared.isNoOp ? 'no_change' : 'default_permit'),
     message:
       worst?.message ??
-      (prepared.isNoChange ? planFindingMessages.noChange() : planFindingMessages.readyToApply()),
+      (prepared.isNoOp ? planFindingMessages.noChange() : planFindingMessages.readyToApply()),
     // Omit the notes of a blocked change, because they describe what applying it would do.
     findings: prepared.findings.filter(
       ({ verdict }) => verdict !== 'permitted' || worst?.verdict !== 'blocked',
     ),
     changes: [...prepared.changes],
     ha: [...prepared.ha],
-    no_change: prepared.isNoChange,
+    no_change: prepared.isNoOp,
   };
 }
 

@@ -109,7 +109,7 @@ export async function prepareDelete(
     ],
     ha: ha ?? [],
     calls: [],
-    isNoChange: openRequest?.action === 'destroy',
+    isNoOp: openRequest?.action === 'destroy',
     name: displayName,
     node,
     fingerprint: JSON.stringify({

@@ -208,7 +208,7 @@ export async function prepareUpdate(
     ],
     resolvedDiff,
     ...(isResized ? { size: guestSize(kind, { ...state.next, ...params }) } : {}),
-    isNoChange: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
+    isNoOp: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
     name: state.live.name ?? state.live.hostname ?? guest.name,
     node,
     fingerprint: JSON.stringify({

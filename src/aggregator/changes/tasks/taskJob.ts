@@ -58,7 +58,7 @@ export interface TaskJob<Result extends object> {
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */
   readonly timeoutMs?: number | undefined;
   /** How long to look for the task of an unconfirmed call. Default: a few polls if `lost`, `maxStartDelayMs` if `interrupted`. */
-  readonly searchMs?: number | undefined;
+  readonly taskSearchTimeoutMs?: number | undefined;
 }
 
 /** The cluster of a job, and the callbacks that record its progress. */

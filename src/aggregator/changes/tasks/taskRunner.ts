@@ -139,7 +139,8 @@ export class TaskRunner {
   ): Promise<Extract<Dispatch, { state: 'accepted' }> | CallResult> {
     const { clock, pollMs } = this.#options;
     const isInterrupted = state === 'interrupted';
-    const searchMs = job.searchMs ?? (isInterrupted ? maxStartDelayMs : pollsAfterLostReply * pollMs);
+    const taskSearchTimeoutMs =
+      job.taskSearchTimeoutMs ?? (isInterrupted ? maxStartDelayMs : pollsAfterLostReply * pollMs);
     const startedMs = clock.monotonicMs();
     // The clock may have been set back since the call.
     const ageMs = isInterrupted ? Math.max(0, clock.now() - sent.sentMs) : 0;
@@ -152,14 +153,14 @@ export class TaskRunner {
         if ((await job.isEffectVisible?.()) === true) return { state: 'unknown', message: reason };
         lastResponseMs = clock.monotonicMs();
         // One poll is not enough, because the task may have started while the first response was in transit.
-        if (elapsedMs >= searchMs && (poll > 0 || searchMs === 0)) {
+        if (elapsedMs >= taskSearchTimeoutMs && (poll > 0 || taskSearchTimeoutMs === 0)) {
           if (found === null) return { state: 'unknown', message: reason };
           if (found.uncertainty !== null)
             return {
               state: 'unknown',
               message: taskRunnerMessages.reasonWithDetail({ reason, uncertainty: found.uncertainty }),
             };
-          return isInterrupted || searchMs >= maxStartDelayMs
+          return isInterrupted || taskSearchTimeoutMs >= maxStartDelayMs
             ? { state: 'no_task', message: reason }
             : {
                 state: 'unknown',
@@ -169,7 +170,7 @@ export class TaskRunner {
         }
       } catch (error) {
         if (!(error instanceof HttpFailure)) throw error;
-        const timeoutMs = Math.max(searchMs, this.#timeoutOf(job));
+        const timeoutMs = Math.max(taskSearchTimeoutMs, this.#timeoutOf(job));
         if (clock.monotonicMs() - lastResponseMs >= timeoutMs)
           return {
             state: 'unknown',

@@ -7,8 +7,8 @@ import { statusMessages } from './statusMessages.ts';
 /** Summarizes the fleet and its alarms for a monitoring system. */
 
 /** The states of the Nagios plugin interface, with their exit codes. */
-export const exitCodeOfState = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
-export type MonitoringState = keyof typeof exitCodeOfState;
+export const exitCodeByState = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
+export type MonitoringState = keyof typeof exitCodeByState;
 
 /** The records and alarms that a status is built from. */
 export interface FleetData extends Pick<FleetRecords, 'clusters' | 'nodes' | 'guests'> {

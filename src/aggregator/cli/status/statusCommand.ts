@@ -5,7 +5,7 @@ import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
 import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
 import {
-  exitCodeOfState,
+  exitCodeByState,
   type FleetData,
   type FleetStatus,
   toFleetStatus,
@@ -31,13 +31,13 @@ export async function runStatusCommand(args: readonly string[]): Promise<number>
   let status: FleetStatus;
   try {
     const options = parseStatusOptions(args);
-    if (options === null) return exitCodeOfState.ok;
+    if (options === null) return exitCodeByState.ok;
     status = toFleetStatus(await readWithTimeout(options), options.cluster ?? []);
   } catch (error) {
     status = unknownStatus(describeError(error).lines.join(' '));
   }
   print(args.includes('--json') ? JSON.stringify(status) : statusLines(status).join('\n'));
-  return exitCodeOfState[status.state];
+  return exitCodeByState[status.state];
 }
 
 function parseStatusOptions(args: readonly string[]): StatusOptions | null {

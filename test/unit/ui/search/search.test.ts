@@ -161,15 +161,15 @@ describe('search', () => {
   });
 
   it('shows a hint instead of an empty list', () => {
-    const { model: calm } = openModel({ demo: buildFleet('prod') });
+    const { model: noActivity } = openModel({ demo: buildFleet('prod') });
     assert.equal(
-      searchFleet(calm, 'no such thing', builtAtMs).hint,
+      searchFleet(noActivity, 'no such thing', builtAtMs).hint,
       searchMessages.noResults({
         filters: 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
       }),
     );
-    assert.equal(searchFleet(calm, '', builtAtMs).hint, searchMessages.noProblems());
-    assert.equal(searchFleet(calm, 'prod', builtAtMs).hint, null);
+    assert.equal(searchFleet(noActivity, '', builtAtMs).hint, searchMessages.noProblems());
+    assert.equal(searchFleet(noActivity, 'prod', builtAtMs).hint, null);
   });
 
   it('escapes icon syntax in names', () => {
