@@ -8,11 +8,11 @@ export function renderDiagram({ caption, columns }: DiagramBlock): TemplateResul
   return html`<ul class="sr" aria-label=${caption}>${columns.map(
     ({ title, state }) => html`<li>${title}: ${state.label}</li>`,
   )}</ul>
-    <div class="picture" aria-hidden="true">${columns.map(renderColumn)}</div>`;
+    <div class="diagram" aria-hidden="true">${columns.map(renderColumn)}</div>`;
 }
 
 function renderColumn({ title, state, isOffline, before, after }: DiagramColumn): TemplateResult {
-  return html`<div class=${isOffline ? 'gone-column' : ''}>
+  return html`<div class=${isOffline ? 'offline-column' : ''}>
     <h3>${title}</h3>
     <p>${stateBadge(state)}</p>
     <h4>${webviewMessages.before()}</h4>${renderCells(before)}

@@ -2,14 +2,14 @@ import { html, type TemplateResult } from 'lit';
 import type { ChangeLine, ChangesBlock } from '../src/contract/page.ts';
 import { renderLine } from './richText.ts';
 
-/** Renders changes as in a diff: one line each, with its sign in front. */
+/** Renders a diff-style list of changes, each on one line with a symbol for the kind of change. */
 export function renderChanges({ caption, changes }: ChangesBlock): TemplateResult {
   return html`<ul class="changes" aria-label=${caption}>${changes.map(renderChange)}</ul>`;
 }
 
 function renderChange({ sign, subject, summary, end, notes }: ChangeLine): TemplateResult {
   return html`<li>
-    <span class="sign toned edge-${sign.tone}" role="img" aria-label=${sign.label} title=${sign.label}>${sign.symbol}</span>
+    <span class="sign colored edge-${sign.tone}" role="img" aria-label=${sign.label} title=${sign.label}>${sign.symbol}</span>
     <p class="change">
       <span class="subject">${renderLine(subject)}</span>
       <span class="summary">${summary}</span>

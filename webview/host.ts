@@ -60,10 +60,10 @@ export function listen(show: (message: HostToPageMessage) => void): void {
 
 /** Shows or removes the warning that the page is out of date. */
 function setStaleWarning(isStale: boolean): void {
-  document.getElementById('old')?.remove();
+  document.getElementById('stale-warning')?.remove();
   if (!isStale) return;
   const warning = document.createElement('p');
-  warning.id = 'old';
+  warning.id = 'stale-warning';
   warning.className = 'banner edge-unknown';
   warning.setAttribute('role', 'alert');
   warning.textContent = webviewMessages.renderFailed();

@@ -32,7 +32,7 @@ render(
       <div id="head"></div>
       <div id="alert" class="sr" role="alert"></div>
       <div id="status" class="sr" role="status"></div>
-      <div id="marks" class="sr" role="status"></div>
+      <div id="milestones" class="sr" role="status"></div>
       <div id="blocks" tabindex="-1"></div>
     </main>`,
   app,
@@ -124,5 +124,5 @@ draw(
   html`<p class="placeholder">${toneIcon('loading', 'unknown')} ${webviewMessages.loading()}</p>`,
 );
 focusFilterOnSlash();
-startTicking((text) => announce('marks', text));
+startTicking((text) => announce('milestones', text));
 listen(show);

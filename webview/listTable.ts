@@ -17,7 +17,7 @@ export function renderList(list: ListBlock, renderBlock: (block: Block) => Templ
   const previews = list.hasPreviews === true ? ' previews' : '';
   const clamped = list.isPreviewClamped === true ? ' clamped' : '';
   const width = columns.length >= denseColumnCount ? ' many-columns' : '';
-  return html`<table class=${isDense === true ? `stacks dense${previews}${clamped}${width}` : 'stacks'}>
+  return html`<table class=${isDense === true ? `stackable dense${previews}${clamped}${width}` : 'stackable'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(

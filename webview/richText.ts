@@ -28,7 +28,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('badge' in span || 'coloredText' in span) {
     const { tone, hint, action } = span;
     const [style, text] =
-      'badge' in span ? [`badge badge-${tone}`, span.badge] : [`toned edge-${tone}`, span.coloredText];
+      'badge' in span ? [`badge badge-${tone}`, span.badge] : [`colored edge-${tone}`, span.coloredText];
     const content = html`<span class=${style} title=${hint ?? nothing}>${text}</span>`;
     return action === undefined ? content : actionLink(content, () => sendAction(action));
   }

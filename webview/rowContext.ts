@@ -32,7 +32,7 @@ export function rowContext(rowId: string, options: RowContextOptions): string {
 
 /** The context for a deleted record, which has no menu. */
 export const deletedRowContext = JSON.stringify({
-  webviewSection: 'gone',
+  webviewSection: 'deleted',
   // Overrides the record of the page, which the row would otherwise inherit.
   rowId: null,
   preventDefaultContextMenuItems: true,

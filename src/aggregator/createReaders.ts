@@ -19,6 +19,8 @@ import { collectMessages } from './collect/collectMessages.ts';
 import { EndpointSet } from './collect/endpointSet.ts';
 import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
 
+/** Creates the Proxmox API clients for the configured clusters. */
+
 /** Creates one reader per cluster. By default, endpoints are numbered from 1 in configuration order. */
 export function createReaders(
   config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,

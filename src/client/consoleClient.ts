@@ -20,7 +20,7 @@ export interface ConsoleListeners {
 }
 
 /** An open guest or node console. */
-export interface ConsoleSession extends Omit<OpenedConsole, 'console_id' | 'join_within_s'> {
+export interface ConsoleSession extends Omit<OpenedConsole, 'console_id' | 'connectTimeoutSeconds'> {
   /** Delivers buffered and future data to the listeners. Call it only once. */
   listen(listeners: ConsoleListeners): void;
   send(bytes: Uint8Array): void;
@@ -43,7 +43,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
     async open(request) {
       const {
         console_id,
-        join_within_s: _,
+        connectTimeoutSeconds: _,
         ...console
       } = await call(consoleRoutes.openConsole, { body: request, timeoutMs: longTimeoutMs });
       const pending: ((listeners: ConsoleListeners) => void)[] = [];

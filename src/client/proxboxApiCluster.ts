@@ -170,7 +170,7 @@ function toQuorum(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
 
 /** A missing master row means that HA was never used, but only if the list is complete. */
 function toMaster(row: HaStatusItem | undefined, isComplete: boolean): HaMaster {
-  if (row === undefined) return isComplete ? { ...unreportedMaster, state: 'never' } : unreportedMaster;
+  if (row === undefined) return isComplete ? { ...unreportedMaster, state: 'neverUsed' } : unreportedMaster;
   const text = parseHaStatusText(row.status ?? '');
   const keyword = text?.state ?? '';
   const method = /(static|dynamic) load CRS/.exec(text?.suffix ?? '')?.[1];

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
+import { wireName } from './wireNames.ts';
 
 /** The routes and schemas for guest and node consoles. */
 
@@ -27,9 +28,9 @@ export const consoleRequestSchema = z
 export type ConsoleRequest = z.input<typeof consoleRequestSchema>;
 
 export const openedConsoleSchema = z.object({
-  /** Identifies the console in its WebSocket path. The WebSocket must be opened within `join_within_s`. */
+  /** Identifies the console in its WebSocket path. The WebSocket must be opened within `connectTimeoutSeconds`. */
   console_id: z.string().min(1),
-  join_within_s: lenientNumber,
+  connectTimeoutSeconds: wireName('join_within_s', lenientNumber),
   display: openEnum(consoleDisplays),
   /** The guest's node, or the node itself. */
   node: lenientText,

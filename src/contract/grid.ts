@@ -6,9 +6,10 @@
  * - `sort`: a column's ID.
  * - `toggle`: the ID of the row to select or deselect.
  * - `selectRange`: the indexes of the row where the selection started and of the row where it ends.
- * - `selectAll`, `hold`: `true` or `false`. `hold` keeps the rows in place while the pointer or the focus is on them.
+ * - `selectAll`: `true` or `false`.
+ * - `freezeOrder`: `true` or `false`. Keeps the rows in place while the pointer or the focus is on them.
  */
-export type GridInput = 'scroll' | 'sort' | 'toggle' | 'selectRange' | 'selectAll' | 'hold';
+export type GridInput = 'scroll' | 'sort' | 'toggle' | 'selectRange' | 'selectAll' | 'freezeOrder';
 
 /** The number of rows that are sent initially, and the maximum that the webview can request. */
 export const gridRowLimits = { initial: 32, max: 200 } as const;

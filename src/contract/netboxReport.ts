@@ -19,7 +19,7 @@ export const netboxChangeSchema = z.object({
   netboxId: lenientNumber,
   /** Its page in NetBox. */
   url: lenientText,
-  reason: wireName('why', z.string()),
+  reason: z.string(),
   /** True if the change marks or deletes an orphaned VM. */
   isSweep: z.boolean().catch(false).optional(),
   /** Values as display text. `before` is `null` for a new object. */

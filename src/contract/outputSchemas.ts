@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 
-/** Stores the output schema of each zod transform, because zod cannot infer it at runtime. */
+/** Records the output schemas of zod transforms for the OpenAPI document, because zod cannot infer them at runtime. */
 
 const outputSchemas = new WeakMap<object, z.ZodType>();
 

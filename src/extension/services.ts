@@ -17,6 +17,8 @@ import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
 
+/** Creates the extension's shared services, such as the logger, the connection registry and the fleet model. */
+
 /** The services that exist for the lifetime of the extension. */
 export interface Services extends Disposable {
   readonly extensionUri: vscode.Uri;

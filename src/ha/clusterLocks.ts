@@ -21,8 +21,8 @@ const lockTimeoutSeconds = 120;
 export class ClusterLocks {
   readonly #locks = new Map<string, { readonly holder: string; renewedAtSeconds: number }>();
 
-  /** Acquires or renews a lock. Returns `taken` if it was free or had expired. */
-  acquire(name: string, holder: string, nowSeconds: number): 'taken' | 'renewed' | 'refused' {
+  /** Acquires or renews a lock. Returns `acquired` if it was free or had expired. */
+  acquire(name: string, holder: string, nowSeconds: number): 'acquired' | 'renewed' | 'refused' {
     const lock = this.#locks.get(name);
     if (lock !== undefined && nowSeconds - lock.renewedAtSeconds <= lockTimeoutSeconds) {
       if (lock.holder !== holder) return 'refused';
@@ -30,7 +30,7 @@ export class ClusterLocks {
       return 'renewed';
     }
     this.#locks.set(name, { holder, renewedAtSeconds: nowSeconds });
-    return 'taken';
+    return 'acquired';
   }
 
   release(name: string, holder: string, nowSeconds: number): void {

@@ -1,3 +1,5 @@
+/** Calculates how many votes quorum requires, and how many voters can fail before it is lost. */
+
 /** Returns the votes that quorum requires: more than half of the expected votes. */
 export function votesForQuorum(expectedVotes: number): number {
   return Math.floor(expectedVotes / 2) + 1;

@@ -1,5 +1,7 @@
 import type { buildConnector } from 'undici';
 
+/** Keeps connections to pveproxy alive by ignoring the `Connection: close` header that it forwards. */
+
 type Socket = Exclude<Parameters<buildConnector.Callback>[0 | 1], Error | null>;
 
 /**

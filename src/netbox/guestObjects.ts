@@ -22,6 +22,8 @@ import { type SharedObjects, syncTag, vmidField } from './sharedObjects.ts';
 import type { GuestDisk, GuestNic, GuestParts, ReadFailure } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
 
+/** Builds the NetBox objects that should exist for a Proxmox guest. */
+
 /** Adds the desired VM of a guest with its disks, interfaces and addresses. Returns a reference to the VM. */
 export function addGuest(
   guest: Guest,

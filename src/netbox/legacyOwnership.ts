@@ -14,6 +14,8 @@ import { legacyVlanField, sourceInfoField } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
 import { fingerprintOf } from './valueFingerprint.ts';
 
+/** Infers which fields the sync owns on NetBox objects that have no ownership record yet. */
+
 /**
  * Infers the ownership of an object without an ownership record from the data that release 0.2.0 or another plugin
  * backend wrote. An upgrade therefore writes nothing: the record is stored with the object's next change. In case of

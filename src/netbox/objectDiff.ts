@@ -28,6 +28,8 @@ import { customFieldNames, orphanTag, ownershipField, sourceInfoField, syncTag }
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
 
+/** Compares one NetBox object with its desired state to determine which fields the sync must update. */
+
 type Fields = readonly (readonly [name: string, field: DesiredField])[];
 type Values = Readonly<Record<string, unknown>>;
 

@@ -5,6 +5,8 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 import { isRenumbering } from './renumbering.ts';
 
+/** Finds outdated guest agent data in the NetBox plugin's records, so that the sync can delete it. */
+
 type Owner = Pick<Change, 'cluster' | 'subject'>;
 
 /**

@@ -7,6 +7,8 @@ import { MultiMap } from './multiMap.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { addressesByInterface } from './obsoleteParts.ts';
 
+/** Matches the disks and network interfaces ("parts") of guests and nodes with existing NetBox objects. */
+
 /**
  * Matches disks and interfaces by name. Among manually entered ones with other names, an interface is matched by its
  * MAC or IP address and a disk by its size. If both sides have exactly one, they match unless their MAC addresses

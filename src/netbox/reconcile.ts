@@ -24,6 +24,8 @@ import { findStaleRecords } from './staleRecords.ts';
 import { withRecordedColors, withSyncedColor } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
 
+/** Computes the plan of changes that makes NetBox match Proxmox. */
+
 /** Compares the desired objects with NetBox. Each possible match includes the changes that adopting it causes. */
 export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
   const plan = new Reconciler(desired, actual, options).plan();

@@ -148,7 +148,7 @@ const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> 
   },
 };
 
-/** This is a class because V8 keeps object literals with their own getters until the next full garbage collection. */
+/** An object literal with a getter would keep the large response alive until the next full garbage collection. */
 class ScannedList<Name extends PveListName> implements PveList<Name> {
   readonly state = 'read';
   readonly count: number;

@@ -17,6 +17,7 @@ import {
   FakeConnection,
 } from '../support/fleetBuilders.ts';
 import { HaStatusHarness } from '../support/haStatusHarness.ts';
+import { median } from './figure.ts';
 
 /** Benchmarks the extension's view models with a large cluster. */
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
-import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 
 /**
  * The plugin's registrations. The ports are fixed, because a stored credential can be decrypted only for its own
@@ -47,7 +47,7 @@ export async function startRegisteredServers(): Promise<RegisteredServers> {
       credentials[name] = request.headers.authorization;
       response.writeHead(503).end();
     };
-  const { key, cert } = await createNodeCertificate(await createAuthority('edge'), 'edge', ['127.0.0.1']);
+  const { key, cert } = await createNodeCertificate(await createCa('edge'), 'edge', ['127.0.0.1']);
   const servers = [
     https.createServer({ key, cert }, recordAs('proxmox')).listen(registrations.proxmox.port, '127.0.0.1'),
     http.createServer(recordAs('netbox')).listen(registrations.netbox.port, '127.0.0.1'),

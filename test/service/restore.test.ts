@@ -310,7 +310,7 @@ describe('restoring backups', () => {
       await restore(nextVmid++, { backup: saved.backup });
       const { id } = parseResponse(approvalRequestSchema, (await request(targetOf(saved))).body);
       assert.deepEqual((await lossesOf(id))[0], [
-        'restore_failed_before',
+        'previous_restore_failed',
         restoreMessages.previousRestoreFailed({ node }),
       ]);
     });
@@ -347,7 +347,7 @@ describe('restoring backups', () => {
       const cases = {
         guest_protected: targetOf(backedUp({}, { protection: '1' })),
         guest_is_template: targetOf(backedUp({ template: true })),
-        backup_of_other_vmid: { ...targetOf(backedUp()), backup: backedUp().backup },
+        backup_vmid_mismatch: { ...targetOf(backedUp()), backup: backedUp().backup },
       };
       for (const [reason, target] of Object.entries(cases)) {
         const { status, text } = await request(target);

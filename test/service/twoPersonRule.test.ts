@@ -138,10 +138,10 @@ describe('the two-person rule over HTTP', () => {
       blocked.map(({ value }) => value),
       ['nightly'],
     );
-    assert.equal(await remove('nightly'), 'snapshot_needed');
+    assert.equal(await remove('nightly'), 'snapshot_in_use');
     assert.equal(await remove('before-upgrade'), 'succeeded');
     assert.equal((await call(tom, 'POST', `${requests}/${id}/approve`, rollback)).status, 200);
-    assert.equal(await remove('nightly'), 'snapshot_needed');
+    assert.equal(await remove('nightly'), 'snapshot_in_use');
     assert.deepEqual([...(guests().get(rollback.vmid)?.snapshots.keys() ?? [])], ['nightly']);
     await call(mira, 'POST', `${requests}/${id}/reject`, { reason: 'not needed' });
     assert.equal(await remove('nightly'), 'succeeded');

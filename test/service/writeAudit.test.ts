@@ -6,6 +6,7 @@ import { sendOperationCall } from '../../src/aggregator/changes/operations/sendO
 import { requestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import { toWireStep } from '../../src/contract/operate/operateRoutes.ts';
 import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
@@ -106,7 +107,7 @@ class WriteExerciser {
       await this.#service.request('mira', 'POST', '/operate', {
         run_uuid: uuid,
         cluster: 'lab',
-        steps: [step],
+        steps: [toWireStep(step)],
       });
       await until(() => hasTask(type, step.vmid));
       return uuid;
@@ -210,8 +211,8 @@ class WriteExerciser {
       steps = [],
       diffs = [],
       action = 'destroy',
-    } = changeRequest.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
-    for (const { operation } of steps) this.performed.add(operation);
+    } = changeRequest.body as { steps?: { verb: string }[]; diffs?: IntentDiff[]; action?: string };
+    for (const { verb } of steps) this.performed.add(verb);
     for (const { op } of diffs) this.performed.add(op);
     if (changeRequest.route.endsWith('/execute')) this.performed.add(`approved ${action}`);
   }

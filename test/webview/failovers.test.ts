@@ -120,7 +120,7 @@ describe('countdowns on the HA status page', () => {
     await advance(3);
     await row('pve2').getByText(recoveryMessages.recoveryDue()).waitFor();
     await shown.page
-      .locator('#marks', { hasText: `pve2: ${recoveryMessages.recoveryDue()}.` })
+      .locator('#milestones', { hasText: `pve2: ${recoveryMessages.recoveryDue()}.` })
       .waitFor({ state: 'attached' });
     await showAt(4_000);
     await row('pve2').getByText(recoveryMessages.recoveryDue()).waitFor();

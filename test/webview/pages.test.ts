@@ -209,15 +209,15 @@ describe('the HA tab', () => {
     const name = shown.page.locator('#nodes tbody th a', { hasText: 'px-02' });
     await name.waitFor();
     const rectangles = await name.evaluate(
-      (element) => element.querySelector('.whole')?.getClientRects().length,
+      (element) => element.querySelector('.nowrap')?.getClientRects().length,
     );
     assert.equal(rectangles, 1);
   });
 
   it('briefly shows a deleted row with a strikethrough', async () => {
     await change({}, ['ha:prod/vm:103']);
-    await shown.page.locator('#resources tr.gone').waitFor();
-    assert.match(await text('#resources tr.gone'), messagePattern(webviewMessages.removed));
+    await shown.page.locator('#resources tr.deleted').waitFor();
+    assert.match(await text('#resources tr.deleted'), messagePattern(webviewMessages.removed));
   });
 
   it('focuses the filter on a slash, and clears it on Escape', async () => {
@@ -265,10 +265,10 @@ describe('the HA tab', () => {
       );
     }
     await change({ resources: [buildResource(104, { node: null })] }, ['ha:prod/vm:103']);
-    await shown.page.locator('#resources tr.gone').waitFor();
+    await shown.page.locator('#resources tr.deleted').waitFor();
     assert.equal((await context('#resources tr[data-id="ha:c0.prod/vm:104"]')).hasNode, false);
-    const gone = await context('#resources tr.gone');
-    assert.deepEqual([gone.webviewSection, gone.rowId], ['gone', null]);
+    const gone = await context('#resources tr.deleted');
+    assert.deepEqual([gone.webviewSection, gone.rowId], ['deleted', null]);
   });
 
   it('ignores unknown messages', async () => {

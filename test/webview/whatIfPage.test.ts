@@ -84,9 +84,9 @@ describe('what-if page in a browser', () => {
 
   it("shows each node's guests before on the left and after on the right", async () => {
     await post(['pve3']);
-    await shown.page.locator('#picture details').evaluate((details) => details.setAttribute('open', ''));
+    await shown.page.locator('#diagram details').evaluate((details) => details.setAttribute('open', ''));
     const lists = await shown.page
-      .locator('.picture > div')
+      .locator('.diagram > div')
       .first()
       .locator('ul')
       .evaluateAll((found) =>

@@ -27,7 +27,7 @@ export class ColumnWidths {
   /** Applies the stored widths. The first call schedules the measurement for when the browser is idle. */
   lock(): void {
     const table = this.#root.querySelector('table');
-    if (table === null || table.classList.contains('held')) return;
+    if (table === null || table.classList.contains('widths-locked')) return;
     if (this.#widthsPx === null) {
       if (!this.#isMeasureScheduled) requestIdleCallback(() => this.#measure());
       this.#isMeasureScheduled = true;
@@ -37,13 +37,13 @@ export class ColumnWidths {
       const widthPx = this.#widthsPx[index] ?? 0;
       cell.style.width = widthPx === 0 ? '' : `${widthPx}px`;
     }
-    table.classList.add('held');
+    table.classList.add('widths-locked');
   }
 
   /** Lets the rendered rows determine the widths again. */
   release(): void {
     this.#widthsPx = null;
-    this.#root.querySelector('table.held')?.classList.remove('held');
+    this.#root.querySelector('table.widths-locked')?.classList.remove('widths-locked');
     for (const cell of this.#headerCells()) cell.style.width = '';
   }
 

@@ -157,7 +157,7 @@ export class GridElement extends HTMLElement {
 
   #updateOrderFreeze(): void {
     const isFrozen = this.querySelector('tbody:hover, table:focus') !== null;
-    if (isFrozen !== this.#isOrderFrozen) this.#send('hold', String(isFrozen));
+    if (isFrozen !== this.#isOrderFrozen) this.#send('freezeOrder', String(isFrozen));
     this.#isOrderFrozen = isFrozen;
   }
 

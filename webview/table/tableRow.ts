@@ -64,7 +64,7 @@ export function tableRow(
   actions: RowActions,
 ): TemplateResult {
   const { deleted } = position;
-  const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${position.changed ? ' changed' : ''}${position.active ? ' active' : ''}`;
+  const classes = `edge-${row.tone}${deleted ? ' deleted' : ''}${position.changed ? ' changed' : ''}${position.active ? ' active' : ''}`;
   const recordId = row.recordId === undefined ? row.id : row.recordId;
   const context =
     deleted || recordId === null
@@ -168,10 +168,10 @@ function renderCell(cell: Cell, rowLabel = ''): TemplateResult {
   // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
   // filtering.
   if (cell.icon === undefined && cell.ratio === undefined)
-    return html`<span class=${isNoWrap ? 'whole' : nothing} title=${hint}>${content}</span>`;
+    return html`<span class=${isNoWrap ? 'nowrap' : nothing} title=${hint}>${content}</span>`;
   return html`<span class="cell" title=${hint}>${
     cell.icon === undefined ? nothing : toneIcon(cell.icon, cell.tone ?? 'neutral')
-  }<span class=${isNoWrap ? 'whole' : nothing}>${content}</span>${
+  }<span class=${isNoWrap ? 'nowrap' : nothing}>${content}</span>${
     cell.ratio === undefined
       ? nothing
       : html`<meter min="0" max="1" class=${cell.tone ?? nothing} .value=${cell.ratio} aria-hidden="true"></meter>`

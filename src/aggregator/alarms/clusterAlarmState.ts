@@ -28,7 +28,7 @@ function isLoadingImpactData({ sections, mode, ceph }: Cluster): boolean {
   const { resources, haResources, haRules, haGroups, configNodes, qdevice } = sections;
   const votes = mode === 'cluster' ? [configNodes, qdevice] : [];
   return (
-    [resources, haResources, haRules, haGroups, ...votes].some(({ state }) => state === 'never') ||
+    [resources, haResources, haRules, haGroups, ...votes].some(({ state }) => state === 'notLoaded') ||
     (ceph !== null && internalCephStorages(ceph).length > 0 && isLoadingCeph(ceph))
   );
 }

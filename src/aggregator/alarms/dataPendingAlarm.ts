@@ -32,7 +32,7 @@ export function pendingPart(
 }
 
 function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
-  const isLoading = ceph.state === 'never' || ceph.state === 'pending';
+  const isLoading = ceph.state === 'notLoaded' || ceph.state === 'pending';
   return isLoading && (isStarting || ceph.status === null) && internalCephStorages(ceph).length > 0;
 }
 

@@ -62,7 +62,7 @@ export class CleanupScheduler implements Disposable {
     await this.#processAll(
       'tags of closed requests',
       () => store.approvalRequests.listTagged(),
-      ({ id }) => `mark ${id}`,
+      ({ id }) => `tag ${id}`,
       (record) => requests.pendingTags.retry(record),
     );
     await this.#processAll(

@@ -4,6 +4,8 @@ import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';
 import { operationByName } from './operations/operationRegistry.ts';
 
+/** Checks whether a user may control an existing run. */
+
 /** Throws a 403 unless the actor started the run, is an administrator, or has the permissions of all its steps. */
 export function requireRunPermissions(actor: IntentActor, { run, items }: RunWithItems): void {
   if (run.actor === actor.actor || actor.has('admin')) return;

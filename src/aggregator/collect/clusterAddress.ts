@@ -207,7 +207,7 @@ export class ClusterAddress<Reader extends PveReader> {
       endpointId,
       url,
       node: this.#view?.node ?? null,
-      state: this.#error !== null ? 'failing' : this.#hasResponded ? healthyState : 'never',
+      state: this.#error !== null ? 'failing' : this.#hasResponded ? healthyState : 'pending',
       tls,
       error: this.#error,
     };

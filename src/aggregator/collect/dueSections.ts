@@ -34,7 +34,7 @@ export function dueSections(context: RoundContext): SectionName[] {
   // A standalone node has no votes or quorum device, but an earlier failure must still be cleared.
   const isDue = (name: SectionName, mayHaveChanged: boolean): boolean =>
     sections[name].state === 'failed' ||
-    (!isStandalone && (isFullRound || mayHaveChanged || sections[name].state === 'never'));
+    (!isStandalone && (isFullRound || mayHaveChanged || sections[name].state === 'notLoaded'));
   const votesChanged = configVersion(parts.status) !== parts.configNodesVersion;
   if (isDue('configNodes', votesChanged)) due.push('configNodes');
   // An existing quorum device is read every round, because its connection affects the quorum margin. Adding or removing
@@ -42,7 +42,7 @@ export function dueSections(context: RoundContext): SectionName[] {
   if (isDue('qdevice', votesChanged || parts.qdevice?.present === true)) due.push('qdevice');
   if (needsManagerStatus(context)) due.push('managerStatus');
   // Request the first guest list last, because processing it is slow and would delay the short lists.
-  return sections.resources.state === 'never'
+  return sections.resources.state === 'notLoaded'
     ? [...due.filter((name) => name !== 'resources'), 'resources']
     : due;
 }

@@ -4,7 +4,7 @@ import type { ClusterList, ListResult } from '../collector.ts';
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
 
-/** Uncached list reads that verify the responding node's cluster and quorum. */
+/** Reads Proxmox lists on demand, rejecting responses from the wrong cluster and preferring nodes with quorum. */
 
 /** How long a read waits for its verification. This is shorter than the time that routes wait for a slow cluster. */
 const verifyTimeoutMs = 300;

@@ -103,7 +103,7 @@ export class ConsoleService {
       const console = await this.#openAudited(cluster, target, session);
       return {
         console_id: session.id,
-        join_within_s: joinTimeoutMs / 1000,
+        connectTimeoutSeconds: joinTimeoutMs / 1000,
         display: target.display,
         node: target.node,
         password: console.password,

@@ -74,6 +74,6 @@ function isClusterQuorate(cluster: Cluster): boolean | null {
 
 function sectionCompleteness(cluster: Cluster, name: SectionName): ListCompleteness {
   const { state, droppedRows } = cluster.sections[name];
-  if (state === 'never' || state === 'failed' || state === 'unknown') return 'none';
+  if (state === 'notLoaded' || state === 'failed' || state === 'unknown') return 'none';
   return droppedRows > 0 ? 'partial' : 'complete';
 }

@@ -11,7 +11,7 @@ import { wireValue } from '../../contract/wireNames.ts';
 import type { Completeness } from './completeness.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
 
-/** Extracts the state of each timeline subject from the fleet records. */
+/** Extracts the states that the event timeline tracks, such as quorum and node status, from the fleet records. */
 
 /** The observed state of a subject. */
 export interface Observation {

@@ -33,7 +33,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
     help: "1 if Ceph's status could be read. A cluster without its own Ceph has no series.",
     samples: onlyIfCurrent(({ cluster: { ceph } }) =>
       ceph === null ||
-      ceph.state === 'never' ||
+      ceph.state === 'notLoaded' ||
       (ceph.status === null && ceph.storages.every(({ isExternal }) => isExternal))
         ? []
         : singleSample(ceph.state === 'read'),

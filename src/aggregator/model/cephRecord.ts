@@ -122,7 +122,7 @@ function computeCephState({
   isOverdue,
   isStatusOutdated,
 }: CephInput): Ceph['state'] {
-  if (failure === undefined && values.status === undefined) return isOverdue ? 'pending' : 'never';
+  if (failure === undefined && values.status === undefined) return isOverdue ? 'pending' : 'notLoaded';
   if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
   // If Ceph was read before, `notInstalled` means that the nodes that run it are offline, which counts as a failure.

@@ -39,7 +39,7 @@ export interface ClusterParts {
 
 const olderNodeError = fleetError('httpError', clusterRecordMessages.olderNode(), { httpStatus: 501 });
 
-export const notLoadedSection: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
+export const notLoadedSection: Section = { state: 'notLoaded', readAtMs: null, error: null, droppedRows: 0 };
 
 export const emptyParts: ClusterParts = {
   status: null,

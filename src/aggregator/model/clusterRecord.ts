@@ -87,7 +87,7 @@ function isHaStatusComplete(parts: ClusterParts): boolean {
 function buildMaster(parts: ClusterParts): HaMaster {
   const row = haRow(parts, 'master');
   if (row === undefined) {
-    const state = isHaStatusComplete(parts) ? 'never' : 'unknown';
+    const state = isHaStatusComplete(parts) ? 'neverUsed' : 'unknown';
     return { node: null, state, scheduler: 'unknown', timestampSeconds: null, rawStatus: null };
   }
   const text = parseHaStatusText(row.status ?? '');
@@ -130,7 +130,7 @@ function placementModel(parts: ClusterParts): Cluster['placementModel'] {
   if (hasGroups && hasRules) return 'both';
   if (hasGroups) return 'groups';
   if (hasRules) return 'rules';
-  return groups === 'never' || groups === 'failed' || rules === 'never' || rules === 'failed'
+  return groups === 'notLoaded' || groups === 'failed' || rules === 'notLoaded' || rules === 'failed'
     ? 'unknown'
     : 'none';
 }

@@ -29,7 +29,7 @@ export function createFleetAccess(
       const isIncomplete = collector
         .snapshot()
         .clusters.some(
-          ({ freshness, sections }) => freshness.error === null && sections.resources.state === 'never',
+          ({ freshness, sections }) => freshness.error === null && sections.resources.state === 'notLoaded',
         );
       if (isIncomplete) await collector.refresh();
       return collector.snapshot();

@@ -6,7 +6,7 @@ import {
 } from '../../contract/notificationConfig.ts';
 import { configFileMessages } from '../configFileMessages.ts';
 
-/** Resolves the secrets of the `notifications` section. */
+/** Resolves the secrets, such as tokens and passwords, in the `notifications` section of the configuration file. */
 
 /** How a receiver's certificate is verified. */
 export interface ReceiverTls {

@@ -28,8 +28,8 @@ import { gateMessages, previewMessages as messages } from './rollingMessages.ts'
 import { guestParams, type NodeState, type RollingPlan, scheduleSteps } from './rollingState.ts';
 
 /**
- * Predicts a rolling update. The guests of each node return before the next node starts, so every node is planned
- * against the cluster as it is now.
+ * Plans a rolling update node by node, and collects its blockers and warnings. Every node is planned against the
+ * current cluster state, because each node's guests are moved back before the next node is updated.
  */
 
 export interface PlannedRollingUpdate {

@@ -12,7 +12,7 @@ import type { ResolvedStore, StoreOptions } from './store.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
-/** Copies a store while aggregators are using it. */
+/** Backs up the aggregator's SQLite or PostgreSQL database, even while it is in use. */
 
 const lockTimeoutMs = 10_000;
 const dumpTimeoutMs = 3_600_000;

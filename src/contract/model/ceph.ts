@@ -117,13 +117,15 @@ export const cephSchema = z.object({
   /**
    * The result of the last request for the status:
    * - `read`: `status` is current
-   * - `never`: the first request has just been sent
+   * - `notLoaded`: the first request has just been sent
    * - `pending`: the response is late, and `status` is missing or old
    * - `notInstalled`: Ceph is not set up on any online node
    * - `forbidden`: the credential lacks the privilege
    * - `failed`: it timed out or failed, and `status` is the last known one
    */
-  state: openEnum(['read', 'never', 'pending', 'notInstalled', 'forbidden', 'failed']),
+  state: openEnum(['read', 'notLoaded', 'pending', 'notInstalled', 'forbidden', 'failed'], {
+    notLoaded: 'never',
+  }),
   /** Proxmox's message for a failed request. */
   error: lenientText,
   storages: z.array(cephStorageSchema),

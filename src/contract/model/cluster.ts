@@ -79,10 +79,13 @@ export type Quorum = z.infer<typeof quorumSchema>;
 export const haMasterSchema = z.object({
   node: lenientText,
   /**
-   * `unresponsive`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is
-   * no master row yet.
+   * `unresponsive`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `neverUsed`: there
+   * is no master row yet.
    */
-  state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'never'], { unresponsive: 'silent' }),
+  state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'neverUsed'], {
+    unresponsive: 'silent',
+    neverUsed: 'never',
+  }),
   /** The scheduler mode from the row's suffix, or `basic` if there is none. */
   scheduler: openEnum(['basic', 'static', 'dynamic']),
   timestampSeconds: wireName('timestampS', lenientNumber),
@@ -109,10 +112,13 @@ export type HaFencing = z.infer<typeof haFencingSchema>;
 
 /**
  * The load state of one section of a cluster's data: `read` (loaded), `unsupported` (not available in this Proxmox
- * version), `movedToRules` (groups were migrated to rules), `failed`, or `never` (not loaded yet).
+ * version), `movedToRules` (groups were migrated to rules), `failed`, or `notLoaded` (no result yet).
  */
 export const sectionSchema = z.object({
-  state: openEnum(['read', 'unsupported', 'movedToRules', 'failed', 'never'], { unsupported: 'notOffered' }),
+  state: openEnum(['read', 'unsupported', 'movedToRules', 'failed', 'notLoaded'], {
+    unsupported: 'notOffered',
+    notLoaded: 'never',
+  }),
   /** When it was last read successfully, epoch milliseconds. */
   readAtMs: lenientNumber,
   error: nullableError,
@@ -122,7 +128,7 @@ export const sectionSchema = z.object({
 export type Section = z.infer<typeof sectionSchema>;
 export type { SectionName } from './sectionNames.ts';
 
-const neverLoaded: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
+const neverLoaded: Section = { state: 'notLoaded', readAtMs: null, error: null, droppedRows: 0 };
 
 /** An endpoint of a cluster and the result of the last request to it. It never contains credentials. */
 export const clusterEndpointSchema = z.object({
@@ -135,7 +141,10 @@ export const clusterEndpointSchema = z.object({
     .refine((url) => url.length <= 300),
   /** The node at this endpoint, once known. */
   node: lenientText,
-  state: openEnum(['responding', 'standby', 'failing', 'never'], { responding: 'answering' }),
+  state: openEnum(['responding', 'standby', 'failing', 'pending'], {
+    responding: 'answering',
+    pending: 'never',
+  }),
   tls: openEnum(['verified', 'pinned', 'customCa', 'notVerified', 'plain']),
   error: nullableError,
 });

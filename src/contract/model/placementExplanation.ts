@@ -10,10 +10,10 @@ export const evaluatedNodeSchema = z.object({
   node: z.string(),
   isCurrent: z.boolean().catch(false).default(false),
   /**
-   * `candidate`: the rules prefer no other node. `lower`: allowed, but another node has a higher priority or more
-   * colocated resources. `excluded`: the resource cannot run there now.
+   * `candidate`: the rules prefer no other node. `lessPreferred`: allowed, but another node has a higher priority or
+   * more colocated resources. `excluded`: the resource cannot run there now.
    */
-  verdict: openEnum(['candidate', 'lower', 'excluded']),
+  verdict: openEnum(['candidate', 'lessPreferred', 'excluded'], { lessPreferred: 'lower' }),
   /** Priority by its rule or group; `null` without one. */
   priority: lenientNumber,
   /** The number of HA resources on the node, or `null` if the node is unavailable. */

@@ -1,4 +1,4 @@
-/** The sections of a cluster's data. They are in their own file, so that views can import them without zod. */
+/** The names of the Proxmox lists that are polled for each cluster, in a separate file so that views need no zod. */
 export const sectionNames = [
   'status',
   'resources',

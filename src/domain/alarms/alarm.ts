@@ -72,7 +72,7 @@ export interface Alarm {
   readonly subject: string | null;
   /** The condition: "offline", "No quorum (2/5 votes)". */
   readonly condition: string;
-  /** The condition with the time since `sinceMs`. Defaults to "offline for 20s". */
+  /** The condition with its duration since `sinceMs`. By default, it reads like "offline for 20s". */
   readonly timedCondition?: TimedText;
   /** The start of the condition, in epoch milliseconds on the local clock; `null` if unknown. */
   readonly sinceMs: number | null;

@@ -97,7 +97,7 @@ const cephNoRedundancyInputs: AlarmInputs = {
 };
 const cephStatusInputs: AlarmInputs = {
   sections: ['status', 'resources'],
-  isKnown: ({ cluster: { ceph } }) => ceph?.state !== 'never' && ceph?.state !== 'pending',
+  isKnown: ({ cluster: { ceph } }) => ceph?.state !== 'notLoaded' && ceph?.state !== 'pending',
 };
 
 /** The kinds whose inputs differ from {@link defaultInputs}. */
@@ -222,7 +222,7 @@ export function hasRuleInputs(
   if (source.errors.firstErrorMessage(clusterId) !== null) return false;
   const staleReason = source.staleReason(clusterId);
   if (staleReason !== null && !(staleReason === 'noQuorum' && worksWithoutQuorum === true)) return false;
-  if (sections.some((name) => ['failed', 'never', 'unknown'].includes(cluster.sections[name].state)))
+  if (sections.some((name) => ['failed', 'notLoaded', 'unknown'].includes(cluster.sections[name].state)))
     return false;
   // Another aggregator may have raised the alarm from newer data. The resource list can lag behind the others.
   const readAtMs = sections.includes('resources')

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Alarms about backup jobs that do not run. A condition in lowercase follows its subject. */
+/** Texts of backup job alarms. Lowercase entries follow a subject: "Backup job daily missed a scheduled run". */
 export const backupAlarmMessages = defineMessages('backupAlarm', {
   job: 'Backup job {job}',
   missed: 'missed a scheduled run',

@@ -203,7 +203,8 @@ function healthCheckAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean):
 function unknownHealthAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const storages = internalCephStorages(ceph);
   const state = unknownState(ceph);
-  if (state === null || ceph.state === 'never' || (storages.length === 0 && ceph.status === null)) return [];
+  if (state === null || ceph.state === 'notLoaded' || (storages.length === 0 && ceph.status === null))
+    return [];
   // Ceph raises a check of its own if placement groups stay in transition.
   const isTransient =
     ceph.state === 'read' && ceph.status !== null && Boolean(countPgs(ceph.status)?.inTransition);

@@ -59,7 +59,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
       ? lastKnownState(quorumDeviceState(cluster.quorum))
       : quorumDeviceState(cluster.quorum),
     readAtMs: lastReadMs(cluster, connection),
-    isHaInUse: cluster.master.state !== 'never',
+    isHaInUse: cluster.master.state !== 'neverUsed',
   };
 }
 
@@ -68,7 +68,7 @@ function staleReasonOf(cluster: Cluster, connection: ConnectionStatus, nowMs: nu
   if (cluster.quorum.state === 'notQuorate' && isQuorumFailureCurrent(cluster, connection, nowMs))
     return 'noQuorum';
   const age = dataAge(cluster, connection, nowMs);
-  if (age === 'never') return 'neverLoaded';
+  if (age === 'neverLoaded') return 'neverLoaded';
   if (age === 'stale' || quorumAge(cluster, connection, nowMs) === 'stale') return 'stale';
   switch (cluster.quorum.state) {
     case 'quorate':

@@ -6,7 +6,7 @@ import { isRecoverable } from '../states/haResourceStates.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 
-/** Decides whether an "intentionally off" mark applies. It never does while the outage affects guests. */
+/** Decides whether a node or storage counts as intentionally off: the user marked it, and no guest is affected. */
 
 /** Returns the mark of a node or a storage, whether or not the object is off. */
 export function intentionallyOffMarkOf(

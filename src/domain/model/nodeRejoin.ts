@@ -1,3 +1,5 @@
+/** The grace period in which a node that has just come back online may not report its services yet. */
+
 /** A node that has just rebooted or rejoined its cluster. */
 export interface NodeRejoin {
   /** Epoch milliseconds on the local clock. */

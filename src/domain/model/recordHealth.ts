@@ -52,7 +52,7 @@ export function nodeHealth(
         : model.index(clusterId).unmanagedGuestsOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
     latestReportSeconds: latestReportSeconds(model, clusterId, node),
-    isHaInUse: cluster?.master.state !== 'never',
+    isHaInUse: cluster?.master.state !== 'neverUsed',
     isLrmReported: cluster?.sections.haStatus.state !== 'unsupported',
   });
 }

@@ -43,7 +43,7 @@ const loadingDebounceMs = 200;
 function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean {
   const { resources: guests, haResources, haRules, configNodes } = cluster.sections;
   const isLoading =
-    [guests, haResources, haRules, configNodes].some(({ state }) => state === 'never') ||
+    [guests, haResources, haRules, configNodes].some(({ state }) => state === 'notLoaded') ||
     (cluster.ceph !== null && isLoadingCeph(cluster.ceph));
   return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
 }
@@ -53,7 +53,7 @@ function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean
  * `readErrors`.
  */
 export function isLoadingCeph({ state, status, osds, readErrors }: Ceph): boolean {
-  if (status === null) return state === 'never' || state === 'pending';
+  if (status === null) return state === 'notLoaded' || state === 'pending';
   return state === 'read' && osds === null && readErrors.length === 0;
 }
 

@@ -21,7 +21,7 @@ export interface ConnectionStatus {
 }
 
 /** The age of a cluster's data: current, one update overdue, too old to evaluate, or never loaded. */
-export type DataAge = 'live' | 'delayed' | 'stale' | 'never';
+export type DataAge = 'live' | 'delayed' | 'stale' | 'neverLoaded';
 
 const liveLimitMs = 15_000;
 const delayedLimitMs = 60_000;
@@ -33,7 +33,7 @@ const delayedLimitMs = 60_000;
  */
 export function dataAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const readAtMs = lastReadMs(cluster, connection);
-  if (readAtMs === null) return 'never';
+  if (readAtMs === null) return 'neverLoaded';
   if (clusterRejection(cluster) !== null) return 'stale';
   if (cluster.freshness.consecutiveFailures >= 2) return 'stale';
   return classifyAge(readAtMs, cluster, connection, nowMs);
@@ -48,7 +48,7 @@ export function classifyAge(
   cluster: Cluster,
   connection: ConnectionStatus,
   nowMs: number,
-): Exclude<DataAge, 'never'> {
+): Exclude<DataAge, 'neverLoaded'> {
   const ageMs = nowMs - readAtMs;
   const intervalMs = pollIntervalMs(cluster, connection.state);
   if (ageMs < -liveLimitMs) return 'stale';
@@ -288,7 +288,7 @@ export function sectionStateView(section: Section, requirement: string): StateVi
         freshnessStateMessages.sectionFailedExplanation(),
         failureStateMessages.refresh(),
       );
-    case 'never':
+    case 'notLoaded':
       return stateView(
         stateMessages.notLoaded,
         'off',

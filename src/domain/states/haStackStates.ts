@@ -20,7 +20,7 @@ export function masterState(master: HaMaster, clockOffsetMs = 0): StateView {
       return activeMasterState(master);
     case 'idle':
       return stateView(messages.masterIdle, 'off', 'circle-large-outline', messages.masterIdleExplanation());
-    case 'never':
+    case 'neverUsed':
       return stateView(messages.neverUsed, 'off', 'circle-large-outline', messages.neverUsedExplanation());
     case 'unresponsive':
       return {

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Categories in a count of problems. Each follows a number, as in "2 migrating, 1 in error state". */
+/** Labels for summaries that count objects by state, as in "2 migrating, 1 in error state". */
 export const rollUpMessages = defineMessages('rollUp', {
   unknown: 'unknown',
   notReported: 'not reported',

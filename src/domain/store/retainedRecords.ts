@@ -46,7 +46,7 @@ export class RetainedRecords {
     for (const [id, list] of members) {
       const section = cluster.sections[sectionByList[list]];
       // A slow list arrives after the first poll has been published. Groups and rules may never be requested.
-      const isPending = section.state === 'never' && list !== 'groups' && list !== 'rules';
+      const isPending = section.state === 'notLoaded' && list !== 'groups' && list !== 'rules';
       if (isPending || (section.state === 'failed' && section.readAtMs === null)) continue;
       members.delete(id);
       removed.push(id);

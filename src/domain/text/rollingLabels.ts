@@ -10,7 +10,7 @@ import type { RollingGuest, RollingStep, RollingUpdate } from '../../contract/ro
 import { nameText } from './labels.ts';
 import { rollingLabelMessages as messages } from './rollingLabelMessages.ts';
 
-/** The wording of rolling updates that the editor and the command line share. */
+/** Labels for the steps and states of a rolling update, shared by the extension and the command line. */
 
 export const stepLabels = {
   check: messages.check,

@@ -93,7 +93,7 @@ export async function probeConnection(
         const hasPendingEndpoints = clusters.some(
           ({ freshness, endpoints }) =>
             freshness.error === null &&
-            endpoints.some(({ state: endpointState }) => endpointState === 'never'),
+            endpoints.some(({ state: endpointState }) => endpointState === 'pending'),
         );
         if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(partialResult);
       };

@@ -14,7 +14,7 @@ import { consoleTabMessages } from './consoleTabMessages.ts';
 import { openScreen } from './screenPanel.ts';
 import { openTerminal, type TerminalOptions } from './terminalConsole.ts';
 
-/** The Open Console command. */
+/** The command that opens the terminal of a guest or node, or the screen of a VM. */
 
 /** The fix to offer for each reason that the aggregator gives for rejecting a console. */
 const remedies: Readonly<Record<string, Remedy>> = {

@@ -93,7 +93,7 @@ export interface ParsedConnections {
   readonly problems: readonly SettingProblem[];
 }
 
-/** The list is limited, because each enabled connection uses a server or a process. */
+/** The maximum number of connections. Each enabled one keeps a stream open or runs a child process. */
 export const maxConnections = 100;
 
 /** Parses the setting entry by entry. An invalid entry is skipped and reported with the name of the invalid field. */

@@ -1,3 +1,5 @@
+/** Reads the HTTP proxy configuration from VS Code's settings and the environment. */
+
 /** The proxy configuration, in the format of the environment variables with these names. An empty string means none. */
 export type ProxySetting = Readonly<Record<'HTTPS_PROXY' | 'NO_PROXY', string>>;
 

@@ -32,7 +32,7 @@ export function explainMissingSection(name: SectionName, { state, droppedRows }:
         : dataGapMessages.sectionUnsupported({ section });
     case 'failed':
       return dataGapMessages.sectionFailed({ section });
-    case 'never':
+    case 'notLoaded':
       return dataGapMessages.sectionNotLoaded({ section });
     case 'unknown':
       return dataGapMessages.sectionStateUnknown({ section });

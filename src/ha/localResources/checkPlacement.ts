@@ -10,7 +10,7 @@ import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
-/** The entry point of the placement check, which combines the individual checks in this folder. */
+/** Checks whether a guest can run on a given node, by combining the individual checks in this folder. */
 
 const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkReplicas,

@@ -3,7 +3,7 @@ import type { GuestLocalResources, NodeStorage } from '../../contract/model/gues
 import type { NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import type { Reservations } from './reservations.ts';
 
-/** The input and the findings of the placement check. */
+/** The input and result types of `checkPlacement`, which checks whether a guest can run on a given node. */
 
 /**
  * How a guest gets to the node:

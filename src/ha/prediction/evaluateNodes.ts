@@ -108,7 +108,7 @@ function evaluateNode(
     const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
     const preferredNodes = choice.preferred.join(', ');
     return {
-      verdict: 'lower',
+      verdict: 'lessPreferred',
       reason:
         ownPriority === null || ownPriority < 0
           ? explanationMessages.otherNodesPreferred({ rule, nodes: preferredNodes })
@@ -121,7 +121,7 @@ function evaluateNode(
       usesNode(round, other, colocatedNode),
     );
     return {
-      verdict: 'lower',
+      verdict: 'lessPreferred',
       reason: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),
     };
   }

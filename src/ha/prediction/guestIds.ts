@@ -1,5 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 
+/** Maps between guests and their HA service IDs (SIDs). */
+
 /** Returns a guest's HA service ID, such as `vm:101`. */
 export function sidOf({ kind, vmid }: Pick<Guest, 'kind' | 'vmid'>): string {
   return `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;

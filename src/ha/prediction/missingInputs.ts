@@ -154,5 +154,5 @@ export function isPlacementConfigMissing({ cluster: { sections } }: ClusterSnaps
 }
 
 function isNotLoaded({ state }: Section): boolean {
-  return state === 'failed' || state === 'never' || state === 'unknown';
+  return state === 'failed' || state === 'notLoaded' || state === 'unknown';
 }

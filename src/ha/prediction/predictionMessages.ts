@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Outcomes, caveats and timeline entries of the node failure prediction (What If). */
 export const predictionMessages = defineMessages('haPrediction', {
   stateMissing: 'Its state was not reported.',
-  nodeMissing: 'Its node was not reported.',
+  nodeMissing: 'Proxmox did not report which node it is on.',
   requestStateMissing: 'Its requested state was not reported.',
   failbackMissing: 'Its failback setting was not reported.',
   rulesNotLoaded: 'HA rules or groups have not been loaded.',

@@ -5,6 +5,8 @@ import { scenarios } from '../scenario/scenarios.ts';
 import { WorldCommandError } from '../world/behavior.ts';
 import { AdminError, type AdminRoute, emptyBody, post, route } from './adminRoute.ts';
 
+/** The part of the simulator's admin API that controls the demo scenarios. */
+
 /** Returns the current or most recent scenario, with the field names of the admin API. */
 function scenarioFields(state: ScenarioRunner['state']): object {
   if (state === null) return { playing: null };

@@ -62,7 +62,7 @@ export class ConsoleSockets {
    * @returns the HTTP status, or 0 if the connection was closed without a response
    */
   open(request: IncomingMessage, socket: Duplex, head: Buffer, path: string, query: URLSearchParams): number {
-    let ticket: ConsoleTicket | 'silent';
+    let ticket: ConsoleTicket | 'noListener';
     try {
       ticket = this.#claimTicket(request, path, query);
     } catch (error) {
@@ -70,7 +70,7 @@ export class ConsoleSockets {
       reject(socket, error);
       return error.status;
     }
-    if (ticket === 'silent') {
+    if (ticket === 'noListener') {
       socket.destroy();
       return 0;
     }
@@ -84,7 +84,7 @@ export class ConsoleSockets {
     for (const { guest, socket } of this.#sessions) if (guest?.startedAtMs === null) socket.close();
   }
 
-  #claimTicket(request: IncomingMessage, path: string, query: URLSearchParams): ConsoleTicket | 'silent' {
+  #claimTicket(request: IncomingMessage, path: string, query: URLSearchParams): ConsoleTicket | 'noListener' {
     const { access, cluster, node, now } = this.#options;
     const match = findRoute(websocketRoutes, 'GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);

@@ -68,13 +68,13 @@ export class ConsoleTickets {
   }
 
   /**
-   * Claims the console for a WebSocket. Returns `refused` for an invalid ticket, and `silent` if no process is
+   * Claims the console for a WebSocket. Returns `refused` for an invalid ticket, and `noListener` if no process is
    * listening: after the timeout, on a second connection, or on the wrong node.
    */
   claim(
     presented: Pick<ConsoleTicket, 'ticket' | 'port' | 'user' | 'path' | 'host'>,
     nowMs: number,
-  ): ConsoleTicket | 'refused' | 'silent' {
+  ): ConsoleTicket | 'refused' | 'noListener' {
     const found = [...this.#tickets].find(
       ({ ticket, port, user, path }) =>
         ticket === presented.ticket &&
@@ -88,7 +88,7 @@ export class ConsoleTickets {
       found.state !== 'waiting' ||
       nowMs - found.issuedAtMs > connectTimeoutMs
     )
-      return 'silent';
+      return 'noListener';
     found.state = 'open';
     return found;
   }

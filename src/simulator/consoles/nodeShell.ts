@@ -3,6 +3,8 @@ import type { SimNode } from '../world/model.ts';
 import { installUpdates, managerVersion, pendingKernel, pendingUpdates } from '../world/packages.ts';
 import type { ShellCommand } from './terminal.ts';
 
+/** Simulates the commands in a node's shell, such as `apt`. */
+
 /** Returns the commands that only a node's shell has. They change the simulation. */
 export function nodeShellCommands(
   { packages }: SimNode,

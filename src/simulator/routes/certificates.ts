@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { get, nodeFromPath, type Route, reply } from './route.ts';
 
-/** `/nodes/{node}/certificates/info`: the cluster's CA and the node's certificate. */
+/** Routes that return the cluster's CA and a node's certificate (`/nodes/{node}/certificates`). */
 export const certificateRoutes: readonly Route[] = [
   get('/nodes/{node}/certificates', null, () => reply(['acme', 'custom', 'info'].map((name) => ({ name })))),
   get('/nodes/{node}/certificates/info', null, (context) =>

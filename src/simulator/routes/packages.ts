@@ -1,7 +1,7 @@
 import { managerVersion, pendingKernel, pendingUpdates, type SimPackage } from '../world/packages.ts';
 import { get, nodeFromPath, type Route, reply } from './route.ts';
 
-/** `/nodes/{node}/apt/versions`, a selection of the packages that `pveversion -v` lists, and `…/apt/update`. */
+/** Routes that list a node's main packages (a subset of `pveversion -v`) and its pending updates. */
 export const packageRoutes: readonly Route[] = [
   get('/nodes/{node}/apt/versions', ['/nodes/{node}', 'Sys.Audit'], (context) => {
     const { packages } = nodeFromPath(context);

@@ -2,7 +2,7 @@ import { PveError } from '../pveError.ts';
 import { type GuestRow, guestRow } from './clusterResources.ts';
 import { get, type Route, type RouteContext, reply } from './route.ts';
 
-/** `/pools`: the list, and one pool with its members. */
+/** Routes that list the resource pools and the members of a pool (`/pools`). */
 export const poolRoutes: readonly Route[] = [
   get('/pools', null, (context) => {
     const requestedPool = context.query.get('poolid');

@@ -1,5 +1,7 @@
 import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 
+/** Validation rules for the query parameters of the simulator's GET routes. */
+
 const none: Rules = {};
 const rrdRules: Rules = {
   timeframe: { ...allowedValues('hour', 'day', 'week', 'month', 'year'), required: true },

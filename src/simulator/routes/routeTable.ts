@@ -22,7 +22,7 @@ import { serviceRoutes } from './services.ts';
 import { storageRoutes } from './storageContent.ts';
 import { taskRoutes } from './tasks.ts';
 
-/** All read routes. Writes have their own table. */
+/** All GET routes of the simulated Proxmox API. The other methods are in `writes/writeRoutes.ts`. */
 const routes: readonly Route[] = [
   ...accessRoutes,
   ...clusterStatusRoutes,

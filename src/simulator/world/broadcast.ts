@@ -1,6 +1,8 @@
 import type { GuestBroadcast, SimGuest } from './model.ts';
 import type { Release } from './release.ts';
 
+/** Simulates the guest status and usage metrics that each node shares with the rest of its cluster. */
+
 /** Returns the guest status that its node currently broadcasts to the cluster. */
 export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): GuestBroadcast {
   const broadcast = {

@@ -24,7 +24,7 @@ import { storageFileRoutes } from './storageFiles.ts';
 import { configRoutes } from './updateConfig.ts';
 import type { WriteRoute } from './writeContext.ts';
 
-/** All write routes. */
+/** The table of POST, PUT and DELETE routes of the simulated Proxmox API. */
 export const writeRoutes: readonly WriteRoute[] = [
   createQemuRoute,
   createLxcRoute,

@@ -9,6 +9,8 @@ import { type StateLabel, stateView } from '../../domain/states/states.ts';
 import { incompleteClusters, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
+/** Builds the status line that a page shows when there are no warnings or critical alarms. */
+
 /**
  * Returns the line for a scope in which no alarm needs attention. It is an all-clear only if the data is complete.
  *

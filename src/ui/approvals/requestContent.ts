@@ -111,7 +111,7 @@ export function requestContent(input: RequestPageInput): PageContent {
       columns(
         'details',
         section(
-          'lost',
+          'dataLoss',
           dataLossTitle(request),
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),

@@ -12,6 +12,8 @@ import type { ComparisonResult } from './requestComparison.ts';
 import { backupLine } from './requestImpact.ts';
 import { requestPageMessages as messages } from './requestPageMessages.ts';
 
+/** Builds the banners that summarize an approval request's effect or result on its page. */
+
 /**
  * Returns what an approver must know before deciding: what the request will do, and whether the guest has a backup.
  * For a closed request, it returns the result.

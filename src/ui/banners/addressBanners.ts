@@ -44,7 +44,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
     return [
       banner(
         entry,
-        `endpoint/${endpointId}/standIn`,
+        `endpoint/${endpointId}/fallback`,
         'warn',
         'debug-disconnect',
         bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: summary }),

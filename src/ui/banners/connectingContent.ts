@@ -7,6 +7,8 @@ import type { PageContent } from '../pages/pageController.ts';
 import { serverAlarmBanners } from './alarmBanners.ts';
 import { bannerMessages as messages } from './bannerMessages.ts';
 
+/** Builds the placeholder that a page shows while it waits for the first data from a server. */
+
 /**
  * Returns what a page shows for a record that is missing only because its server has not responded yet. Returns `null`
  * if the connection is live or has been removed.

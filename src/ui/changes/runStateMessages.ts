@@ -50,7 +50,7 @@ export const runStateMessages = defineMessages('runState', {
   appliedPendingRestart: 'Applied, {count} pending restart',
   appliedPendingRestartExplanation: 'Pending changes will take effect the next time the guest starts.',
   runOutcomeUnknownExplanation: 'The changes may have been applied.',
-  notAppliedAsPlanned: 'Not applied as planned (0 of {total})',
+  notAppliedAsPlanned: '0 of {total} applied as planned',
   partiallyApplied: 'Partially applied ({succeeded} of {total})',
   someNotApplied: 'Some changes were not applied.',
   someOutcomesUnknown: 'The outcome of {count} {count:change|changes} is unknown.',

@@ -1,3 +1,5 @@
+/** Recognizes intent documents (YAML or JSON files that describe changes to guests) by their file names. */
+
 /** The file format of an intent document. */
 export type IntentLanguage = 'yaml' | 'json';
 

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts for reviewing, applying and saving the plan of a guided flow. */
+/** Texts for reviewing, applying and saving the plan of a command that creates or edits guests. */
 export const draftMessages = defineMessages('draft', {
   showPlan: 'Show Plan',
   saveAsDocument: 'Save as Intent Document',

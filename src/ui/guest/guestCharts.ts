@@ -6,7 +6,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
-/** Lays out a guest's CPU, memory, network and disk load. */
+/** Builds the charts of a guest's CPU, memory, network and disk usage for the guest page. */
 
 interface Metric {
   readonly label: string;

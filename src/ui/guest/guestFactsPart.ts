@@ -16,7 +16,7 @@ import { backupJobFacts } from './backupJobFacts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
-/** Builds the network and backup facts of the guest page. */
+/** Builds the network and backup details in the guest page's view model. */
 
 /** The value of a request, or its error. Both are `null` while it is loading. */
 interface ReadResult<T> {

@@ -24,7 +24,7 @@ import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
-/** Builds the HA facts of the guest page. */
+/** Builds the HA status and settings in the guest page's view model. */
 
 /** The HA facts without the placement explanation, which is computed only on request. */
 type HaPart = Omit<GuestPageModel['ha'], 'placement'>;

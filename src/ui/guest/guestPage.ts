@@ -107,7 +107,10 @@ class GuestPage extends BasePage implements PageController {
     const actions = this.#actions();
     const head = guestPageHeader(view, this.#tab, actions);
     if (this.#connection === undefined)
-      return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
+      return {
+        ...head,
+        blocks: [{ id: 'connectionRemoved', ...text([guestPageMessages.connectionRemoved()]) }],
+      };
     const connecting = view.isFound ? null : connectingContent(this.#services.model, this.pageKey, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
     const { state } = view.guest;

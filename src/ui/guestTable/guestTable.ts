@@ -117,7 +117,7 @@ export class GuestTable implements Disposable {
       selectRange: () => isPair && rows.selectRange(first, second),
       toggle: () => rows.toggle(value),
       selectAll: () => rows.selectAll(value === 'true'),
-      hold: () => rows.setOrderFrozen(value === 'true'),
+      freezeOrder: () => rows.setOrderFrozen(value === 'true'),
       resort: () => rows.applyOrder(),
     };
     if (Object.hasOwn(actions, control)) actions[control]();

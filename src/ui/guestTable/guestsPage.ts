@@ -11,7 +11,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { GuestTable } from './guestTable.ts';
 import { guestViewSchema } from './guestView.ts';
 
-/** The Guests page. */
+/** The Guests page, which lists the VMs and containers of one or all clusters in a filterable table. */
 
 /** The key of the Guests page, and the argument of the command that opens it. */
 export const guestsPageSchema = guestViewSchema.extend({

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Labels and values of the facts about Ceph. */
+/** Texts of the Ceph status cards. */
 export const cephCardMessages = defineMessages('cephCard', {
   ceph: 'Ceph',
   monitors: 'Monitors',

@@ -66,7 +66,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     clockOffsetMs,
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
-    isHaInUse: entry.record.master.state !== 'never',
+    isHaInUse: entry.record.master.state !== 'neverUsed',
   });
   const isOffline = isNodeOffline(node) === true;
   // The LRM of an offline node still looks healthy until Proxmox reports it as dead, so show it as last known.

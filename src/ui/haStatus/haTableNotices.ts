@@ -26,7 +26,7 @@ export function emptyTableText(table: HaRecordTableId, entry: ClusterEntry | und
   const { state } = sectionOf(entry.record, table);
   const count = droppedRows(entry.record, table);
   if (state === 'failed') return haTableMessages.loadFailed({ cluster });
-  if (state === 'never' || state === 'unknown') return stateMessages.notLoadedExplanation();
+  if (state === 'notLoaded' || state === 'unknown') return stateMessages.notLoadedExplanation();
   if (count > 0) return haTableMessages.rowsDropped({ count, cluster });
   if (table === 'groups' && state === 'movedToRules') return haTableMessages.groupsMigrated();
   if (state === 'unsupported') return haTableMessages.notSupported({ table: tableTitles[table] });

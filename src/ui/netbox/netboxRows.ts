@@ -33,14 +33,14 @@ export function netboxRows(snapshots: readonly NetBoxSnapshot[], labels: NetBoxL
 }
 
 /**
- * Parses a row ID into its connection and subject. A server's row has no subject. The subject of an orphan (`gone/8`)
+ * Parses a row ID into its connection and subject. A server's row has no subject. The subject of an orphan (`orphan/8`)
  * cannot be passed to an update.
  */
 export function parseRowId(
   id: string,
 ): { readonly connectionId: string; readonly subject: string | undefined } | null {
   const [, connectionId, subject] =
-    /^netbox\/([a-z0-9-]+)(?:\/(?:question\/)?((?:vm|device|cluster):.*|gone\/\d+))?$/s.exec(id) ?? [];
+    /^netbox\/([a-z0-9-]+)(?:\/(?:match\/)?((?:vm|device|cluster):.*|orphan\/\d+))?$/s.exec(id) ?? [];
   return connectionId === undefined ? null : { connectionId, subject };
 }
 
@@ -187,19 +187,19 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
     ...possibleMatches.map(({ subject, object, origin }) =>
       leafRow(
         connectionId,
-        `question/${subject}`,
+        `match/${subject}`,
         plainText(object, 80),
         [netboxViewMessages.possibleMatch({ origin: plainText(origin, 120) })],
-        'netbox+question',
+        'netbox+match',
       ),
     ),
     ...orphans.map(({ netboxId, object, vmid, isMarked }) =>
       leafRow(
         connectionId,
-        `gone/${netboxId}`,
+        `orphan/${netboxId}`,
         `${vmid} ${plainText(object, 80)}`,
         [isMarked ? netboxViewMessages.markedOrphan() : netboxViewMessages.deletedInProxmox()],
-        'netbox+gone',
+        'netbox+orphan',
       ),
     ),
   ];

@@ -133,7 +133,7 @@ function roleFacts(context: NodeContext): LineFact[] {
     clockOffsetMs: model.clockOffsetMs(entry.connection.id),
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
-    isHaInUse: master.state !== 'never',
+    isHaInUse: master.state !== 'neverUsed',
   });
   const isHaCurrent = sections.haStatus.state === 'read';
   const drain = model.drain(id);

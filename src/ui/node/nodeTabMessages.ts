@@ -1,5 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
+/** Texts of the Disks, Network, Services, Versions and System Log tabs of the node page. */
+
 /** Texts of the Disks tab of the node page. */
 export const nodeDiskMessages = defineMessages('nodeDisk', {
   disks: 'Physical disks',

@@ -99,7 +99,7 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   }
   const { code, label, tone, explanation: hint } = state;
   if (tone === 'unknown')
-    return (ceph.state === 'pending' || ceph.state === 'never' ? checkingVerdict : unknown)(hint);
+    return (ceph.state === 'pending' || ceph.state === 'notLoaded' ? checkingVerdict : unknown)(hint);
   if (tone === 'off') return { label: messages.cephExternal(), tone, hint };
   if (code === cephStateMessages.check.code)
     return { label: tone === 'fail' ? messages.cephError() : messages.cephWarning(), tone, hint };

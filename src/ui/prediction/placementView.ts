@@ -147,7 +147,7 @@ function nodeVerdict({ verdict, isCurrent }: EvaluatedNode): StateView {
           placementViewMessages.eligibleExplanation(),
         ),
       );
-    case 'lower':
+    case 'lessPreferred':
       return markCurrent(
         stateView(
           placementViewMessages.lowerPriority,

@@ -99,7 +99,7 @@ export function predictionContent(
       section('nodes', messages.nodeLoad(), nodeList(columns, context)),
       ...list('timeline', messages.timeline(), timeline, true),
       {
-        ...section('picture', messages.beforeAndAfter(), {
+        ...section('diagram', messages.beforeAndAfter(), {
           kind: 'diagram',
           caption: commonMessages.nodes(),
           columns: columns.map(({ node, isOffline, state, before, after }) => ({

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Prompts and results of the commands for acknowledgments, silences and marks. */
+/** Texts of the commands that acknowledge or silence alarms, or mark a node or storage as intentionally off. */
 export const silenceUiMessages = defineMessages('silenceUi', {
   selectAlarm: 'Select the alarm to acknowledge',
   noAlarmToAcknowledge: 'There are no alarms to acknowledge.',

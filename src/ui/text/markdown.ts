@@ -1,5 +1,7 @@
 import { plainText } from '../../base/text.ts';
 
+/** Helpers for escaping untrusted text and building command links in Markdown. */
+
 /**
  * Escapes untrusted text for Markdown tooltips. It escapes every character that could start Markdown, a table, an
  * automatic link, HTML or a theme icon (`$(name)`), so that a guest's name is always displayed literally.

@@ -1,6 +1,8 @@
+import { haMasterSchema } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
+import { wireValue } from '../../contract/wireNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { RecordedState } from './recordedStates.ts';
 
@@ -14,8 +16,10 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
   if (reason !== null) return null;
   if (subject === 'quorumDevice')
     return nullIfUnknown({ kind: 'quorum', subject, state: quorum.device.state, node: null });
-  if (subject === 'master')
-    return nullIfUnknown({ kind: 'master', subject, state: master.state, node: master.node });
+  if (subject === 'master') {
+    const state = wireValue(haMasterSchema.shape.state, master.state);
+    return nullIfUnknown({ kind: 'master', subject, state, node: master.node });
+  }
   if (subject === 'arming')
     return fencing.state === 'unsupported'
       ? null

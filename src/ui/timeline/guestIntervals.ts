@@ -1,7 +1,7 @@
 import { startedButStoppedState } from '../../domain/states/haResourceStates.ts';
 import type { Interval } from './strips.ts';
 
-/** Merges a guest's HA history and its power state history into one strip. */
+/** Merges a guest's HA history and power state history into the intervals that its timeline bar shows. */
 
 /** HA states that do not indicate whether the guest is running. */
 const passiveHaStates: ReadonlySet<string> = new Set([

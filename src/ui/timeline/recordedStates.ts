@@ -235,7 +235,7 @@ function recordedMasterState(state: string, node: string | null): StateView {
         'circle-large-outline',
         recordedStateMessages.haIdleExplanation(),
       );
-    case 'never':
+    case 'neverUsed':
       return stateView(
         recordedStateMessages.haNeverUsed,
         'off',

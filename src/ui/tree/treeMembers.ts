@@ -99,7 +99,7 @@ export class TreeMembers {
     return getOrCompute(this.#rowCache, categoryId(clusterId, name), () => {
       const index = this.#model.index(clusterId);
       const knownIds = this.track(clusterId);
-      // Forget records that no longer exist, so that one that is re-added before the removal event is treated as new.
+      // Drop removed records before their removal event arrives, so that a re-added record counts as new.
       for (const id of knownIds) if (index.fields(id) === undefined) knownIds.delete(id);
       return sortMemberIds(index.ids[kind], kind)
         .map((id) => ({ rowId: this.rowOf(id), guestId: guestInRow(this.#model, id) }))

@@ -363,7 +363,7 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   const lines = [heading(row.label, row.fullDescription === '' ? null : row.fullDescription)];
   if (cluster === undefined || name === undefined) return lines.join('\n\n');
   const section = cluster.sections[categories[name].section];
-  if (section.state !== 'read' && section.state !== 'never')
+  if (section.state !== 'read' && section.state !== 'notLoaded')
     lines.push(escapeMarkdown(sectionStateView(section, availabilityNotes[name] ?? '').explanation));
   if (section.error !== null) {
     const text = explainFleetError(section.error, {

@@ -45,7 +45,7 @@ export async function showSimulator(simulated: SimulatorConnection): Promise<voi
       // The guest list can arrive after the quorum, and the tree is updated in batches, after the model.
       () =>
         services.model.cluster(id)?.quorum.state === 'quorate' &&
-        services.model.cluster(id)?.sections.resources.state !== 'never' &&
+        services.model.cluster(id)?.sections.resources.state !== 'notLoaded' &&
         services.tree.children(null).includes(id) &&
         services.tree.children(id).length > 2
           ? true

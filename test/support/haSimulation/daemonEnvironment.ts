@@ -195,7 +195,7 @@ export class DaemonEnvironment implements HaEnvironment {
       ? this.#cluster.stores.locks.acquire(lock, this.node, this.now())
       : 'refused';
     this.#sleep(outcome === 'refused' ? sleepSeconds.refusedLock : sleepSeconds.lock);
-    if (outcome === 'taken') this.emit('lock', { lock });
+    if (outcome === 'acquired') this.emit('lock', { lock });
     return outcome !== 'refused';
   }
 

@@ -118,7 +118,7 @@ describe('fleet store', () => {
   it('keeps guests while the restarted server is still loading their list', () => {
     const store = restarted();
     const cluster = buildCluster('prod');
-    const pending = { state: 'never', readAtMs: null, error: null, droppedRows: 0 } as const;
+    const pending = { state: 'notLoaded', readAtMs: null, error: null, droppedRows: 0 } as const;
     const loading = { ...cluster, sections: { ...cluster.sections, resources: pending } };
     store.applyDelta(buildDelta(1, { clusters: [loading] }, [], { epoch: 'second' }), builtAtMs);
     assert.equal(store.idsOf('prod', 'guests').size, 3);

@@ -122,7 +122,7 @@ describe('a polled cluster with a failed section', () => {
 
   it('reports HA as never used only if the status list is complete', async () => {
     const whole = await pollOnce({});
-    assert.equal(whole.cluster?.master.state, 'never');
+    assert.equal(whole.cluster?.master.state, 'neverUsed');
     const odd = await pollOnce({
       [summaryPath]: { ...base, status: [quorumRow, { cluster_name: 'lab', type: 7 }] },
     });

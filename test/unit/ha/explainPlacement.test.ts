@@ -95,11 +95,16 @@ describe('the placement explanation', () => {
       [
         [
           'pve1',
-          'lower',
+          'lessPreferred',
           1,
           explanationMessages.lowerPriority({ rule: homeRule, priority: 1, nodes: 'pve3' }),
         ],
-        ['pve2', 'lower', -1, explanationMessages.otherNodesPreferred({ rule: homeRule, nodes: 'pve3' })],
+        [
+          'pve2',
+          'lessPreferred',
+          -1,
+          explanationMessages.otherNodesPreferred({ rule: homeRule, nodes: 'pve3' }),
+        ],
         ['pve3', 'candidate', 2, explanationMessages.eligible()],
       ],
     );
@@ -206,7 +211,7 @@ describe('the placement explanation', () => {
     assert.deepEqual(
       reported.nodes.map(({ verdict, reason: why }) => [verdict, why]),
       [
-        ['lower', explanationMessages.colocatedElsewhere({ others: 'vm:102', node: 'pve2' })],
+        ['lessPreferred', explanationMessages.colocatedElsewhere({ others: 'vm:102', node: 'pve2' })],
         ['candidate', explanationMessages.eligible()],
         [
           'excluded',
@@ -392,7 +397,7 @@ describe('the placement explanation', () => {
       ],
       [
         'rules never read',
-        { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
+        { cluster: buildCluster('prod', { sections: { haRules: { state: 'notLoaded', readAtMs: null } } }) },
         'vm:103',
       ],
       ['no such resource', {}, 'vm:999'],

@@ -349,7 +349,7 @@ describe('maintenance readiness', () => {
       ],
       [
         'rules never read',
-        { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
+        { cluster: buildCluster('prod', { sections: { haRules: { state: 'notLoaded', readAtMs: null } } }) },
         messagePattern(dataGapMessages.sectionNotLoaded, { section }),
       ],
       [
@@ -452,7 +452,7 @@ describe('drain progress', () => {
     assert.equal(read({}), 1);
     assert.equal(read({ readAtMs: 1 }), null);
     assert.equal(read({ state: 'failed' }), null);
-    assert.equal(read({ state: 'never', readAtMs: null }), null);
+    assert.equal(read({ state: 'notLoaded', readAtMs: null }), null);
   });
 
   it('distinguishes drained, powered off and lost', () => {

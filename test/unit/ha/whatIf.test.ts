@@ -484,7 +484,7 @@ describe('the node failure prediction', () => {
         messagePattern(predictionMessages.requestStateMissing),
       ],
       [
-        { cluster: buildCluster('prod', { sections: { haRules: { state: 'never', readAtMs: null } } }) },
+        { cluster: buildCluster('prod', { sections: { haRules: { state: 'notLoaded', readAtMs: null } } }) },
         messagePattern(predictionMessages.rulesNotLoaded),
       ],
     ];

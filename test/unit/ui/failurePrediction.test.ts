@@ -121,7 +121,11 @@ describe('node failure tolerance', () => {
 
   it('is unknown if a list is missing or incomplete', () => {
     for (const name of ['status', 'haStatus', 'haResources', 'haRules', 'resources'] as const) {
-      for (const section of [{ droppedRows: 5 }, { state: 'failed' as const }, { state: 'never' as const }]) {
+      for (const section of [
+        { droppedRows: 5 },
+        { state: 'failed' as const },
+        { state: 'notLoaded' as const },
+      ]) {
         const state = stateOf(
           snapshotWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
         );
@@ -279,7 +283,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
     const badge = () => model.failureTolerance(model.clusters()[0]?.id ?? '')?.badge;
     await clock.advance(2_000);
     assert.equal(badge(), failureToleranceMessages.loadingBadge({ percent: 25 }));
-    const configNodes = { ...cluster.sections.configNodes, state: 'never' as const };
+    const configNodes = { ...cluster.sections.configNodes, state: 'notLoaded' as const };
     connection.change({ clusters: [{ ...cluster, sections: { ...cluster.sections, configNodes } }] });
     await clock.advance(1_000);
     assert.equal(badge(), failureToleranceMessages.loadingBadge({ percent: 0 }));

@@ -28,7 +28,7 @@ export async function snapshotInUseBlocker(
       ? approvalRequestMessages.snapshotInUse
       : approvalRequestMessages.snapshotNeeded;
   return {
-    code: 'snapshot_needed',
+    code: 'snapshot_in_use',
     message: format({ snapshot: open.target.name, id: open.id, requester: open.requested_by }),
   };
 }

@@ -1,7 +1,7 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { DevicePayload } from '../../../contract/intent/guestPayload.ts';
 
-/** Parses the disk and network entries of a payload. */
+/** Parses the disks and network interfaces in a request to create or update a guest. */
 
 /** The volume that backs a disk. */
 export type VolumeSource =

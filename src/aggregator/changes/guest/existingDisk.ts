@@ -43,7 +43,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
   const currentFormat = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';
   if (format !== undefined && format !== currentFormat)
     return finding(
-      'disk_format_fixed',
+      reasonCodes.diskFormatUnsupported,
       guestSettingMessages.formatNotChangeable({ disk: disk.key, format: currentFormat }),
     );
   const { source } = disk;
@@ -65,9 +65,15 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
       if (size === null)
         return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
       if (hasFixedSize(disk.key, live))
-        return finding('disk_size_fixed', guestSettingMessages.sizeNotConfigurable({ disk: disk.key }));
+        return finding(
+          reasonCodes.diskNotResizable,
+          guestSettingMessages.sizeNotConfigurable({ disk: disk.key }),
+        );
       if (currentFormat === 'vmdk')
-        return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
+        return finding(
+          reasonCodes.diskFormatUnsupported,
+          guestSettingMessages.vmdkNotResizable({ disk: disk.key }),
+        );
       return source.sizeGib > size
         ? { findings: [], newSizeGib: source.sizeGib }
         : finding('disk_cannot_shrink', guestSettingMessages.cannotShrink({ disk: disk.key, size }));

@@ -9,7 +9,7 @@ import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { parseTags } from './tags.ts';
 
-/** Resolves the NetBox-specific fields of a payload against a guest's configuration. */
+/** Converts the NetBox values in a requested guest change (name, vCPUs, notes and tags) to Proxmox settings. */
 
 /** A diff with its NetBox fields resolved, and findings for those that could not be. */
 export interface ResolvedDiff {

@@ -4,7 +4,7 @@ import { isDiskKey, isNicKey } from './deviceRules.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import type { PreparedCall } from './preparedChange.ts';
 
-/** Sends the calls of intent changes to Proxmox, restricted to an allowlist. */
+/** Sends the Proxmox API calls that create or reconfigure a guest, after checking them against an allowlist. */
 
 type Kind = 'qemu' | 'lxc';
 

@@ -1,3 +1,4 @@
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type {
   GuestCall,
   GuestOperationDeclaration,
@@ -68,7 +69,7 @@ export function applicabilityBlocker(
 ): StepBlocker | null {
   const { kind, vmid, isTemplate, status } = guest;
   if (kind === 'lxc' && containerRejection !== undefined)
-    return { code: 'not_for_containers', message: containerRejection };
+    return { code: reasonCodes.containerUnsupported, message: containerRejection };
   if (isTemplate && supportsTemplates !== true)
     return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
   const isAllowed =
@@ -76,7 +77,10 @@ export function applicabilityBlocker(
     ((allowedStates?.includes(status) ?? true) && !(excludedStates?.includes(status) ?? false));
   return isAllowed
     ? null
-    : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
+    : {
+        code: reasonCodes.invalidGuestState,
+        message: guestStepMessages.wrongState({ vmid, status: String(status) }),
+      };
 }
 
 function buildCall<Declarations, Parameter extends string>(

@@ -14,7 +14,7 @@ import { alreadyMigratingBlocker } from './migrationTargets.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { readRemainingGuests } from './remainingGuests.ts';
 
-/** Adds retries, migration claims and drain rules to the steps of an operation run. */
+/** Wraps the steps of a `POST /operate` run to retry temporary failures and to avoid migrating a guest twice. */
 
 export interface OperationWorkOptions {
   readonly cluster: IntentCluster;

@@ -1,6 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams, inspectUserData } from '../guest/cloudInit.ts';
@@ -24,7 +25,7 @@ export function cloudInitFindings(
     const { ssh_keys: _keys, ...others } = settings;
     if (Object.keys(others).length > 0)
       findings.push(
-        warning('cloud_init_not_for_containers', planFindingMessages.cloudInitForContainer(), 'cloud_init'),
+        warning(reasonCodes.cloudInitUnsupported, planFindingMessages.cloudInitForContainer(), 'cloud_init'),
       );
     return findings;
   }

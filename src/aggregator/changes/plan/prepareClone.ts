@@ -67,7 +67,7 @@ export async function prepareClone(
     return blockedClone('template_missing', planFindingMessages.templateMissing({ vmid: templateVmid }));
   if (template.kind !== kind)
     return blockedClone(
-      'template_kind',
+      reasonCodes.templateTypeMismatch,
       (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
         vmid: templateVmid,
       }),

@@ -23,6 +23,8 @@ import { prepareClone } from './prepareClone.ts';
 import { fileFindings } from './storageFindings.ts';
 import { tagFindings } from './tagFindings.ts';
 
+/** Plans the creation of a VM or container. */
+
 /** Checks a creation and prepares its calls. Rejects with `HttpFailure` when the cluster cannot be read. */
 export async function prepareCreate(
   diff: ParsedDiff,

@@ -48,7 +48,7 @@ export function findGuest(
     return blocked('guest_missing', planFindingMessages.guestMissing({ vmid }), 'vmid');
   if (guest.kind !== diff.kind)
     return blocked(
-      'guest_kind',
+      reasonCodes.guestTypeMismatch,
       (guest.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
         vmid,
       }),
@@ -150,7 +150,9 @@ export async function prepareUpdate(
     );
   }
   if (resized.size > 0 && guest.template)
-    findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskNotResizable(), 'disks'));
+    findings.push(
+      blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
+    );
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
     requiresStop(kind, key, state.live),
   );

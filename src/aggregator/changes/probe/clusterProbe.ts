@@ -39,7 +39,7 @@ export interface StorageFile {
   readonly sizeBytes: number | null;
 }
 
-/** The maximum number of VMIDs to test. Each one used by a guest that the token cannot see costs one request. */
+/** The maximum number of VMIDs to test. Each needs a request, because the token may not see every guest. */
 const maxVmidChecks = 20;
 
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
@@ -101,7 +101,7 @@ export class ClusterProbe {
 
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isVmidFree(vmid: number): Promise<boolean> {
-    return this.#memoize(`number ${vmid}`, () => isVmidFree(this.#api, vmid));
+    return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.#api, vmid));
   }
 
   /**
@@ -161,7 +161,9 @@ export class ClusterProbe {
 
   /** Returns the token's privileges by path; `null` when they cannot be read. */
   async privileges(): Promise<PvePermissions | null> {
-    return parsePermissions(await this.#memoize('rights', () => this.#getOptional('/access/permissions')));
+    return parsePermissions(
+      await this.#memoize('permissions', () => this.#getOptional('/access/permissions')),
+    );
   }
 
   /** Returns the major version of Proxmox VE on the node that responds; `null` when it cannot be read. */

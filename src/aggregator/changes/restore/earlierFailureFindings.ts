@@ -32,7 +32,7 @@ export async function earlierFailureFindings(
       if (!(await readLogLines(api, upid, maxLogLines)).some((line) => line.includes(name))) continue;
       return status === null || /^(?:OK$|WARNINGS)/.test(status)
         ? []
-        : [warning('restore_failed_before', restoreMessages.previousRestoreFailed({ node }))];
+        : [warning('previous_restore_failed', restoreMessages.previousRestoreFailed({ node }))];
     }
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;

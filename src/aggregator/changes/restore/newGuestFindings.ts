@@ -52,9 +52,7 @@ export async function newGuestFindings(
     if (options.keep_mac_addresses === true)
       findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ vmid: listEntry.vmid })));
     else if (addresses === '' && listEntry.kind === 'qemu')
-      findings.push(
-        note('address_inside_guest', restoreMessages.staticAddressKept({ vmid: listEntry.vmid })),
-      );
+      findings.push(note('static_address_kept', restoreMessages.staticAddressKept({ vmid: listEntry.vmid })));
   }
   if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
   if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));

@@ -35,12 +35,12 @@ export async function overwriteFindings(
   if (backup.listEntry.vmid !== vmid)
     return [
       blocked(
-        'backup_of_other_vmid',
+        'backup_vmid_mismatch',
         restoreMessages.vmidMismatch({ volume: backup.listEntry.volume, vmid }),
       ),
     ];
   if (backup.listEntry.kind !== kind)
-    return [blocked('backup_of_other_type', restoreMessages.guestTypeMismatch({ vmid }))];
+    return [blocked('backup_type_mismatch', restoreMessages.guestTypeMismatch({ vmid }))];
   if (config.protection === '1')
     return [blocked('guest_protected', restoreMessages.guestProtected({ vmid }))];
   if (config.template === '1')

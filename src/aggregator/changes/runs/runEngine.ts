@@ -15,7 +15,7 @@ import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
 import { createStoreRetry } from './storeRetry.ts';
 
-/** Manages the lifecycle of runs. */
+/** Manages runs, which are stored sequences of Proxmox changes that can be paused, resumed and canceled. */
 
 export interface RunEngineOptions {
   readonly store: IntentStore;

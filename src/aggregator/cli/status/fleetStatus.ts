@@ -104,7 +104,7 @@ function errorOf(
   if (failure != null) return statusMessages.unreadable({ reason: failure.message.replace(/\.$/, '') });
   if (
     freshness.lastSuccessMs === null ||
-    sections.resources.state === 'never' ||
+    sections.resources.state === 'notLoaded' ||
     alarms.some(isDataPendingAlarm)
   )
     return statusMessages.notLoaded();

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** Why a part of the backup coverage is unknown. */
+/** Messages that explain why a guest's backup status could not be fully determined. */
 export const backupMessages = defineMessages('backupCoverage', {
   jobsNotLoaded: 'The backup jobs have not been loaded yet.',
   clusterUnreadable: 'The cluster could not be queried: {reason}',

@@ -101,7 +101,7 @@ export class BackupTracker implements Disposable {
       clock,
       read: () => this.#readJobs(),
       intervalMs: () => 2 * minuteMs,
-      // The jobs are read often and rarely change, and an evaluation visits every guest.
+      // Evaluate only if the jobs have changed, because an evaluation visits every guest.
       changed: () => {
         const json = JSON.stringify(this.#jobs.resultOf(clusterKey), (key, value) =>
           key === 'event' ? null : value,
@@ -165,7 +165,7 @@ export class BackupTracker implements Disposable {
     return this.#update();
   }
 
-  /** From now on, also reads the jobs and the nodes' histories. Reads what is due and evaluates it. Never rejects. */
+  /** Enables polling of the backup jobs and the nodes' task histories, and runs an update. Never rejects. */
   async readAll(): Promise<void> {
     if (!this.#isReadingAll) {
       this.#isReadingAll = true;
@@ -199,7 +199,7 @@ export class BackupTracker implements Disposable {
     return this.#inFlight;
   }
 
-  /** Publishes only after all reads, because one log alone could restore a failure that the next one clears. */
+  /** Publishes only after all logs are read, so that a failure that a newer log resolves never appears. */
   async #readAndEvaluate(): Promise<void> {
     const { records, clock, changed } = this.#options;
     if (this.#isDisposed || records().clusters[0]?.sections.resources.readAtMs == null) return;

@@ -13,7 +13,7 @@ import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, VmParts } from './vmParts.ts';
 
-/** Limits the NetBox plugin's update of a guest to what the branch changed, and adds its disks. */
+/** Reduces a guest update from the NetBox plugin to the fields changed in its NetBox branch, and adds the disks. */
 
 export interface UpdateContext {
   readonly vm: NetBoxVm;

@@ -52,7 +52,7 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
 /** Selects the changes that belong to the VMs with these NetBox IDs. */
 function selectVms(vmIds: ReadonlySet<number>, matches: (change: Change) => boolean): StageSelection {
   return {
-    name: `machines ${[...vmIds].join()}`,
+    name: `vms ${[...vmIds].join()}`,
     requiredObjectKey: null,
     isSelected: (change, ids) =>
       change.subject?.startsWith('vm:') === true &&

@@ -3,7 +3,7 @@ import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../contr
 import { fleetListNames } from '../../../contract/model/fleetLists.ts';
 import type { FleetCollector } from '../../collector.ts';
 
-/** Reduces fleet data to the clusters of an API key. */
+/** Filters fleet data down to the clusters that an API key may access. */
 
 /** Returns the cluster in an ID such as `cluster:prod` or `node:prod/pve1`, or `null` for any other text. */
 export function clusterOfId(id: string): string | null {

@@ -1,4 +1,4 @@
-/** Generates frames lazily for the first client, and caches them for the other clients. */
+/** Encodes the server-sent events of a fleet snapshot lazily, and caches them so that all clients share one copy. */
 export class SharedFrames {
   readonly #source: Iterator<Buffer, void>;
   readonly #frames: Buffer[] = [];

@@ -5,7 +5,7 @@ import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { demoConnectionId, postToSimulator } from './simulatorAdmin.ts';
 
-/** The Change Simulated Cluster command. */
+/** The demo command that triggers a cluster-wide event in the simulator, such as a loss of quorum. */
 
 interface ClusterEvent {
   readonly label: string;

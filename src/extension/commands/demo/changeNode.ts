@@ -4,7 +4,7 @@ import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
 import { postToSimulator } from './simulatorAdmin.ts';
 
-/** The Change Simulated Node command. */
+/** The demo command that triggers an event on one simulated node, such as a network disconnection. */
 
 interface NodeEvent {
   readonly label: string;

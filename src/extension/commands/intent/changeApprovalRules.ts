@@ -15,7 +15,7 @@ import { UserFacingError } from '../commandRegistry.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** The Change Approval Rules command. */
+/** The command that edits an aggregator's approval settings, such as self-approval and request expiration. */
 
 /** A settings patch, and the message to show after it is saved. */
 interface Change {

@@ -5,7 +5,7 @@ import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** The Open Run command. */
+/** The command that opens the progress and results of a run (an applied plan or a sequence of operations). */
 
 /** The argument that rows of the Activity view pass. */
 const runArgumentSchema = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });

@@ -7,7 +7,7 @@ import { getProtection, setProtection } from '../../settings/protectionSetting.t
 import { pickClusterId } from '../pickCluster.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** The Set Protection command. */
+/** The command that sets how much confirmation a cluster requires before a plan is applied. */
 
 const levelDescriptions: Readonly<Record<ProtectionLevel, string>> = {
   open: intentCommandMessages.protectionOpen(),

@@ -27,7 +27,7 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 import { preflightSteps } from './preflight.ts';
 import { startAndTrackRun } from './trackRun.ts';
 
-/** The Recover from HA Error command. */
+/** The command that clears an HA resource's error state by disabling the resource and starting it again. */
 
 interface ResourceInError {
   readonly guest: Guest;

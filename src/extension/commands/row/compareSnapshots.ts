@@ -14,7 +14,7 @@ import { snapshotUri } from '../../snapshots/snapshotDocument.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 
-/** The Compare Snapshots command. */
+/** The command that compares a guest's configuration at a snapshot with another snapshot or the current one. */
 
 /** Returns the snapshot name that a page passed with the guest, or `undefined` if the user should choose. */
 export function requestedSnapshot(argument: unknown): string | undefined {

@@ -237,7 +237,7 @@ export class NodeEnvironment implements HaEnvironment {
     if (!this.isQuorate()) return false;
     const { locks, nowSeconds } = this.#host;
     const outcome = locks.acquire(lock, this.node, nowSeconds);
-    if (outcome === 'taken') this.emit('lock', { lock });
+    if (outcome === 'acquired') this.emit('lock', { lock });
     return outcome !== 'refused';
   }
 

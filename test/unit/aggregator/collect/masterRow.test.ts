@@ -13,7 +13,10 @@ describe('HA master and fencing states', () => {
     without(cluster, 'master');
     without(cluster, 'fencing');
     await cluster.round();
-    assert.deepEqual([cluster.cluster.master.state, cluster.cluster.fencing.state], ['never', 'unsupported']);
+    assert.deepEqual(
+      [cluster.cluster.master.state, cluster.cluster.fencing.state],
+      ['neverUsed', 'unsupported'],
+    );
   });
 
   for (const type of ['master', 'fencing'] as const) {

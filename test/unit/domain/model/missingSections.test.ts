@@ -66,7 +66,7 @@ describe('sections that are missing or incomplete', () => {
     for (const [how, section] of [
       ['failing', failed],
       ['with unparsable rows', { droppedRows: 2 }],
-      ['not loaded yet', { state: 'never' }],
+      ['not loaded yet', { state: 'notLoaded' }],
     ] as const) {
       it(`prevent an all-clear: ${name} ${how}`, () => {
         const { attention, root } = show({ [name]: section });

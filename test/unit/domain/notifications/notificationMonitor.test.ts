@@ -542,7 +542,7 @@ describe('HA resource notifications', () => {
   it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
     const fixture = await openNotificationFixture({
       records: { resources: [inError(101)], guests: [buildGuest(101)] },
-      cluster: { sections: { haStatus: { state: 'never' } } },
+      cluster: { sections: { haStatus: { state: 'notLoaded' } } },
     });
     await fixture.advance(minute);
     fixture.change({ sections: { haStatus: { state: 'read' } } }, { resources: [inError(102)] });

@@ -229,7 +229,7 @@ describe('missing or unrecognized data', () => {
           approximate: pick([true, false]),
         },
         master: buildMaster({
-          state: pick(['active', 'idle', 'unresponsive', 'clockDrift', 'never', 'unknown'] as const),
+          state: pick(['active', 'idle', 'unresponsive', 'clockDrift', 'neverUsed', 'unknown'] as const),
         }),
         fencing: buildFencing({
           state: pick(['armed', 'standby', 'disarming', 'disarmed', 'unsupported', 'unknown'] as const),

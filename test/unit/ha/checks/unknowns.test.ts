@@ -64,7 +64,7 @@ describe('HA checks with missing data', () => {
     for (const name of lists)
       for (const section of [
         { state: 'failed' },
-        { state: 'never' },
+        { state: 'notLoaded' },
         { state: 'read', droppedRows: 1 },
       ] as const) {
         const found = find({

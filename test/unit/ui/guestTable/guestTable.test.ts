@@ -169,11 +169,11 @@ describe('the guest table', () => {
   it('holds the order under the pointer, but appends new matches', async () => {
     const { shown, connection } = await open();
     await shown.send('preset', 'topCpu');
-    await shown.send('hold', 'true');
+    await shown.send('freezeOrder', 'true');
     connection.change({ guests: [guest(101, { cpuRatio: 1 }), guest(105, { cpuRatio: 0.95 })] });
     assert.deepEqual((await shown.settle()).vmids, [102, 101, 105]);
     assert.match(shown.cell(101, 'cpu'), /100%/);
-    await shown.send('hold', 'false');
+    await shown.send('freezeOrder', 'false');
     assert.deepEqual(shown.vmids, [101, 105, 102]);
   });
 

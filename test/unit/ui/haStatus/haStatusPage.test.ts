@@ -345,7 +345,7 @@ describe('the HA tab', () => {
       haTableMessages.loadFailed({ cluster: 'prod' }),
     );
     assert.equal(
-      empty({ sections: { haResources: { state: 'never' } } }).resources.emptyText,
+      empty({ sections: { haResources: { state: 'notLoaded' } } }).resources.emptyText,
       stateMessages.notLoadedExplanation(),
     );
   });

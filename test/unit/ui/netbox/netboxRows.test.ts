@@ -56,7 +56,7 @@ describe('the rows of the NetBox view', () => {
     const prod = children.find(({ label }) => label === 'prod') ?? assert.fail();
     assert.deepEqual(
       [id, prod.id, ...prod.children.map((row) => row.id)].map((each) => parseRowId(each)?.subject),
-      [undefined, 'cluster:prod', 'vm:prod/105', 'vm:prod/106', 'vm:prod/107', 'gone/8'],
+      [undefined, 'cluster:prod', 'vm:prod/105', 'vm:prod/106', 'vm:prod/107', 'orphan/8'],
     );
     assert.equal(parseRowId(prod.children.at(-1)?.id ?? '')?.connectionId, 'api');
     assert.equal(parseRowId('guest/api/105'), null);

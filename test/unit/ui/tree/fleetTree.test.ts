@@ -424,7 +424,7 @@ describe('clusters tree', () => {
     assert.ok((await of({})).includes(treeMessages.noHaRules()));
     const old = await of({
       placementModel: 'unknown',
-      sections: { haRules: { state: 'unsupported' }, haResources: { state: 'never' } },
+      sections: { haRules: { state: 'unsupported' }, haResources: { state: 'notLoaded' } },
     });
     assert.ok(old.includes(treeMessages.categoryNotSupported({ category: treeMessages.haRules() })));
     assert.ok(old.includes(treeMessages.categoryNotReported({ category: treeMessages.haResources() })));
@@ -457,7 +457,7 @@ describe('clusters tree', () => {
             mode: 'undefined',
             freshness: { lastSuccessMs: null },
             quorum: { state: 'unknown' },
-            sections: { status: { state: 'never' } },
+            sections: { status: { state: 'notLoaded' } },
           }),
         ],
       },

@@ -4,7 +4,7 @@ import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import { listStorages } from '../storageChoices.ts';
 
-/** The live checks of the backup operation. */
+/** The server side of the backup operation: checks its preconditions, lists its storages and identifies its task. */
 
 /** Number of log lines to search for the vzdump command line, which comes first. */
 const headerLineCount = 5;

@@ -131,7 +131,7 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
           options.resources,
         )
       : {
-          code: 'other_type',
+          code: reasonCodes.ruleTypeMismatch,
           message: haStepMessages.ruleTypeImmutable({ name: rule.name, type: String(rule.entry.type) }),
         },
   deletionBlocker: () => null,

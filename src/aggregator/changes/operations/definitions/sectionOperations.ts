@@ -60,7 +60,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
     options.digest == null || options.digest === digest
       ? null
       : {
-          code: 'changed_since',
+          code: reasonCodes.concurrentModification,
           message: haStepMessages.sectionsChanged({ section: sectionType }),
         };
   const isWritten = ({ entry }: Section, options: Options, sent: SentOperation | null): boolean =>

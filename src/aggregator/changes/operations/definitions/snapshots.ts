@@ -1,4 +1,5 @@
 import { formatAge } from '../../../../base/format.ts';
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import * as declarations from '../../../../contract/operate/guest/snapshots.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { supportsFeature } from '../../probe/guestState.ts';
@@ -27,7 +28,7 @@ export const snapshot = guestOperation(declarations.snapshot, {
         message: guestStepMessages.snapshotNameReserved({ name }),
       };
     if (includesMemory === true && kind === 'lxc')
-      return { code: 'not_for_containers', message: guestStepMessages.containerSnapshotMemory() };
+      return { code: reasonCodes.containerUnsupported, message: guestStepMessages.containerSnapshotMemory() };
     const [existing, isSupported] = await Promise.all([
       readSnapshots(api, guest),
       supportsFeature(api, 'snapshot', guest),
