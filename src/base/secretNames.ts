@@ -46,7 +46,7 @@ export function classifySecretSuffix(name: string): 'definite' | 'possible' | nu
   return possibleSecretSuffix.test(name) ? 'possible' : null;
 }
 
-/** The maximum length of a searched text. It limits the memory that regular expressions need for backtracking. */
+/** The maximum number of characters to scan for secrets. It limits the memory for regular expression backtracking. */
 const maxTextLength = 1_000_000;
 
 /** Truncates a text to the length that is searched for secrets, so that unsearched text is never passed on. */

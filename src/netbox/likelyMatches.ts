@@ -16,7 +16,7 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
 /** A rule that finds NetBox objects which probably represent a desired object. */
 export interface MatchRule {
-  /** Describes the origin of a match that has a different name in NetBox. */
+  /** Returns the text that explains why an object matched although its NetBox name differs. */
   readonly describe: (params: { readonly name: string }) => string;
   /** @param clusterId the NetBox cluster of the desired device or VM, or `null` if it does not exist yet */
   find(desired: DesiredObject, clusterId: number | null): readonly ActualObject[];

@@ -47,7 +47,7 @@ const settleTimeoutMs = 5_000;
 /** How long to wait for the other endpoints to report their view of quorum. */
 const probeTimeoutMs = 1_000;
 
-/** How often a list is requested in one round while a load balancer sends it to the side of a split without quorum. */
+/** The maximum attempts per list and round when a load balancer routes requests to a partition without quorum. */
 const maxAttemptsPerList = 4;
 
 /**
@@ -55,7 +55,7 @@ const maxAttemptsPerList = 4;
  */
 const taskListTimeoutMs = 500;
 
-/** The owner of the records that the rounds feed. */
+/** Callbacks into the collector, which builds the fleet records from the poll results. */
 export interface ClusterRoundsDelegate {
   records(): FleetRecords;
   /** Reads the metadata that is due, and resolves when the privileges are known. */
@@ -131,7 +131,7 @@ export class ClusterRounds {
     return outcome;
   }
 
-  /** Reads only the status, and resolves to whether it has failed or reports other members or another quorum. */
+  /** Reads only the status. Resolves to `true` if the request failed, or if membership or quorum has changed. */
   async hasStatusChanged(): Promise<boolean> {
     const result = await this.#reader.queue.run(() => this.#reader.read('status'));
     return (
@@ -225,7 +225,7 @@ export class ClusterRounds {
     }
   }
 
-  /** Reads a list. Resolves with `undefined` if only the side of a split cluster without quorum responded. */
+  /** Reads a list. Resolves with `undefined` if every response came from a partition without quorum. */
   async #readList<Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> {
     const { endpoints } = this.#reader;
     for (let attempt = 0; attempt < maxAttemptsPerList; attempt += 1) {

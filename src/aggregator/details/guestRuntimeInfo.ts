@@ -16,7 +16,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 export interface GuestRuntimeInfo {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'staticAddresses'>)[];
   readonly agent: GuestFacts['agent'];
-  /** All interfaces under the guest's own names. `null` if they were not reported. */
+  /** All interfaces, named as inside the guest (`ens18` rather than `net0`). `null` if they were not reported. */
   readonly reportedInterfaces: readonly ReportedInterface[] | null;
 }
 

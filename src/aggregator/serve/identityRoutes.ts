@@ -101,7 +101,7 @@ function registerKeyRoutes(
   };
 
   registrar.route(identityRoutes.registerKey, async ({ body }, _request, reply) => {
-    // Configured keys count too, because their holders can create other keys.
+    // Reject bootstrapping if any key exists, even in the configuration file, because its holder can create more.
     if (allKeys.isConfigured)
       throw ReplyError.detail(409, {
         code: 'bootstrap_consumed',

@@ -56,7 +56,7 @@ export function reportedAlarmId(
   return cluster === null ? `${serverAlarmPrefix(connectionId)}${id}` : toFleetId(connectionId, id);
 }
 
-/** Returns the server's id of an alarm about that server, or `null` for any other alarm. */
+/** For an alarm about the aggregator itself, returns the ID that the aggregator uses. Otherwise returns `null`. */
 export function serverAlarmId({ id, connectionId }: Pick<Alarm, 'id' | 'connectionId'>): string | null {
   const prefix = serverAlarmPrefix(connectionId);
   return id.startsWith(prefix) ? id.slice(prefix.length) : null;
@@ -115,7 +115,7 @@ function toAlarm(
   };
 }
 
-/** Returns the display of an alarm that has only a summary. */
+/** Builds fallback display fields for an alarm that the server sent without them. */
 function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDisplay {
   return {
     tone: severity === 'critical' ? 'fail' : 'warn',

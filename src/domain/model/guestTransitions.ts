@@ -62,7 +62,7 @@ export class GuestTransitionTracker {
   }
 }
 
-/** Proxmox's guest list lags by up to 10s, so it can show a state that a task has already ended. */
+/** Proxmox's guest list lags by up to 10s, so it can show a guest as stopped or paused after a task has finished. */
 const unlockedGraceMs = 20_000;
 /** A lock usually belongs to a running task, but a task that died leaves its lock behind. */
 const lockedGraceMs = 5 * 60_000;

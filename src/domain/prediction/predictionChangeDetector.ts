@@ -50,7 +50,7 @@ function fieldsOf(record: FleetRecord): unknown {
   if ('haManaged' in record) return guestPlacementFields(record);
   if ('online' in record) return nodeFields(record);
   if ('quorum' in record) return clusterFields(record);
-  // A node's record lists its storages, and their usage has no effect on a recovery.
+  // For a storage, only pool health matters. `nodeFields` covers availability, and usage does not affect recovery.
   return 'usedRatio' in record ? record.poolHealth : { ...record, rawStatus: null, stateSinceMs: null };
 }
 

@@ -9,7 +9,7 @@ import {
   type PlacementQuery,
 } from './placementQuery.ts';
 
-/** Checks the passed-through devices and host paths of a guest. */
+/** Checks whether a guest's passthrough devices and host paths prevent its migration or recovery to a target node. */
 export function checkDevices(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   const { hostDevices = [], hostPaths = [], unmigratableKeys = [] } = guest.requirements ?? {};

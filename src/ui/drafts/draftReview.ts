@@ -5,7 +5,7 @@ import { formatGuestLabel } from '../changes/planText.ts';
 import type { IntentSession } from '../plans/intentSession.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
-/** Summarizes the plans of drafts for the dialog that confirms them. */
+/** Builds the confirmation text for drafts, the intent documents that the create and edit commands generate. */
 
 /** A plan that can be applied. */
 export interface ReviewedPlan {
@@ -21,7 +21,7 @@ export function effectiveChanges({ verdicts }: PlanReply): PlanVerdict[] {
   return verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
 }
 
-/** Returns why a change is blocked. A draft is always valid, so only an older server rejects its payload. */
+/** Returns why a change is blocked. Drafts are generated, so `payload_invalid` means that the server is too old. */
 export function blockedReason({ reason, message }: PlanVerdict): string {
   return reason === 'payload_invalid' ? messages.serverTooOld() : plainText(message ?? '', 400);
 }

@@ -117,7 +117,7 @@ export function columns(id: string, ...blocks: readonly (Block | null)[]): Colum
 export const tabInput = 'tab';
 
 /**
- * Creates the tabs of a page from their labels by value, skipping `null` labels.
+ * Creates a page's tabs from a map of tab values to labels, skipping `null` labels.
  *
  * @param tones marks the tabs that show a problem.
  */

@@ -33,7 +33,7 @@ export async function resolveStageTargets(
   for (const { id, fields } of endpoints) {
     const cluster = clusters.get(id);
     if (cluster === undefined) continue;
-    // Two endpoints of one cluster may have different settings.
+    // If a cluster has several endpoints, their settings may conflict, so store `null` instead of picking one.
     netboxIdsByCluster.set(cluster, netboxIdsByCluster.has(cluster) ? null : netboxIdOf(String(fields.name)));
     if (typeof fields.site_slug === 'string' && fields.site_slug !== '') sites[cluster] = fields.site_slug;
   }

@@ -11,7 +11,7 @@ import { nooutCommand } from '../shellCommands.ts';
 import { authorize, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { pauseIfPersistent, type WaitReason } from '../waitReason.ts';
 
-/** The steps that set and clear Ceph's `noout` flag. The run clears the flag only if it found it unset. */
+/** The steps that set and clear Ceph's `noout` flag. A flag that was set outside the run is not cleared. */
 
 export const setNoout: Step = async (context) => {
   const { state } = context;
