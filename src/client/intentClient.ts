@@ -50,11 +50,11 @@ import type {
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import {
-  type OperateStep,
-  operateRoutes,
+  type OperationStep,
+  operationRoutes,
   type StepCheck,
   toWireStep,
-} from '../contract/operate/operateRoutes.ts';
+} from '../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import type {
   BackupList,
@@ -118,7 +118,7 @@ export interface IntentClient {
     cluster: string,
     request: {
       readonly runUuid: string;
-      readonly steps: readonly OperateStep[];
+      readonly steps: readonly OperationStep[];
       readonly concurrency?: number;
       /** The `node` of the drain plan that the steps come from. */
       readonly drainNode?: string;
@@ -137,7 +137,7 @@ export interface IntentClient {
   /** Reads the editable settings of a guest from its node. */
   guestSettings(cluster: string, vmid: number): Promise<GuestSettings>;
   /** Checks the preconditions of steps without running them. */
-  checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
+  checkSteps(cluster: string, steps: readonly OperationStep[]): Promise<readonly StepCheck[]>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
   /** Lists the backups that can be restored. Requires a server that lists `restore` in `guarded_actions`. */
@@ -212,7 +212,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         timeoutMs: longTimeoutMs,
       }),
     operate: (cluster, { runUuid, steps, concurrency, drainNode }) =>
-      call(operateRoutes.operate, {
+      call(operationRoutes.operate, {
         body: {
           cluster,
           run_uuid: runUuid,
@@ -222,10 +222,10 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         },
       }),
     drainPlan: (cluster, node) =>
-      call(operateRoutes.drainPlan, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
+      call(operationRoutes.drainPlan, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     backups: (cluster, query) =>
-      call(operateRoutes.backups, { params: { cluster }, query, timeoutMs: longTimeoutMs }),
-    restorePreview: (body) => call(operateRoutes.restorePreview, { body, timeoutMs: longTimeoutMs }),
+      call(operationRoutes.backups, { params: { cluster }, query, timeoutMs: longTimeoutMs }),
+    restorePreview: (body) => call(operationRoutes.restorePreview, { body, timeoutMs: longTimeoutMs }),
     creationSources: (cluster, kind) =>
       call(guidedChangeRoutes.creationSources, {
         params: { cluster },
@@ -238,13 +238,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     checkSteps: async (cluster, steps) =>
       (
-        await call(operateRoutes.check, {
+        await call(operationRoutes.check, {
           body: { cluster, steps: steps.map(toWireStep) },
           timeoutMs: longTimeoutMs,
         })
       ).results,
     optionChoices: ({ cluster, vmid }, operation, option, chosen = {}) =>
-      call(operateRoutes.optionChoices, {
+      call(operationRoutes.optionChoices, {
         params: { cluster, vmid, verb: operation, option },
         query: chosen,
       }),

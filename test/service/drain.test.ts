@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
-import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
@@ -44,7 +44,7 @@ describe('draining a node with 40 guests', () => {
       bound,
     );
 
-    const pendingSteps = steps.flatMap(({ action, vmid, target }): OperateStep[] => {
+    const pendingSteps = steps.flatMap(({ action, vmid, target }): OperationStep[] => {
       if (action === 'migrate') return [{ operation: action, vmid, options: { target } }];
       return action === 'shutdown' ? [{ operation: action, vmid }] : [];
     });

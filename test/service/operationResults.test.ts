@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
-import type { StepCheck } from '../../src/contract/operate/operateRoutes.ts';
+import type { StepCheck } from '../../src/contract/operate/operationRoutes.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
-import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
-import { toWireStep } from '../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
+import { toWireStep } from '../../src/contract/operate/operationRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
@@ -52,7 +52,7 @@ export interface CallCase {
   prepare(vmid: number): void | Promise<void>;
   changeRequest(vmid: number): ChangeRequest;
   /** Returns the operation as a step, for runs with several steps. */
-  step?(vmid: number): OperateStep;
+  step?(vmid: number): OperationStep;
   actualState(vmid: number): ActualState;
 }
 
@@ -77,12 +77,12 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     const snapshots = [{ name: 'then', description: '', hoursAgo: 1 }];
     const started = new Map<number, number | null>();
     const operation = (
-      name: OperateStep['operation'],
+      name: OperationStep['operation'],
       spec: Partial<GuestSpec>,
       options: (vmid: number) => Record<string, unknown>,
       matches: (guest: SimGuest, vmid: number) => boolean,
     ): CallCase => {
-      const step = (vmid: number): OperateStep => ({ operation: name, vmid, options: options(vmid) });
+      const step = (vmid: number): OperationStep => ({ operation: name, vmid, options: options(vmid) });
       return {
         performedBy: 'task',
         prepare(vmid) {
@@ -286,7 +286,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   };
   const vmCases = operations('qemu');
   const vmOperationCase = (
-    name: OperateStep['operation'],
+    name: OperationStep['operation'],
     status: string,
     matches: (guest: SimGuest) => boolean,
   ): CallCase => ({
@@ -405,7 +405,7 @@ function haCallCases(service: ServiceClient, put: PutGuest): Readonly<Record<str
   const haCase = (
     performedBy: CallCase['performedBy'],
     spec: Partial<GuestSpec>,
-    step: Pick<OperateStep, 'operation' | 'options'>,
+    step: Pick<OperationStep, 'operation' | 'options'>,
     matches: (vmid: number) => boolean,
   ): CallCase => ({
     performedBy,
@@ -482,7 +482,7 @@ export function worldOf(service: ServiceClient, name: string): SimCluster {
 /** Returns a request that runs these steps with the given concurrency. */
 export function runRequest(
   service: ServiceClient,
-  steps: readonly OperateStep[],
+  steps: readonly OperationStep[],
   { cluster = 'lab', concurrency = 1 }: { readonly cluster?: string; readonly concurrency?: number } = {},
 ): ChangeRequest {
   const uuid = randomUUID();

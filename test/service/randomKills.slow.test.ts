@@ -9,7 +9,7 @@ import { changeServiceMessages } from '../../src/aggregator/changes/changeServic
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { maxStartDelayMs } from '../../src/aggregator/changes/tasks/taskJob.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, startKillable } from '../support/killableAggregator.ts';
@@ -233,7 +233,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
           );
       };
       const steps = names.map(
-        (name): OperateStep => ({
+        (name): OperationStep => ({
           operation,
           vmid,
           options: operation === 'backup' ? { storage: name } : { name },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { stepCheckSchema } from '../../src/contract/operate/operateRoutes.ts';
+import { stepCheckSchema } from '../../src/contract/operate/operationRoutes.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../src/simulator/world/packages.ts';

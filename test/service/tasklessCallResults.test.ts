@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 import { runRequest, worldOf } from './proxmoxCallCases.ts';
@@ -7,7 +7,7 @@ import { runRequest, worldOf } from './proxmoxCallCases.ts';
 /** An operation for which Proxmox starts no task, and how to check its effect. */
 interface TasklessCase {
   readonly cluster: 'lab' | 'prod';
-  readonly step: OperateStep;
+  readonly step: OperationStep;
   /** Prepares the cluster for the operation. */
   prepare(): void | Promise<void>;
   isDone(): boolean;

@@ -5,8 +5,8 @@ import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.t
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
 import { requestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
-import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
-import { toWireStep } from '../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
+import { toWireStep } from '../../src/contract/operate/operationRoutes.ts';
 import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
@@ -101,7 +101,7 @@ class WriteExerciser {
       [...worldOf(this.#service, 'lab').tasks.all].some(
         (task) => task.type === type && task.id === `${vmid}`,
       );
-    const beginSlowly = async (type: string, step: OperateStep & { vmid: number }): Promise<string> => {
+    const beginSlowly = async (type: string, step: OperationStep & { vmid: number }): Promise<string> => {
       await this.#service.admin('/tasks/fault', { kind: 'slow', type, vmid: step.vmid, factor: 10_000 });
       const uuid = randomUUID();
       await this.#service.request('mira', 'POST', '/operate', {
@@ -189,7 +189,7 @@ class WriteExerciser {
     return putGuest(worldOf(this.#service, 'lab'), { vmid: this.#nextVmid++, node: 'pve1', ...spec }).vmid;
   }
 
-  #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
+  #operate(cluster: string, steps: readonly OperationStep[]): Promise<void> {
     return this.#complete(
       runRequest(this.#service, steps, { cluster }),
       steps.map(({ operation }) => operation).join(),

@@ -17,7 +17,7 @@ import type { IntentCluster } from './clusterAccess.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
-import { OperateService } from './operations/operateService.ts';
+import { OperationService } from './operations/operationService.ts';
 import { fingerprintOf, makePlan, planSummary, type ReadSnapshot } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
@@ -61,7 +61,7 @@ const cleanupIntervalMs = 15_000;
 export class IntentService {
   readonly runs: RunEngine;
   readonly apply: ApplyService;
-  readonly operate: OperateService;
+  readonly operate: OperationService;
   readonly approvals: ApprovalService;
   readonly executor: RequestExecutor;
   readonly cleanup: CleanupScheduler;
@@ -101,7 +101,7 @@ export class IntentService {
       approvals: this.approvals,
       runs: this.runs,
     });
-    this.operate = new OperateService({
+    this.operate = new OperationService({
       ...shared,
       ...tasks,
       store,

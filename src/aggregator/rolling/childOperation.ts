@@ -1,5 +1,5 @@
 import type { Message } from '../../base/messageCatalog.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { RunStore } from '../store/runRepository.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import { guestParams, type RollingRunState } from './rollingState.ts';
@@ -28,7 +28,7 @@ function operationUuid({ operationPrefix, operationCount }: RollingRunState): st
  */
 export async function startOperation(
   context: StepContext,
-  operation: OperateStep,
+  operation: OperationStep,
   message: Message,
   updateState: (runUuid: string) => void,
 ): Promise<StepResult> {

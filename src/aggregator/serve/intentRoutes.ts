@@ -9,7 +9,7 @@ import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
-import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
+import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { toWireApprovalRequest } from '../changes/approvals/approvalRequestView.ts';
@@ -137,7 +137,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     })(input, request);
   });
 
-  registrar.route(operateRoutes.operate, async ({ body }, request, reply) =>
+  registrar.route(operationRoutes.operate, async ({ body }, request, reply) =>
     translateErrors(async () => {
       const started = await intent.operate.start(clusterOf(body, request), actorOf(request), {
         runUuid: body.run_uuid,
@@ -164,14 +164,14 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   });
 
   registrar.route(
-    operateRoutes.check,
+    operationRoutes.check,
     translateErrors(async ({ body }, request) => ({
       results: await intent.operate.check(clusterOf(body, request), actorOf(request), body.steps),
     })),
   );
 
   registrar.route(
-    operateRoutes.optionChoices,
+    operationRoutes.optionChoices,
     translateErrors(async ({ params, query }, request) =>
       intent.operate.choices(clusterOf(params, request), {
         ...params,
@@ -182,21 +182,21 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
-    operateRoutes.backups,
+    operationRoutes.backups,
     translateErrors(async ({ params, query }, request) =>
       intent.operate.backups(clusterOf(params, request), query),
     ),
   );
 
   registrar.route(
-    operateRoutes.restorePreview,
+    operationRoutes.restorePreview,
     translateErrors(async ({ body }, request) =>
       intent.operate.restorePreview(clusterOf(body, request), body),
     ),
   );
 
   registrar.route(
-    operateRoutes.drainPlan,
+    operationRoutes.drainPlan,
     translateErrors(async ({ params }, request) => {
       const cluster = clusterOf(params, request);
       return intent.operate.drainPlan(

@@ -31,7 +31,7 @@ export const storeMessages = defineMessages('store', {
     "Self-approval cannot be enabled because approvals.strict is set in the aggregator's configuration file. Ask a second person to approve.",
 
   logCreated:
-    'created a new, empty store; if you expected an existing one, stop the aggregator and check the location and its volume',
+    'created a new, empty store; if you expected an existing one, stop the aggregator and check that the path is correct and its volume is mounted',
   logUnreachable: 'the store is unreachable; requests that need it return 503 until it recovers',
   logRecovered: 'the store is reachable again',
 });

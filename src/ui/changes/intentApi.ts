@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 
 /**
  * The server API for planning and applying changes. Its promises reject with errors whose messages can be shown to
@@ -32,7 +32,7 @@ export interface OperationsApi extends IntentApi {
 
 export interface OperateRequest {
   readonly runUuid: string;
-  readonly steps: readonly OperateStep[];
+  readonly steps: readonly OperationStep[];
   /** Number of steps that run concurrently. Defaults to 1. */
   readonly concurrency?: number;
   /** The `node` of the drain plan that the steps come from. */

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
@@ -78,8 +78,8 @@ export function drainSteps(
   { steps }: Pick<DrainPlan, 'steps'>,
   vmidsToShutDown: readonly number[] = [],
   vmidsToMigrate: readonly number[] = [],
-): OperateStep[] {
-  return steps.flatMap(({ action, vmid, name, target, possible_target: possibleTarget }): OperateStep[] => {
+): OperationStep[] {
+  return steps.flatMap(({ action, vmid, name, target, possible_target: possibleTarget }): OperationStep[] => {
     if (action === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
       return [{ operation: 'migrate', vmid, name, options: { target: possibleTarget } }];
     if (action === 'migrate' && target !== null)

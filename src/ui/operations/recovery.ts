@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
@@ -103,7 +103,7 @@ function logLines(log: TaskLog | null): string[] {
 export function recoverySteps(
   { requestState }: Pick<HaResource, 'requestState'>,
   { vmid, name }: { readonly vmid: number; readonly name: string | null },
-): OperateStep[] {
+): OperationStep[] {
   const state = requestState === 'stopped' ? 'stopped' : 'started';
   return [
     { operation: 'set_ha_state', vmid, name, options: { state: 'disabled' } },

@@ -1,6 +1,6 @@
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 
 /** Determines from the run history which guests to move back to a node after a drain. */
 
@@ -34,7 +34,7 @@ export function returnSteps(
   cluster: string,
   node: string,
   guests: PolledGuests | null = null,
-): OperateStep[] {
+): OperationStep[] {
   const isStillOnOtherNode = ({ vmid, item }: GuestDeparture): boolean => {
     if (guests === null || (item.ended_at ?? 0) > guests.asOfSeconds) return true;
     const guest = guests.find(vmid);

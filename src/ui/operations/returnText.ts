@@ -1,7 +1,7 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
@@ -16,8 +16,8 @@ const maxListed = 10;
  *
  * @param colocatedGuests see {@link findColocatedGuests}
  */
-export function returnLines(steps: readonly OperateStep[], colocatedGuests: readonly Guest[] = []): string[] {
-  const namesOf = (operation: OperateStep['operation']): string[] =>
+export function returnLines(steps: readonly OperationStep[], colocatedGuests: readonly Guest[] = []): string[] {
+  const namesOf = (operation: OperationStep['operation']): string[] =>
     steps.filter((step) => step.operation === operation).map(stepLabel);
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
     if (names.length === 0) return [];
@@ -41,7 +41,7 @@ export function returnLines(steps: readonly OperateStep[], colocatedGuests: read
 }
 
 /** Returns the VMID and name of a step's guest. */
-export function stepLabel({ vmid, name }: OperateStep): string {
+export function stepLabel({ vmid, name }: OperationStep): string {
   return plainText(`${vmid} ${name ?? ''}`, 60).trim();
 }
 
@@ -50,7 +50,7 @@ export function findColocatedGuests(
   model: FleetModel,
   clusterId: string,
   node: string,
-  steps: readonly OperateStep[],
+  steps: readonly OperationStep[],
 ): Guest[] {
   const moved = new Set(steps.filter(({ operation }) => operation === 'migrate').map(({ vmid }) => vmid));
   const sids = new Set([...moved].flatMap((vmid) => [`vm:${vmid}`, `ct:${vmid}`]));

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
-import type { OperateStep } from '../../../src/contract/operate/operateRoutes.ts';
-import { toWireStep } from '../../../src/contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../../src/contract/operate/operationRoutes.ts';
+import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
 import type { Proxmox } from './proxmox.ts';
 
@@ -80,14 +80,14 @@ export class AggregatorApi {
   }
 
   /** Runs steps and returns the ended run, whatever its results are. */
-  async run(steps: readonly OperateStep[], options: RunOptions = {}): Promise<IntentRun> {
+  async run(steps: readonly OperationStep[], options: RunOptions = {}): Promise<IntentRun> {
     const request = this.#request(steps, options);
     await this.ok('POST', '/operate', request);
     return this.waitForRun(request.run_uuid);
   }
 
   /** Runs one step and returns its result, whatever it is. */
-  async attempt(step: OperateStep): Promise<RunItem> {
+  async attempt(step: OperationStep): Promise<RunItem> {
     const [item] = (await this.run([step])).results;
     assert.ok(item);
     return item;
@@ -95,7 +95,7 @@ export class AggregatorApi {
 
   /** Runs steps that must all succeed. */
   async expectSuccess(
-    steps: OperateStep | readonly OperateStep[],
+    steps: OperationStep | readonly OperationStep[],
     options: RunOptions = {},
   ): Promise<IntentRun> {
     const list = [steps].flat();
@@ -106,7 +106,7 @@ export class AggregatorApi {
   }
 
   /** Runs a step that must be refused, as a request or as a step, without a task in Proxmox. */
-  async expectRejected(step: OperateStep): Promise<void> {
+  async expectRejected(step: OperationStep): Promise<void> {
     const request = this.#request([step]);
     const { status, body } = await this.send('POST', '/operate', request);
     if (status === 409 || status === 422) return;
@@ -144,7 +144,7 @@ export class AggregatorApi {
     assert.equal(ended.state, 'succeeded', ended.error ?? undefined);
   }
 
-  #request(steps: readonly OperateStep[], options: RunOptions = {}) {
+  #request(steps: readonly OperationStep[], options: RunOptions = {}) {
     for (const { vmid } of steps)
       assert.ok(
         vmid === undefined || this.#dependencies.ownsGuest(vmid),

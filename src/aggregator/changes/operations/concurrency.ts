@@ -1,4 +1,4 @@
-import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 
 /** Chooses the default concurrency of a run. */
 
@@ -11,7 +11,7 @@ const haMembershipOperations: ReadonlySet<string> = new Set(['add_to_ha', 'remov
 const haConcurrency = 10;
 
 /** Returns the number of concurrent steps for a request that does not specify one. */
-export function defaultConcurrency(steps: readonly OperateStep[]): number {
+export function defaultConcurrency(steps: readonly OperationStep[]): number {
   const areIndependent =
     steps.every(({ operation }) => haMembershipOperations.has(operation)) &&
     new Set(steps.map(({ vmid }) => vmid)).size === steps.length;

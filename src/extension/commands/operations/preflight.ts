@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { maxCheckedSteps, type OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import type { ClusterAccess } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -14,7 +14,7 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 export async function preflightSteps(
   { active, cluster }: ClusterAccess,
   title: string,
-  steps: readonly OperateStep[],
+  steps: readonly OperationStep[],
 ): Promise<void> {
   if (steps.length > maxCheckedSteps) return;
   const results = await active.intent.checkSteps(cluster, steps).catch(() => []);

@@ -1,5 +1,5 @@
 import type { IntentRun } from '../../../contract/intent/run.ts';
-import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { type PolledGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
@@ -74,8 +74,8 @@ async function confirmSteps(
   views: ChangeViews,
   clusterId: string,
   node: string,
-  steps: readonly OperateStep[],
-): Promise<readonly OperateStep[]> {
+  steps: readonly OperationStep[],
+): Promise<readonly OperationStep[]> {
   const [confirm, choose] = [
     operationCommandMessages.returnButton(),
     operationCommandMessages.chooseGuestsButton(),

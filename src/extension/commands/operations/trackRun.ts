@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
-import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { operationResultText } from '../../../ui/changes/operationText.ts';
 import { isItemFinished, isRunSuccessful, waitingMessage } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
@@ -21,7 +21,7 @@ export interface RunRequest {
   readonly connection: { readonly id: string; readonly name: string };
   /** The cluster's key. */
   readonly cluster: string;
-  readonly steps: readonly OperateStep[];
+  readonly steps: readonly OperationStep[];
   readonly concurrency?: number;
   /** The start of the progress title, such as "Shutting down". */
   readonly progressTitle: string;

@@ -4,7 +4,7 @@ import { JsonError, parseUntrustedJson } from '../../../../src/aggregator/serve/
 import { ReplyError } from '../../../../src/aggregator/serve/replyError.ts';
 import { maxDiffs, parseDiff } from '../../../../src/contract/intent/diff.ts';
 import { planRequestSchema } from '../../../../src/contract/intent/plan.ts';
-import { operateRequestSchema } from '../../../../src/contract/operate/operateRoutes.ts';
+import { operationRequestSchema } from '../../../../src/contract/operate/operationRoutes.ts';
 import { parseWithinLimits, sizeLimitsOf } from '../../../../src/contract/sizeLimits.ts';
 import { startTestServer } from './harness.ts';
 
@@ -41,7 +41,7 @@ describe('size limits of a request', () => {
   });
 
   it('cover lists and objects that the schema leaves open', () => {
-    const withOptions = (options: object) => rejectedAt(operateRequestSchema, { steps: [{ options }] });
+    const withOptions = (options: object) => rejectedAt(operationRequestSchema, { steps: [{ options }] });
     assert.equal(withOptions({ resources: list(1_000, 'vm:100') }), null);
     assert.deepEqual(withOptions({ resources: list(1_001) }), ['steps', 0, 'options', 'resources']);
     assert.deepEqual(withOptions(record(60_000)), ['steps', 0, 'options']);

@@ -4,8 +4,8 @@ import { plainText } from '../../../base/text.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
-import { toWireStep } from '../../../contract/operate/operateRoutes.ts';
+import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
+import { toWireStep } from '../../../contract/operate/operationRoutes.ts';
 import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type {
@@ -48,7 +48,7 @@ import { VmidAllocator } from './vmidAllocator.ts';
 
 /** Implements the `/operate` routes, which check and start operations on guests, nodes and HA. */
 
-export interface OperateServiceOptions {
+export interface OperationServiceOptions {
   readonly runs: RunEngine;
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
@@ -59,9 +59,9 @@ export interface OperateServiceOptions {
   readonly taskRunner: TaskRunner;
 }
 
-export interface OperateCommand {
+export interface OperationCommand {
   readonly runUuid: string;
-  readonly steps: readonly OperateStep[];
+  readonly steps: readonly OperationStep[];
   readonly concurrency: number;
   /** The node that the run drains. */
   readonly drainNode?: string | null;
@@ -76,11 +76,11 @@ export interface OptionQuery {
 }
 
 /** Starts and checks runs of operations, and recovers their steps after a crash. */
-export class OperateService {
-  readonly #options: OperateServiceOptions;
+export class OperationService {
+  readonly #options: OperationServiceOptions;
   readonly #vmids = new VmidAllocator();
 
-  constructor(options: OperateServiceOptions) {
+  constructor(options: OperationServiceOptions) {
     this.#options = options;
   }
 
@@ -89,7 +89,7 @@ export class OperateService {
    * any change: 403 when the key may run none of the steps or write access is disabled, 409 when the run ID was used
    * for another request, and 422 for invalid options.
    */
-  async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
+  async start(cluster: IntentCluster, actor: IntentActor, command: OperationCommand): Promise<RunWithItems> {
     const { runs, settings } = this.#options;
     const { runUuid, concurrency, drainNode = null } = command;
     requireOneOf(
@@ -223,7 +223,7 @@ export class OperateService {
   }
 
   /** Checks the preconditions of steps without running them. Rejects with {@link ChangeRejectedError} like {@link start}. */
-  check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
+  check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperationStep[]): Promise<StepCheck[]> {
     requireOneOf(
       actor,
       steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
@@ -309,7 +309,7 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
   });
 }
 
-function parseStep(step: OperateStep): ParsedStep {
+function parseStep(step: OperationStep): ParsedStep {
   const parsed = parseWithinLimits(operationOptionsSchema(step.operation), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
@@ -326,7 +326,7 @@ function parseStep(step: OperateStep): ParsedStep {
   return withOptions(step, parsed.data);
 }
 
-function withOptions(step: OperateStep, options: unknown): ParsedStep {
+function withOptions(step: OperationStep, options: unknown): ParsedStep {
   const operation = operationByName(step.operation);
   const kind = options === undefined ? null : (operation.newGuestKind?.(options) ?? null);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null, kind };

@@ -43,21 +43,21 @@ const wireStepSchema = z.strictObject({
  * One operation on a guest, a node or HA. `verb` becomes `operation` only after validation, so that errors use the
  * field names of the request.
  */
-const operateStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({ operation: verb, ...target }));
-export type OperateStep = z.output<typeof operateStepSchema>;
+const operationStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({ operation: verb, ...target }));
+export type OperationStep = z.output<typeof operationStepSchema>;
 
 /** Returns a step as it is sent in a request. */
-export function toWireStep({ operation, ...target }: OperateStep): z.input<typeof wireStepSchema> {
+export function toWireStep({ operation, ...target }: OperationStep): z.input<typeof wireStepSchema> {
   return { verb: operation, ...target };
 }
 
-export const operateRequestSchema = z.strictObject({
+export const operationRequestSchema = z.strictObject({
   /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(255).pipe(plainLine),
   cluster: z.string().min(1).max(63).optional(),
   endpoint_id: z.number().int().min(1).optional(),
   /** Executed in order. */
-  steps: z.array(operateStepSchema).min(1).max(maxSteps),
+  steps: z.array(operationStepSchema).min(1).max(maxSteps),
   /** Maximum number of concurrent steps. Defaults to 1. */
   at_once: z.number().int().min(1).max(10).optional(),
   drain_node: z
@@ -84,7 +84,7 @@ export const stepCheckSchema = z.object({
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 
 /** Routes that run and check operations, list option choices, and plan drains. */
-export const operateRoutes = {
+export const operationRoutes = {
   ...restoreRoutes,
   operate: route({
     method: 'POST',
@@ -95,7 +95,7 @@ export const operateRoutes = {
       'Runs operations on guests, nodes or HA, such as start, stop and migrate. Returns the run immediately',
     params: noParams,
     query: noQuery,
-    body: operateRequestSchema,
+    body: operationRequestSchema,
     maxBodyBytes: 1024 * 1024,
     oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
     statuses: [200, 202],
@@ -112,7 +112,7 @@ export const operateRoutes = {
     query: noQuery,
     body: z.strictObject({
       cluster: z.string().min(1).max(63),
-      steps: z.array(operateStepSchema).min(1).max(maxCheckedSteps),
+      steps: z.array(operationStepSchema).min(1).max(maxCheckedSteps),
     }),
     oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
     /** In the order of the steps. */
