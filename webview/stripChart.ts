@@ -13,7 +13,7 @@ const heights: Readonly<Record<Tone, number>> = {
   fail: 18,
   unknown: 14,
   warn: 14,
-  held: 10,
+  notice: 10,
   busy: 10,
   ok: 5,
   neutral: 5,
@@ -107,7 +107,7 @@ export function chartLegend(): TemplateResult {
   const entries: readonly (readonly [Tone, string])[] = [
     ['ok', webviewMessages.legendOk()],
     ['busy', webviewMessages.legendTransition()],
-    ['held', webviewMessages.legendPlanned()],
+    ['notice', webviewMessages.legendPlanned()],
     ['warn', webviewMessages.legendWarning()],
     ['fail', webviewMessages.legendCritical()],
     ['unknown', webviewMessages.legendUnknown()],

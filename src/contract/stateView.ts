@@ -4,10 +4,10 @@ import type { TimedText } from './timedText.ts';
 /** Types for displaying a state with a label, an icon and a color. */
 
 /**
- * The severities of a state, each with its own color. `held`: deliberately paused or restricted, such as maintenance.
+ * The severities of a state, each with its own color. `notice`: deliberately paused or restricted, such as maintenance.
  * `neutral`: information only. `off`: stopped or disabled.
  */
-export const tones = ['fail', 'unknown', 'warn', 'held', 'busy', 'ok', 'neutral', 'off'] as const;
+export const tones = ['fail', 'unknown', 'warn', 'notice', 'busy', 'ok', 'neutral', 'off'] as const;
 export type Tone = (typeof tones)[number];
 
 /** Precedence of the tones in a summary: the highest rank wins. */
@@ -15,7 +15,7 @@ export const toneRank: Readonly<Record<Tone, number>> = {
   fail: 6,
   unknown: 5,
   warn: 4,
-  held: 3,
+  notice: 3,
   busy: 2,
   ok: 1,
   neutral: 0,

@@ -4,14 +4,14 @@ import type { Tone } from '../contract/stateView.ts';
 /** Maps status tones to VS Code theme colors. */
 
 /**
- * The theme color of each tone's icon. `neutral` (normal) uses the text color, and `held` means paused or in
+ * The theme color of each tone's icon. `neutral` (normal) uses the text color, and `notice` means paused or in
  * maintenance.
  */
 const toneTokens: Readonly<Record<Tone, string | null>> = {
   fail: 'charts.red',
   unknown: 'descriptionForeground',
   warn: 'proxbox.warning',
-  held: 'charts.purple',
+  notice: 'charts.purple',
   busy: 'charts.blue',
   ok: 'charts.green',
   neutral: null,

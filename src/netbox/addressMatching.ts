@@ -35,7 +35,7 @@ export class AddressMatching {
   search(address: DesiredObject): Match {
     const host = hostOf(String(address.fields.address?.value));
     const nic = this.#matching.objectOf(address.parent);
-    const existing = this.#matching.subjects.matchIndex.addresses(host);
+    const existing = this.#matching.objectMatches.matchIndex.addresses(host);
     const assigned = existing.find(
       (object) =>
         nic !== null &&
@@ -131,7 +131,7 @@ export class AddressMatching {
     const assignee = assigneeOf(object);
     if (assignee === null || this.#matching.ownership(object).origin === 'linked') return false;
     const owner = this.#actual.get(assignee.kind, assignee.id);
-    if (owner !== undefined && this.#matching.subjects.orphanInfo(owner) !== null) return true;
+    if (owner !== undefined && this.#matching.objectMatches.orphanInfo(owner) !== null) return true;
     const nicKey = this.#matching.keyOf(
       assignee.kind === 'vm' ? 'vmInterface' : 'deviceInterface',
       Number(nicId),

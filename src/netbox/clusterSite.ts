@@ -11,7 +11,7 @@ import {
 import { deferred, type Match } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import type { SubjectMatching } from './subjectMatching.ts';
+import type { ObjectMatches } from './objectMatches.ts';
 
 /** Determines the NetBox site and tenant of clusters, devices and VMs. */
 
@@ -75,16 +75,16 @@ export function withPlacement(
 }
 
 /** Defers new clusters and devices whose site depends on a device that awaits adoption. */
-export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
+export function deferUndecidedSites(desired: DesiredObjects, objectMatches: ObjectMatches): Map<string, Match> {
   const matches = new Map<string, Match>();
   for (const { key } of desired.listByKind('cluster')) {
     const nodes = nodesOf(key, desired);
-    const match = subjects.get(key);
+    const match = objectMatches.get(key);
     const isScoped = match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site';
     if (
       isScoped ||
       hasConfiguredSite(key, desired) ||
-      !nodes.some((node) => subjects.get(node.key).state === 'possibleMatch')
+      !nodes.some((node) => objectMatches.get(node.key).state === 'possibleMatch')
     )
       continue;
     if (match.state === 'missing')
@@ -93,7 +93,7 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
         reason: netboxFindingMessages.siteUndecided.message(),
       });
     for (const node of nodes) {
-      const nodeMatch = subjects.get(node.key);
+      const nodeMatch = objectMatches.get(node.key);
       if (nodeMatch.state === 'missing') matches.set(node.key, deferred);
       else if (nodeMatch.state === 'possibleMatch') matches.set(node.key, nodeMatch);
     }

@@ -10,7 +10,7 @@ import {
 } from './desired.ts';
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { SubjectMatching } from './subjectMatching.ts';
+import type { ObjectMatches } from './objectMatches.ts';
 
 /** Compares and assigns the untagged VLANs of interfaces. */
 
@@ -39,7 +39,7 @@ export function vidOf(nic: ActualObject | null): unknown {
 export function vidsToQuery(
   desired: DesiredObjects,
   actual: ActualObjects,
-  subjects: SubjectMatching,
+  objectMatches: ObjectMatches,
 ): number[] {
   const vids = new Set(desired.listByKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
   const isRequired = interfaceKinds.some(([kind, field, ownerKind]) => {
@@ -47,7 +47,7 @@ export function vidsToQuery(
       actual.all(kind).map((nic) => {
         const owner = actual.get(ownerKind, Number(fieldOf(nic, field)));
         const id = owner === undefined ? '' : sourceInfoOf(owner)?.id;
-        const match = subjects.get(`${ownerKind}:${id}`);
+        const match = objectMatches.get(`${ownerKind}:${id}`);
         const name = recordedOwnership(nic)?.part ?? textOf(nic, 'name');
         return match.state === 'found' && match.object === owner ? `${kind}:${id}/${name} ${vidOf(nic)}` : '';
       }),

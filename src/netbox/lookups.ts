@@ -5,7 +5,7 @@ import { isSameName } from './hostNames.ts';
 import { linkedId, type TrackedKind } from './identityIndex.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
-import type { SubjectMatching } from './subjectMatching.ts';
+import type { ObjectMatches } from './objectMatches.ts';
 
 /** Determines which additional objects must be fetched from NetBox to compare it with Proxmox. */
 
@@ -39,24 +39,23 @@ export function linkedIds(
 }
 
 /** Returns the IDs of the objects that are matched or await an adoption decision. */
-export function matchedIds(kind: TrackedKind, desired: DesiredObjects, subjects: SubjectMatching): number[] {
+export function matchedIds(kind: TrackedKind, desired: DesiredObjects, objectMatches: ObjectMatches): number[] {
   return desired.listByKind(kind).flatMap(({ key }) => {
-    const match = subjects.get(key);
+    const match = objectMatches.get(key);
     return 'object' in match ? [match.object.id] : [];
   });
 }
 
 /**
- * Returns the desired objects that are not yet matched to a previously synced NetBox object. Users may have entered
- * them anywhere, under any name.
+ * Returns the desired objects that are not yet matched to a previously synced NetBox object. A user may have created them in NetBox under any name and in any cluster.
  */
 export function findUnidentified(
   kind: TrackedKind,
   desired: DesiredObjects,
-  subjects: SubjectMatching,
+  objectMatches: ObjectMatches,
 ): DesiredObject[] {
   return desired.listByKind(kind).filter(({ key }) => {
-    const match = subjects.get(key);
+    const match = objectMatches.get(key);
     return (
       match.state !== 'found' || match.adoptionOrigin !== undefined || sourceInfoOf(match.object) === null
     );
@@ -68,11 +67,11 @@ export function inferredOwnerIds(
   kind: 'device' | 'vm',
   desired: DesiredObjects,
   actual: ActualObjects,
-  subjects: SubjectMatching,
+  objectMatches: ObjectMatches,
 ): number[] {
-  const owners = findUnidentified(kind, desired, subjects).flatMap((object) => [
-    ...subjects.inferredOwners(object),
-    ...subjects.matchIndex.ownersOf(object.identity?.hosts ?? []),
+  const owners = findUnidentified(kind, desired, objectMatches).flatMap((object) => [
+    ...objectMatches.inferredOwners(object),
+    ...objectMatches.matchIndex.ownersOf(object.identity?.hosts ?? []),
   ]);
   return [
     ...new Set(
@@ -100,11 +99,11 @@ export function findUntracked(
 export function needsReferenceLists(
   desired: DesiredObjects,
   actual: ActualObjects,
-  subjects: SubjectMatching,
+  objectMatches: ObjectMatches,
 ): boolean {
   return (
     (['cluster', 'device', 'vm'] as const).some(
-      (kind) => findUnidentified(kind, desired, subjects).length > 0,
+      (kind) => findUnidentified(kind, desired, objectMatches).length > 0,
     ) ||
     isListNeeded('deviceType', desired, actual) ||
     desired.listByKind('vm').some(({ fields }) => fields.platform?.updatePolicy === 'always')
@@ -115,7 +114,7 @@ export function needsReferenceLists(
 export function addressesToQuery(
   desired: DesiredObjects,
   actual: ActualObjects,
-  subjects: SubjectMatching,
+  objectMatches: ObjectMatches,
 ): DesiredObject[] {
   const assigned = new Set(
     actual.all('ipAddress').map((address) => {
@@ -124,7 +123,7 @@ export function addressesToQuery(
     }),
   );
   return desired.listByKind('ipAddress').filter(({ key, fields }) => {
-    const match = subjects.get(desired.subjectOf(key));
+    const match = objectMatches.get(desired.subjectOf(key));
     return (
       !('object' in match) ||
       !assigned.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)

@@ -3,12 +3,12 @@ import type { DesiredObject } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { SubjectMatching } from './subjectMatching.ts';
+import type { ObjectMatches } from './objectMatches.ts';
 
 /** A view of the NetBox matches found so far, used to match dependent objects. `Matching` implements it. */
 export interface MatchResults {
   readonly options: MatchOptions;
-  readonly subjects: SubjectMatching;
+  readonly objectMatches: ObjectMatches;
   get(key: string): Match;
   idOf(key: string): number | null;
   keyOf(kind: NetBoxKind, id: number): string | null;

@@ -11,7 +11,7 @@ import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
 import { sourceInfoField } from './sharedObjects.ts';
-import { SubjectMatching } from './subjectMatching.ts';
+import { ObjectMatches } from './objectMatches.ts';
 import { userDataOf } from './userData.ts';
 
 export type { AdoptionPredicate } from './match.ts';
@@ -19,7 +19,7 @@ export type { AdoptionPredicate } from './match.ts';
 /** Matches desired objects with NetBox objects, parents first. */
 export class Matching implements MatchResults {
   readonly options: MatchOptions;
-  readonly subjects: SubjectMatching;
+  readonly objectMatches: ObjectMatches;
   readonly addresses: AddressMatching;
   readonly #parts: PartMatching;
   readonly #actual: ActualObjects;
@@ -36,8 +36,8 @@ export class Matching implements MatchResults {
     this.options = options;
     this.#actual = actual;
     this.#dnsNames = new Set(desired.listByKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
-    this.subjects = new SubjectMatching(desired, actual, options);
-    this.#matches = deferUndecidedSites(desired, this.subjects);
+    this.objectMatches = new ObjectMatches(desired, actual, options);
+    this.#matches = deferUndecidedSites(desired, this.objectMatches);
     this.#parts = new PartMatching(desired, actual, this);
     this.addresses = new AddressMatching(desired, actual, this);
   }
@@ -113,7 +113,7 @@ export class Matching implements MatchResults {
       case 'cluster':
       case 'device':
       case 'vm':
-        return this.subjects.get(object.key);
+        return this.objectMatches.get(object.key);
       case 'disk':
       case 'vmInterface':
       case 'deviceInterface':

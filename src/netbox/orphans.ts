@@ -21,7 +21,7 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
   const addressRecords = addressRecordsByVm(actual);
   const previews = new DeletionPreviews(actual, matching);
   return actual.all('vm').flatMap((vm): OrphanedVm[] => {
-    const orphanInfo = matching.subjects.orphanInfo(vm);
+    const orphanInfo = matching.objectMatches.orphanInfo(vm);
     const guest = { cluster: orphanInfo?.cluster ?? '', vmid: Number(orphanInfo?.name) };
     if (orphanInfo === null || !Number.isInteger(guest.vmid)) return [];
     const status = String(fieldOf(vm, 'status'));
@@ -55,7 +55,7 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
  */
 export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): SyncFinding[] {
   return actual.all('device').flatMap((device): SyncFinding[] => {
-    const orphanInfo = matching.subjects.orphanInfo(device);
+    const orphanInfo = matching.objectMatches.orphanInfo(device);
     if (orphanInfo === null || fieldOf(device, 'cluster') === null) return [];
     const message = orphanInfo.isReplaced
       ? netboxFindingMessages.deviceReplaced.message({ node: orphanInfo.name, id: device.id })

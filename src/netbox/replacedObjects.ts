@@ -16,7 +16,7 @@ import { sourceInfoField, vmidField } from './sharedObjects.ts';
  * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.
  */
 export function detachReplacedObjects(actual: ActualObjects, matching: Matching): Change[] {
-  return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }): Change[] => {
+  return matching.objectMatches.displaced().flatMap(({ object, desired, isReplaced }): Change[] => {
     if (!isReplaced || !isWritable(matching.get(desired.key))) return [];
     const label = textOf(object, 'name');
     const common = {
@@ -65,7 +65,7 @@ function clearFieldChange(field: string, after: ValueToWrite): FieldChange {
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
 export function reportDuplicates(matching: Matching): SyncFinding[] {
-  return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
+  return matching.objectMatches.displaced().flatMap(({ object, desired, isReplaced }) => {
     const synced = matching.objectOf(desired.key);
     if (isReplaced || synced === null) return [];
     const { displayName } = kindDefinitions[object.kind];

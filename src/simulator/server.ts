@@ -245,7 +245,7 @@ export class NodeListener {
     }
     response.setHeader('Content-Length', payload.length);
     response.writeHead(reply.status, reply.reason);
-    // A proxied response says "close", but pveproxy keeps the connection open. Node would close it.
+    // A proxied response says "close", but pveproxy keeps the connection open. Node.js would close it.
     if (reply.isProxied && reply.status === 200) Object.assign(response, { _last: false });
     if (fault?.kind === 'halfBody') {
       response.write(payload.subarray(0, Math.floor(payload.length / 2)), () => request.socket.destroy());

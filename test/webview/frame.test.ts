@@ -21,7 +21,7 @@ const row = (id: string, isExpanded: boolean): ListRow => ({
     [{ icon: 'warning', tone: 'warn', label: 'Warning' }, ' ', { link: id, action: input('open') }],
     [
       {
-        statusMarkers: (['ok', 'warn', 'fail', 'held', 'unknown'] as const).map((tone) => ({
+        statusMarkers: (['ok', 'warn', 'fail', 'notice', 'unknown'] as const).map((tone) => ({
           tone,
           hint: tone,
         })),

@@ -194,7 +194,7 @@ describe('timeline page in a browser', () => {
       .evaluateAll((list) => list.map((each) => each.getAttribute('class')));
     assert.deepEqual(
       tones.map((text) => text?.replace('bar tone-', '')),
-      ['neutral', 'fail', 'fail', 'fail', 'unknown', 'fail', 'held'],
+      ['neutral', 'fail', 'fail', 'fail', 'unknown', 'fail', 'notice'],
     );
     assert.deepEqual(shown.errors, []);
   });

@@ -194,6 +194,6 @@ export function severitySamples(alarms: readonly FleetAlarm[]): Sample[] {
 }
 
 function toleratesNodeFailure(tolerance: ReturnType<FleetModel['failureTolerance']>): boolean | null {
-  if (tolerance?.tone === 'ok' || tolerance?.tone === 'held') return true;
+  if (tolerance?.tone === 'ok' || tolerance?.tone === 'notice') return true;
   return tolerance?.tone === 'warn' || tolerance?.tone === 'fail' ? false : null;
 }

@@ -8,7 +8,7 @@ import {
   isRef,
 } from '../../netbox/desired.ts';
 import { keyToName } from '../../netbox/match.ts';
-import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
+import type { ObjectMatches } from '../../netbox/objectMatches.ts';
 import { listRowsByIds, nullIfUnavailable, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
@@ -21,7 +21,7 @@ export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 /** The NetBox data that placement metadata is checked against. */
 export interface PlacementContext {
   readonly desired: DesiredObjects;
-  readonly subjects: SubjectMatching;
+  readonly objectMatches: ObjectMatches;
   readonly clusters: ReadonlyMap<number, ActualObject>;
   readonly devices: ReadonlyMap<number, ActualObject>;
   readonly siteIds: ReadonlySet<number>;
@@ -146,8 +146,8 @@ function clusterSiteId(cluster: ActualObject | null, { locationSites }: Placemen
   return scopeType === 'dcim.site' ? scopeId : null;
 }
 
-function matchedObject(key: string | null, { subjects }: PlacementContext): ActualObject | null {
-  const match = subjects.get(key);
+function matchedObject(key: string | null, { objectMatches }: PlacementContext): ActualObject | null {
+  const match = objectMatches.get(key);
   return match.state === 'found' ? match.object : null;
 }
 

@@ -18,8 +18,8 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   paginationStuck: 'the list at {path} keeps returning the same page',
   unexpectedList: 'a list has an unexpected format',
-  redirected: 'the request was redirected. Configure the direct URL of NetBox',
-  redirectedWithTarget: 'the request was redirected to {target}. Configure the direct URL of NetBox',
+  redirected: 'the request was redirected. Set the NetBox URL to the final address',
+  redirectedWithTarget: 'the request was redirected to {target}. Set the NetBox URL to the final address',
   httpsRequired: 'the port expects HTTPS. Use https in the URL',
   emptyError: 'HTTP {status} with an empty body. Check any proxy in front of NetBox',
   htmlResponse:

@@ -24,7 +24,7 @@ import { addressesByInterface } from '../../netbox/obsoleteParts.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
 import { sourceInfoField, syncTagSlug, vmidField } from '../../netbox/sharedObjects.ts';
-import { SubjectMatching } from '../../netbox/subjectMatching.ts';
+import { ObjectMatches } from '../../netbox/objectMatches.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
@@ -117,9 +117,9 @@ class ObjectReader {
   }
 
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
-  async readVlans(desired: DesiredObjects, subjects: SubjectMatching): Promise<void> {
+  async readVlans(desired: DesiredObjects, objectMatches: ObjectMatches): Promise<void> {
     const actual = this.#actual;
-    await this.readByValues('vlan', 'vid', vidsToQuery(desired, actual, subjects));
+    await this.readByValues('vlan', 'vid', vidsToQuery(desired, actual, objectMatches));
     const groups = actual
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
@@ -285,8 +285,8 @@ export function tentativeMatches(
   desired: DesiredObjects,
   actual: ActualObjects,
   options: MatchOptions,
-): SubjectMatching {
-  return new SubjectMatching(desired, actual, { ...options, shouldAdopt: () => true });
+): ObjectMatches {
+  return new ObjectMatches(desired, actual, { ...options, shouldAdopt: () => true });
 }
 
 /**
@@ -302,10 +302,10 @@ export async function readMatchCandidates(
   const reader = new ObjectReader(client, actual);
   const knownClusters = clusterIds(desired, actual);
   collectNestedObjects(actual);
-  let subjects = tentativeMatches(desired, actual, options);
-  const unidentified = (kind: TrackedKind): DesiredObject[] => findUnidentified(kind, desired, subjects);
+  let objectMatches = tentativeMatches(desired, actual, options);
+  const unidentified = (kind: TrackedKind): DesiredObject[] => findUnidentified(kind, desired, objectMatches);
   const hasUnidentified = trackedKinds.some((kind) => unidentified(kind).length > 0);
-  const hosts = addressesToQuery(desired, actual, subjects).map(({ fields }) =>
+  const hosts = addressesToQuery(desired, actual, objectMatches).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
   const nodeHosts = unidentified('device').flatMap(({ identity }) => identity?.hosts ?? []);
@@ -341,7 +341,7 @@ export async function readMatchCandidates(
     ]),
     reader.readByValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
     reader.readIpam(desired, [...new Set(hosts)]),
-    ...(needsReferenceLists(desired, actual, subjects)
+    ...(needsReferenceLists(desired, actual, objectMatches)
       ? [
           reader.readByValues('manufacturer', 'slug', desiredSlugs('manufacturer', desired)),
           reader.readAll('site'),
@@ -351,30 +351,30 @@ export async function readMatchCandidates(
       : []),
   ]);
   if (hasUnidentified) {
-    subjects = tentativeMatches(desired, actual, options);
+    objectMatches = tentativeMatches(desired, actual, options);
     await Promise.all(
       (['device', 'vm'] as const).map((kind) =>
-        reader.readByIds(kind, inferredOwnerIds(kind, desired, actual, subjects)),
+        reader.readByIds(kind, inferredOwnerIds(kind, desired, actual, objectMatches)),
       ),
     );
-    subjects = tentativeMatches(desired, actual, options);
-    const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
+    objectMatches = tentativeMatches(desired, actual, options);
+    const clusters = matchedIds('cluster', desired, objectMatches).filter((id) => !knownClusters.includes(id));
     await Promise.all(
       (['vmInterface', 'vm', 'device'] as const).map((kind) =>
         reader.readByValues(kind, 'cluster_id', clusters),
       ),
     );
-    if (clusters.length > 0) subjects = tentativeMatches(desired, actual, options);
+    if (clusters.length > 0) objectMatches = tentativeMatches(desired, actual, options);
   }
   await Promise.all([
     reader.readPluginRecords(desired),
     reader.readDisksAndInterfaces({
-      vm: matchedIds('vm', desired, subjects),
-      device: matchedIds('device', desired, subjects),
+      vm: matchedIds('vm', desired, objectMatches),
+      device: matchedIds('device', desired, objectMatches),
     }),
   ]);
   collectNestedObjects(actual);
-  await reader.readVlans(desired, subjects);
+  await reader.readVlans(desired, objectMatches);
 }
 
 /**

@@ -31,7 +31,7 @@ export const drainPlanSchema = z.object({
   steps: lenientRows(drainStepSchema),
   /** Number of stopped guests, which stay on the node. */
   stopped: lenientNumber,
-  /** Why the node should not be powered off or rebooted afterward, as sentences. Migrations do not change this. */
+  /** Why the node should not be powered off or rebooted afterward, as sentences. These still apply after the guests have been migrated. */
   warnings: lenientRows(z.string()),
 });
 export type DrainPlan = z.infer<typeof drainPlanSchema>;

@@ -15,7 +15,7 @@ export function needsAttention(alarm: Alarm): boolean {
 /** Returns the color of an alarm. Informational alarms never have the color of a problem. */
 export function alarmTone(alarm: Alarm): Tone {
   if (severityOf(alarm) !== 'info') return alarm.tone;
-  return needsAttention(alarm) ? 'held' : 'neutral';
+  return needsAttention(alarm) ? 'notice' : 'neutral';
 }
 
 /** Whether an alarm can be the headline of a row, a page or the status bar. */

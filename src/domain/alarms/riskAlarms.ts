@@ -144,7 +144,7 @@ function failureToleranceAlarms({ source, entry }: AlarmContext): Alarm[] {
     clusterAlarm(entry, {
       kind: 'noFailureTolerance',
       // Resources stay frozen for a few HA rounds after a node has rebooted or HA was armed.
-      ...(source.index(entry.id).tallies.ha.count('held') > 0 ? { delayMs: 60_000 } : {}),
+      ...(source.index(entry.id).tallies.ha.count('notice') > 0 ? { delayMs: 60_000 } : {}),
       tone: 'warn',
       icon: tolerance.icon,
       condition: { code: tolerance.code, params: tolerance.params, text: tolerance.badge },

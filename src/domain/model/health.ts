@@ -127,7 +127,7 @@ function nodeCategory(node: ClusterNode, state: StateView): string | null {
   if (node.haState === 'fence') return rollUpMessages.beingFenced();
   if (isRejoiningHa(node)) return rollUpMessages.rejoining();
   if (isInMaintenance(node) === true) {
-    if (state.tone === 'held') return rollUpMessages.inMaintenance();
+    if (state.tone === 'notice') return rollUpMessages.inMaintenance();
     if (node.online === true) return rollUpMessages.drainBlocked();
   }
   if (isNodeOffline(node) === true && state.tone !== 'warn')
@@ -197,7 +197,7 @@ export class Tally {
     fail: 0,
     unknown: 0,
     warn: 0,
-    held: 0,
+    notice: 0,
     busy: 0,
     ok: 0,
     neutral: 0,

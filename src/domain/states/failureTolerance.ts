@@ -169,7 +169,7 @@ export function evaluateFailureTolerance(
   });
   return {
     ...withBadge(
-      stateView(messages.probablyTolerated, 'held', 'info', explanation),
+      stateView(messages.probablyTolerated, 'notice', 'info', explanation),
       messages.probablyToleratedBadge(),
     ),
     shortBadge: messages.probablyToleratedShortBadge(),

@@ -101,7 +101,7 @@ function reportedState(status: string, stopReason: GuestContext['stopReason']): 
     case 'suspended':
       return stateView(
         guestStateMessages.suspended,
-        'held',
+        'notice',
         'debug-pause',
         guestStateMessages.suspendedExplanation(),
       );
@@ -162,7 +162,7 @@ export function lockState(lock: string | null): StateView | null {
     ? null
     : stateView(
         guestStateMessages.locked.message({ lock: plainText(lock, 40) }),
-        'held',
+        'notice',
         'lock',
         guestStateMessages.lockedExplanation(),
       );
@@ -200,7 +200,7 @@ export function guestCategory(state: StateView): string | null {
   switch (state.tone) {
     case 'fail':
     case 'warn':
-    case 'held':
+    case 'notice':
       return labelAfterCount(state);
     case 'unknown':
       return rollUpMessages.unknown();

@@ -275,7 +275,7 @@ function stateForName(stateName: string, context: StateNameContext): StateView {
     case 'freeze':
       return stateView(
         messages.frozen,
-        'held',
+        'notice',
         'debug-pause',
         messages.frozenExplanation(),
         messages.frozenNextStep(),

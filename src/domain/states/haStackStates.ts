@@ -197,16 +197,16 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
         : lrmInMaintenance(context.pendingResources);
     case 'restarting':
       return {
-        ...stateView(messages.lrmRestarting, 'held', 'debug-restart', messages.lrmShutdownExplanation()),
+        ...stateView(messages.lrmRestarting, 'notice', 'debug-restart', messages.lrmShutdownExplanation()),
         shortLabel: messages.lrmRestartingShort(),
       };
     case 'shuttingDown':
-      return stateView(messages.lrmShuttingDown, 'held', 'debug-stop', messages.lrmShutdownExplanation());
+      return stateView(messages.lrmShuttingDown, 'notice', 'debug-stop', messages.lrmShutdownExplanation());
     case 'disarmed':
       // Not a warning, because the cluster already shows one for all of its nodes.
       return stateView(
         messages.disarmed,
-        'held',
+        'notice',
         'unlock',
         messages.watchdogReleasedExplanation(),
         stateMessages.armHa(),
@@ -246,7 +246,7 @@ function lrmInMaintenance(pendingResources: number | null): StateView {
   return {
     ...stateView(
       label,
-      'held',
+      'notice',
       'tools',
       messages.lrmMaintenanceExplanation(),
       messages.lrmMaintenanceNextStep(),
@@ -286,7 +286,7 @@ function unresponsiveInMaintenance(
 export function maintenancePoweredOff(): StateView {
   return stateView(
     messages.maintenancePoweredOff,
-    'held',
+    'notice',
     'debug-disconnect',
     messages.maintenancePoweredOffExplanation(),
   );

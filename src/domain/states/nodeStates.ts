@@ -220,7 +220,7 @@ function describeOfflineGuests(
 /** Returns the state of an online node in maintenance mode, with the progress of its drain. */
 function maintenanceState(pendingResources: number | null, drain: DrainProgress | null): StateView {
   if (pendingResources === null)
-    return stateView(messages.maintenance, 'held', 'tools', messages.maintenanceExplanation());
+    return stateView(messages.maintenance, 'notice', 'tools', messages.maintenanceExplanation());
   const state =
     pendingResources === 0 ? drainedState(drain?.movedCount ?? 0) : drainingState(pendingResources, drain);
   return { ...state, shortLabel: messages.maintenance() };
@@ -230,7 +230,7 @@ function drainedState(moved: number): StateView {
   const returning = moved === 0 ? [] : [messages.willReturn({ count: moved })];
   return stateView(
     messages.drained,
-    'held',
+    'notice',
     'tools',
     [messages.drainedExplanation(), ...returning].join(' '),
   );
@@ -243,7 +243,7 @@ function drainingState(count: number, drain: DrainProgress | null): StateView {
   return blocked === 0
     ? stateView(
         messages.draining.message({ count }),
-        'held',
+        'notice',
         'tools',
         [messages.drainingExplanation(), ...progress].join(' '),
       )

@@ -70,7 +70,7 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   keyUnavailable: 'The stored key could not be read.',
   keyUnavailableNextStep: 'Enter the key again.',
 
-  unnamedVersion: 'This server',
+  unknownVersion: 'This server',
   version: 'Version {version}',
   dataNotProvided: 'This server does not provide this data.',
   useCurrentAggregator: 'Connect to an up-to-date aggregator or directly to the cluster.',

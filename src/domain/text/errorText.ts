@@ -389,7 +389,7 @@ function describeMissingData(hasFleetApi: boolean | undefined): Pick<ErrorText, 
 function describeMissingRoute(route: string, serverVersion: string | null | undefined): string {
   const server =
     serverVersion == null
-      ? messages.unnamedVersion()
+      ? messages.unknownVersion()
       : messages.version({ version: plainText(serverVersion, 40) });
   return messages.routeMissing({ server, route });
 }

@@ -153,7 +153,7 @@ function buildBundles(round: Round): Bundle[] {
 }
 
 /**
- * Rounds to two decimals like C's printf: by the exact binary value, with ties to even. Only odd eighths are ties,
+ * Rounds to two decimals like C's printf: by the exact binary value, with ties to even. Only values that end in .125, .375, .625 or .875 are ties,
  * and `toFixed` would round those up.
  */
 export function twoDecimals(value: number): string {

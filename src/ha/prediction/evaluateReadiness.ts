@@ -47,7 +47,7 @@ export function evaluateReadiness(
   blockers.push(...storage.blockers);
   uncertainties.push(...storage.uncertainties);
   for (const { sid, reason } of withOutcome('stuck')) {
-    // Once the node is in maintenance mode, HA keeps retrying its own target.
+    // A drain can pick another target only before maintenance mode. After that, HA keeps retrying its own choice.
     if (redirectableSids.has(sid) && drain.state === 'inUse')
       warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
     else blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());

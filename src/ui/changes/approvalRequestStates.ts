@@ -25,7 +25,7 @@ export function approvalRequestState(request: ApprovalRequest): StateView {
           )
         : stateView(
             requestStateMessages.awaitingApproval,
-            'held',
+            'notice',
             'person',
             requestStateMessages.awaitingApprovalExplanation(),
           );

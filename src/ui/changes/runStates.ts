@@ -79,7 +79,7 @@ export function runItemState(
     case 'delete-pending-approval':
       return stateView(
         runStateMessages.approvalRequested,
-        'held',
+        'notice',
         'inbox',
         runStateMessages.approvalRequestedExplanation(),
         runStateMessages.openRequest(),
@@ -103,7 +103,7 @@ export function outcomeState(outcome: RunItem['outcome']): StateView | null {
     case 'waits_for_restart':
       return stateView(
         runStateMessages.pendingRestart,
-        'held',
+        'notice',
         'debug-restart',
         runStateMessages.pendingRestartExplanation(),
         runStateMessages.restartGuest(),
@@ -213,14 +213,14 @@ function activeRunState(run: IntentRun, sinceMs: number | null): StateView {
   if (run.is_paused)
     return stateView(
       runStateMessages.runPaused.message(progress),
-      'held',
+      'notice',
       'debug-pause',
       plainText(run.pause_reason ?? runStateMessages.runPausedExplanation()),
       runStateMessages.resumeOrCancel(),
     );
   const waitReason = waitingMessage(run);
   if (waitReason !== null)
-    return stateView(runStateMessages.runWaiting.message(progress), 'held', 'clock', waitReason);
+    return stateView(runStateMessages.runWaiting.message(progress), 'notice', 'clock', waitReason);
   return {
     ...stateView(
       runStateMessages.runRunning.message(progress),
@@ -247,7 +247,7 @@ function succeededRunState({ results }: IntentRun): StateView {
   return count > 0
     ? stateView(
         runStateMessages.appliedPendingRestart.message({ count }),
-        'held',
+        'notice',
         'debug-restart',
         runStateMessages.appliedPendingRestartExplanation(),
       )

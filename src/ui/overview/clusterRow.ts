@@ -30,7 +30,7 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly isFullyChecked: boolean;
 }
 
-/** Input names of the links to the Guests page. Each value except `guests` is also the name of a filter preset. */
+/** The names of the `input` actions that open the Guests page. Each value except `guests` is also the name of a filter preset. */
 export const guestInputs = {
   all: 'guests',
   down: 'down',
@@ -151,8 +151,8 @@ function verdictCell({ label, tone, hint, isStale }: Verdict, action?: PageActio
   // Use an icon, because "Unknown" in every cell of a stale cluster would make the row too wide.
   if (label === null && isStale === true) return unknownCell(hint);
   if (label === null) return { line: [{ coloredText: commonMessages.unknown(), tone, hint }], key: null };
-  const isLink = action !== undefined && toneRank[tone] >= toneRank.held;
-  const color = tone === 'held' || tone === 'off' ? 'unknown' : tone;
+  const isLink = action !== undefined && toneRank[tone] >= toneRank.notice;
+  const color = tone === 'notice' || tone === 'off' ? 'unknown' : tone;
   return {
     line: [{ coloredText: label, tone: color, hint, ...(isLink ? { action } : {}) }],
     key: toneRank[tone],
@@ -177,7 +177,7 @@ function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterStats): 
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
   const count = nodes?.maintenance ?? 0;
   const maintenance: Span[] =
-    count === 0 ? [] : [' ', { icon: 'tools', tone: 'held', label: messages.maintenanceCount({ count }) }];
+    count === 0 ? [] : [' ', { icon: 'tools', tone: 'notice', label: messages.maintenanceCount({ count }) }];
   return { line: [{ statusMarkers: markers, label }, ...maintenance], key: markers.length };
 }
 
@@ -198,7 +198,7 @@ function downCell(stats: ClusterStats): SortableCell {
   const countText = formatCount(count);
   const text = stats.guests !== null ? countText : messages.minimumCount({ count: countText });
   return {
-    line: [{ coloredText: text, tone: stats.state.tone === 'held' ? 'held' : 'fail', action }],
+    line: [{ coloredText: text, tone: stats.state.tone === 'notice' ? 'notice' : 'fail', action }],
     key: count,
   };
 }

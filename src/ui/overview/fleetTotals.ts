@@ -90,7 +90,7 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     [count('fail'), messages.criticalCount, 'fail'],
     [count('warn'), messages.warningCount, 'warn'],
     [count('unknown'), messages.unknownCount],
-    [count('held'), messages.plannedCount],
+    [count('notice'), messages.plannedCount],
     [count('busy'), messages.loadingCount],
     [missingConnections, messages.missingConnections, 'warn'],
   );

@@ -140,14 +140,14 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
   if (count > 0)
     return {
       label: messages.noJobCount({ count }),
-      tone: 'held',
+      tone: 'notice',
       hint: messages.noJobHint({ count }),
       isUncoveredCount: true,
     };
   if (jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
     return {
       label: backupStateMessages.notRun(),
-      tone: 'held',
+      tone: 'notice',
       hint: backupStateMessages.notRunExplanation(),
     };
   const oldest =

@@ -20,7 +20,7 @@ export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   const rejections = changePermissions.map((name) => checkWriteAccess(permissions, entry.record.key, name));
   const rejection = rejections.find((candidate) => candidate?.remedy != null) ?? rejections[0];
   if (rejection == null || rejections.includes(null)) return [];
-  const state = { state: stateView(commonMessages.readOnly, 'held', 'lock', rejection.text) };
+  const state = { state: stateView(commonMessages.readOnly, 'notice', 'lock', rejection.text) };
   return rejection.remedy === null
     ? [state]
     : [

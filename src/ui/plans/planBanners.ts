@@ -55,8 +55,8 @@ const blockerTones: Partial<Record<ApplyBlockerCode, Tone>> = {
   'server:cluster_unreachable': 'fail',
   quorumUnknown: 'unknown',
   stale: 'unknown',
-  restrictedMode: 'held',
-  writesDisabled: 'held',
+  restrictedMode: 'notice',
+  writesDisabled: 'notice',
 };
 const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
   restrictedMode: 'workspace-untrusted',

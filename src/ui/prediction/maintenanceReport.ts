@@ -79,7 +79,7 @@ function maintenanceVerdict(
   const { drain, isExact, verdict, resources } = prediction;
   const progress = drainStatusText(drain, prediction.node);
   if (progress !== null && drain.state === 'poweredOff')
-    return { tone: 'held', headline: progress, details: [] };
+    return { tone: 'notice', headline: progress, details: [] };
   if (progress !== null && drain.state === 'failed')
     return {
       tone: 'fail',
@@ -197,28 +197,28 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
     case 'inUse':
       return stateView(
         predictionPageMessages.nodeOutOfService,
-        'held',
+        'notice',
         'tools',
         predictionPageMessages.nodeOutOfServiceExplanation(),
       );
     case 'draining':
       return stateView(
         predictionPageMessages.nodeDraining,
-        'held',
+        'notice',
         'tools',
         predictionPageMessages.nodeDrainingExplanation(),
       );
     case 'drained':
       return stateView(
         predictionPageMessages.nodeDrained,
-        'held',
+        'notice',
         'tools',
         predictionPageMessages.nodeDrainedExplanation(),
       );
     case 'poweredOff':
       return stateView(
         predictionPageMessages.nodePoweredOff,
-        'held',
+        'notice',
         'debug-disconnect',
         predictionPageMessages.nodePoweredOffExplanation(),
       );

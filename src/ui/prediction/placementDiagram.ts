@@ -180,7 +180,7 @@ export function targetState(
   if (node?.haState === 'maintenance')
     return stateView(
       predictionPageMessages.nodeInMaintenance,
-      'held',
+      'notice',
       'tools',
       predictionPageMessages.nodeInMaintenanceExplanation(),
     );

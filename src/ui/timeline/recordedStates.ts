@@ -144,7 +144,7 @@ function recordedNodeState(state: string): StateView {
     case 'maintenance':
       return stateView(
         recordedStateMessages.maintenance,
-        'held',
+        'notice',
         'tools',
         recordedStateMessages.maintenanceExplanation(),
       );

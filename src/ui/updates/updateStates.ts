@@ -63,7 +63,7 @@ export function rebootState(node: NodeUpdates): StateView {
     case 'notNeeded':
       return stateView(messages.rebootNotNeeded, 'ok', 'pass', messages.rebootNotNeededExplanation());
     case 'pinned':
-      return stateView(messages.pinned, 'held', 'pinned', messages.pinnedExplanation(kernels));
+      return stateView(messages.pinned, 'notice', 'pinned', messages.pinnedExplanation(kernels));
     case 'unknown':
       return unknownState(node, node.error, messages.rebootUnknownExplanation());
   }

@@ -115,7 +115,7 @@ describe('node failure tolerance', () => {
       ...snapshot,
       cluster: { ...snapshot.cluster, freshness: { ...snapshot.cluster.freshness, consecutiveFailures: 1 } },
     });
-    assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'held']);
+    assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'notice']);
     assert.equal(evaluateFailureTolerance([], []).tone, 'unknown');
   });
 

@@ -46,7 +46,7 @@ describe('the update state of a node', () => {
     const tones = (['notNeeded', 'needed', 'pinned', 'unknown'] as const).map(
       (reboot) => rebootState(buildNodeUpdates('pve1', { reboot })).tone,
     );
-    assert.deepEqual(tones, ['ok', 'warn', 'held', 'unknown']);
+    assert.deepEqual(tones, ['ok', 'warn', 'notice', 'unknown']);
   });
 });
 

@@ -451,7 +451,7 @@ describe('HA stack states', () => {
     const maintained = (ageSeconds: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampSeconds: builtAtMs / 1000 - ageSeconds }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);
-    assert.deepEqual(codeAndTone(maintained(31)), [messages.maintenancePoweredOff.code, 'held']);
+    assert.deepEqual(codeAndTone(maintained(31)), [messages.maintenancePoweredOff.code, 'notice']);
     assert.equal(lrmState(buildLrm({ state: 'unresponsive' }), lrmFacts).tone, 'fail');
     const silent = (context: object) =>
       lrmState(buildLrm({ state: 'maintenance', timestampSeconds: builtAtMs / 1000 - 31 }), {
@@ -465,7 +465,7 @@ describe('HA stack states', () => {
       [
         [messages.lrmUnresponsiveWhileDraining({ count: 2 }), 'fail'],
         [messages.lrmUnresponsiveInMaintenance(), 'warn'],
-        [messages.maintenancePoweredOff(), 'held'],
+        [messages.maintenancePoweredOff(), 'notice'],
       ],
     );
   });
@@ -536,8 +536,8 @@ describe('node state', () => {
       ].map(codeAndTone),
       [
         [messages.beingFenced.code, 'fail'],
-        [messages.maintenance.code, 'held'],
-        [haStackStateMessages.maintenancePoweredOff.code, 'held'],
+        [messages.maintenance.code, 'notice'],
+        [haStackStateMessages.maintenancePoweredOff.code, 'notice'],
         [messages.removed.code, 'off'],
       ],
     );
@@ -559,10 +559,10 @@ describe('state of a draining node', () => {
         ({ code, params, tone }) => [code, params, tone],
       ),
       [
-        [nodeStateMessages.draining.code, { count: 2 }, 'held'],
-        [nodeStateMessages.drained.code, {}, 'held'],
-        [nodeStateMessages.maintenance.code, {}, 'held'],
-        [haStackStateMessages.maintenancePoweredOff.code, {}, 'held'],
+        [nodeStateMessages.draining.code, { count: 2 }, 'notice'],
+        [nodeStateMessages.drained.code, {}, 'notice'],
+        [nodeStateMessages.maintenance.code, {}, 'notice'],
+        [haStackStateMessages.maintenancePoweredOff.code, {}, 'notice'],
         [nodeStateMessages.offlineWhileDraining.code, { count: 2 }, 'fail'],
       ],
     );
@@ -601,7 +601,7 @@ describe('HA resource state', () => {
     ['relocate', messages.relocatingFromNode, 'busy'],
     ['fence', messages.awaitingFencing, 'fail'],
     ['recovery', messages.recovering, 'busy'],
-    ['freeze', messages.frozen, 'held'],
+    ['freeze', messages.frozen, 'notice'],
     ['error', messages.error, 'fail'],
     ['clearing error flag', messages.clearingError, 'busy'],
     ['deleting', messages.removing, 'busy'],
@@ -665,7 +665,7 @@ describe('guest state', () => {
         [messages.running.code, 'neutral'],
         [messages.stopped.code, 'off'],
         [messages.paused.code, 'warn'],
-        [messages.suspended.code, 'held'],
+        [messages.suspended.code, 'notice'],
         [messages.prelaunch.code, 'busy'],
         [messages.ioError.code, 'fail'],
         [messages.internalError.code, 'fail'],

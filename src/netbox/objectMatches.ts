@@ -49,7 +49,7 @@ export interface DisplacedObject {
  * guests, then likely matches. Each step runs for all objects of a kind before the next, so that a weak match never
  * claims an object that has a stronger one.
  */
-export class SubjectMatching {
+export class ObjectMatches {
   readonly identities: IdentityIndex;
   readonly matchIndex: MatchIndex;
   readonly #desired: DesiredObjects;
