@@ -96,12 +96,12 @@ export interface IntentClient {
   /** Acknowledges an alarm for all users of this server. `cluster` is `null` for an alarm about the aggregator. */
   acknowledge(cluster: string | null, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
   /** Removes the acknowledgment made at `atMs`. */
-  endAcknowledgement(
+  removeAcknowledgement(
     cluster: string | null,
     acknowledgement: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>,
   ): Promise<void>;
   silence(cluster: string, request: SilenceRequest): Promise<Silence>;
-  endSilence(cluster: string, id: string): Promise<void>;
+  removeSilence(cluster: string, id: string): Promise<void>;
   /** Marks a node or a storage as intentionally off. */
   markIntentionallyOff(cluster: string, request: IntentionallyOffRequest): Promise<IntentionallyOffMark>;
   unmarkIntentionallyOff(cluster: string, mark: Pick<IntentionallyOffMark, 'type' | 'name'>): Promise<void>;
@@ -189,13 +189,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       cluster === null
         ? call(acknowledgementRoutes.acknowledgeAggregatorAlarm, { body })
         : call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
-    async endAcknowledgement(cluster, body) {
-      if (cluster === null) await call(acknowledgementRoutes.endAggregatorAcknowledgement, { body });
-      else await call(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
+    async removeAcknowledgement(cluster, body) {
+      if (cluster === null) await call(acknowledgementRoutes.removeAggregatorAcknowledgement, { body });
+      else await call(acknowledgementRoutes.removeAcknowledgement, { params: { cluster }, body });
     },
     silence: (cluster, body) => call(acknowledgementRoutes.silence, { params: { cluster }, body }),
-    async endSilence(cluster, id) {
-      await call(acknowledgementRoutes.endSilence, { params: { cluster }, body: { id } });
+    async removeSilence(cluster, id) {
+      await call(acknowledgementRoutes.removeSilence, { params: { cluster }, body: { id } });
     },
     markIntentionallyOff: (cluster, body) =>
       call(acknowledgementRoutes.markIntentionallyOff, { params: { cluster }, body }),

@@ -49,7 +49,10 @@ const aggregatorRouteDefaults = {
   query: noQuery,
 } as const;
 const acknowledgementList = z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) });
-const endAcknowledgementRequestSchema = z.strictObject({ alarm, atMs: z.number().int().min(0).optional() });
+const removeAcknowledgementRequestSchema = z.strictObject({
+  alarm,
+  atMs: z.number().int().min(0).optional(),
+});
 
 const acknowledgeRequestSchema = z.strictObject({
   /** The `id` from `GET /fleet/alarms`. */
@@ -90,12 +93,12 @@ export const acknowledgementRoutes = {
     body: acknowledgeRequestSchema,
     reply: sharedAcknowledgementSchema,
   }),
-  endAcknowledgement: route({
+  removeAcknowledgement: route({
     ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
-    body: endAcknowledgementRequestSchema,
+    body: removeAcknowledgementRequestSchema,
     reply: endedReplySchema,
   }),
   listAggregatorAcknowledgements: route({
@@ -113,12 +116,12 @@ export const acknowledgementRoutes = {
     body: acknowledgeRequestSchema,
     reply: sharedAcknowledgementSchema,
   }),
-  endAggregatorAcknowledgement: route({
+  removeAggregatorAcknowledgement: route({
     ...aggregatorRouteDefaults,
     method: 'POST',
     path: '/fleet/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm about the aggregator',
-    body: endAcknowledgementRequestSchema,
+    body: removeAcknowledgementRequestSchema,
     reply: endedReplySchema,
   }),
   listSilences: route({
@@ -137,7 +140,7 @@ export const acknowledgementRoutes = {
     body: silenceRequestSchema,
     reply: silenceSchema,
   }),
-  endSilence: route({
+  removeSilence: route({
     ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/silences/end',

@@ -113,7 +113,7 @@ describe('an acknowledged alarm', () => {
       });
       const target = tom.suppressions()[0]?.target;
       assert.ok(target?.type === 'aggregator');
-      await tom.intent.endAcknowledgement(null, target.item);
+      await tom.intent.removeAcknowledgement(null, target.item);
       await waitUntil('mira to see the removal', () => mira.own()?.acknowledged === null, waitMs);
     } finally {
       mira.close();

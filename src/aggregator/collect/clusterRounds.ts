@@ -115,7 +115,7 @@ export class ClusterRounds {
     return this.#pveVersion;
   }
 
-  /** The quorum views of nodes behind one address that contradict each other. */
+  /** Conflicting quorum reports from different nodes behind the same load balancer. */
   get conflictingViews(): PartitionFilter['conflictingViews'] {
     return this.#partitions.conflictingViews;
   }

@@ -114,7 +114,7 @@ function requestedDevice(
     errors.push(pluginRuleMessages.idNotFound({ field: 'device', id }));
     return null;
   }
-  // The same run adds a newly adopted node to its cluster.
+  // Accept a node of the guest's cluster even if NetBox does not list its device there yet. This sync will assign it.
   const isNode =
     otherCluster === null &&
     context.desired

@@ -9,7 +9,7 @@ import { type GetRequest, readBridges, readCpu, readMappings, readStorageActive 
 /** Polls and caches the bridges, CPUs and device mappings of a cluster's nodes. */
 
 const intervalMs = 5 * 60_000;
-/** A CPU changes only while its node is offline, and a node that returns is read again. */
+/** CPUs are polled rarely. They change only while a node is offline, and are reread when it comes back online. */
 const cpuIntervalMs = 60 * 60_000;
 /** The delay after the first failure. It doubles up to the interval. */
 const retryMs = 15_000;
@@ -89,7 +89,7 @@ export class CapabilityTracker {
   /**
    * Refreshes the values that are due or older than `maxAgeMs`, and waits for requests in progress. Never rejects.
    *
-   * @param maxAgeMs set only if a user is waiting.
+   * @param maxAgeMs only for interactive requests. It also makes the reads run concurrently.
    */
   async readDue(records: FleetRecords, maxAgeMs?: number): Promise<void> {
     const reads = [

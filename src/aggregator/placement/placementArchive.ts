@@ -86,7 +86,7 @@ export class PlacementArchive {
     nodes: readonly string[],
   ): { guests: Map<number, GuestValue>; nodes: Map<string, NodeCapabilities> } {
     const restored = { guests: new Map<number, GuestValue>(), nodes: new Map<string, NodeCapabilities>() };
-    // Most guests have one of a few values, so each is validated once.
+    // Many guests have identical resource requirements, so cache the validation result by JSON text.
     const parsed = new Map<string, ConfiguredLocalResources | undefined>();
     for (const guest of guests) {
       const row = this.#loadedRows.get(guestSubject(guest));

@@ -30,15 +30,15 @@ export function registerAcknowledgementRoutes(
   registrar.route(routes.acknowledge, ({ params, body }, request) =>
     acknowledge(options, request, params.cluster, body),
   );
-  registrar.route(routes.endAcknowledgement, ({ params, body }, request) =>
-    endAcknowledgement(options, request, params.cluster, body),
+  registrar.route(routes.removeAcknowledgement, ({ params, body }, request) =>
+    removeAcknowledgement(options, request, params.cluster, body),
   );
   registrar.route(routes.listAggregatorAcknowledgements, () => list(null));
   registrar.route(routes.acknowledgeAggregatorAlarm, ({ body }, request) =>
     acknowledge(options, request, null, body),
   );
-  registrar.route(routes.endAggregatorAcknowledgement, ({ body }, request) =>
-    endAcknowledgement(options, request, null, body),
+  registrar.route(routes.removeAggregatorAcknowledgement, ({ body }, request) =>
+    removeAcknowledgement(options, request, null, body),
   );
 }
 
@@ -73,7 +73,7 @@ async function acknowledge(
   return acknowledgement;
 }
 
-async function endAcknowledgement(
+async function removeAcknowledgement(
   options: SuppressionRoutesOptions,
   request: FastifyRequest,
   cluster: string | null,

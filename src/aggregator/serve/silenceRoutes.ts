@@ -57,7 +57,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
     return silence;
   });
 
-  registrar.route(routes.endSilence, async ({ params: { cluster }, body }, request) => {
+  registrar.route(routes.removeSilence, async ({ params: { cluster }, body }, request) => {
     requirePermission(request);
     const silence = (await readSuppressions(options, cluster)).silences.find(({ id }) => id === body.id);
     if (silence === undefined) return { ended: false };

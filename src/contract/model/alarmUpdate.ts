@@ -26,9 +26,9 @@ const alarmDisplaySchema = z.object({
   /** The text of the condition before and after the point where the elapsed time is inserted. */
   timedCondition: z.object({ before: z.string(), after: z.string() }).nullable().catch(null),
   impact: messageSchema.nullable().catch(null),
-  /** False if `sinceMs` is only the time at which the aggregator found an existing condition. */
+  /** False if `sinceMs` is only when the aggregator first saw the alarm. The headline then shows no duration. */
   hasStartTime: z.boolean().catch(true),
-  /** Whether the condition already existed when it was first observed, so it may have started before `sinceMs`. */
+  /** Whether the condition may have started before `sinceMs`. The headline then shows a minimum ("for at least 3m"). */
   mayHaveStartedEarlier: z.boolean().catch(false),
   headlineIncludesGuest: z.boolean().catch(false),
   textIncludesAllGuests: z.boolean().catch(false),
@@ -38,7 +38,7 @@ const alarmDisplaySchema = z.object({
 export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
 
 export const streamedAlarmSchema = fleetAlarmSchema.extend({
-  /** `null` for an alarm that is displayed by its summary. */
+  /** `null` if the alarm has no structured headline. The client then shows `summary`. */
   display: alarmDisplaySchema.nullable().catch(null).default(null),
 });
 export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;

@@ -15,7 +15,7 @@ export function persistAcknowledgements({ model, userState, registry, logger }: 
   disposables.add(acknowledgements.onDidRequestSave((stored) => void userState.update(stateKey, stored)));
   disposables.add(
     acknowledgements.onDidEnd(({ connectionId, cluster, ...ended }) => {
-      const request = registry.active.get(connectionId)?.intent.endAcknowledgement(cluster, ended);
+      const request = registry.active.get(connectionId)?.intent.removeAcknowledgement(cluster, ended);
       request?.catch((error: unknown) => logger.info('Failed to clear an acknowledgment', { error }));
     }),
   );

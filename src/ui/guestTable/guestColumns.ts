@@ -14,7 +14,7 @@ export interface GuestColumn extends Omit<GridColumn, 'order'> {
   readonly sortKey: (row: GuestRow) => SortKey;
   /** Whether the first click sorts in descending order. */
   readonly startsDescending?: true;
-  /** The details that sorting needs for all clusters. */
+  /** The data that must be loaded for every cluster to sort by this column. */
   readonly requiredDetails?: 'backupSummaries' | 'addresses';
 }
 

@@ -126,7 +126,7 @@ export function verdictState(verdict: PlanVerdict['verdict']): StateView {
   }
 }
 
-/** The sign of a guest that already matches the document. */
+/** The "=" marker for a guest that needs no change. */
 export const noChangeSign: ChangeLine['sign'] = {
   symbol: '=',
   label: runStateMessages.noChange(),

@@ -111,7 +111,7 @@ function withPlannedSizes(
     const guest = current.get(vmid);
     const isStopped = guest === undefined || guest.status === 'stopped';
     if (isStopped && !isGrowing(plannedGuest, guest)) continue;
-    // A lower limit does not free memory that the guest never used.
+    // Count only increases, because lowering a running guest's limit may not reduce its memory usage.
     const growthBytes = isStopped ? memoryBytes : Math.max(0, memoryBytes - (guest.maxMemoryBytes ?? 0));
     addedBytes.set(node, (addedBytes.get(node) ?? 0) + growthBytes);
     if (guest === undefined) continue;

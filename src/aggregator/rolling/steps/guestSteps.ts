@@ -135,7 +135,7 @@ export function recordDepartures(node: NodeState, { facts }: LiveState, active: 
   node.guests = node.guests.filter((guest) => {
     if (active.has(guest.vmid)) return true;
     const location = facts.guests.get(guest.vmid)?.node ?? null;
-    // HA moves guests without an operation of the run, and a container is stopped while it moves.
+    // Keep HA guests that look stopped. HA migrates them on its own, and a container is stopped during migration.
     if (location === node.name && guest.state === 'pending') return guest.action === 'ha';
     if (location !== node.name) guest.target = location;
     guest.state = 'evacuated';

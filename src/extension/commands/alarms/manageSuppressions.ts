@@ -69,15 +69,15 @@ async function pickRow(
 async function remove(services: Services, target: SuppressionTarget): Promise<void> {
   if (target.type === 'local') return services.model.alarms.acknowledgements.remove(target.alarm.id);
   if (target.type === 'aggregator')
-    return callClusterServer(services, target, (client) => client.endAcknowledgement(null, target.item));
+    return callClusterServer(services, target, (client) => client.removeAcknowledgement(null, target.item));
   if (target.type === 'mark' && target.item.by === null) throw new UserFacingError(messages.configuredMark());
   const cluster = target.entry.record.key;
   await callClusterServer(services, target.entry, (client) => {
     switch (target.type) {
       case 'acknowledgement':
-        return client.endAcknowledgement(cluster, { alarm: target.item.alarm, atMs: target.item.atMs });
+        return client.removeAcknowledgement(cluster, { alarm: target.item.alarm, atMs: target.item.atMs });
       case 'silence':
-        return client.endSilence(cluster, target.item.id);
+        return client.removeSilence(cluster, target.item.id);
       case 'mark':
         return client.unmarkIntentionallyOff(cluster, target.item);
     }

@@ -22,13 +22,13 @@ export async function openTaskLog(changes: ChangesFeature, argument: unknown): P
 async function pickTask(changes: ChangesFeature): Promise<TaskReference | undefined> {
   const { poller } = await changes.load();
   const items = poller.snapshots.flatMap((snapshot) =>
-    taskPickItems(snapshot).map(({ label, reference: address }) => ({
+    taskPickItems(snapshot).map(({ label, reference }) => ({
       label,
       description: snapshot.connectionName,
-      address,
+      reference,
     })),
   );
   if (items.length === 0) throw new UserFacingError(intentCommandMessages.noTasks());
   const placeHolder = intentCommandMessages.selectTask();
-  return (await showQuickPick(items, { placeHolder }))?.address;
+  return (await showQuickPick(items, { placeHolder }))?.reference;
 }
