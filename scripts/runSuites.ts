@@ -76,7 +76,7 @@ function shorten(report: string): string {
 }
 
 /** Some oversubscription keeps the cores busy while tests wait. Much more would slow them enough to cause timeouts. */
-const oversubscriptionFactor = 1.5;
+const oversubscriptionFactor = 1.25;
 const budget = new CpuBudget(availableParallelism() * oversubscriptionFactor);
 
 /** Runs a suite as soon as its components and enough cores are available. */

@@ -75,7 +75,10 @@ export function withPlacement(
 }
 
 /** Defers new clusters and devices whose site depends on a device that awaits adoption. */
-export function deferUndecidedSites(desired: DesiredObjects, objectMatches: ObjectMatches): Map<string, Match> {
+export function deferUndecidedSites(
+  desired: DesiredObjects,
+  objectMatches: ObjectMatches,
+): Map<string, Match> {
   const matches = new Map<string, Match>();
   for (const { key } of desired.listByKind('cluster')) {
     const nodes = nodesOf(key, desired);

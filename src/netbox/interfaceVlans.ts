@@ -8,9 +8,9 @@ import {
   ownedUntilEditedField,
   type Ref,
 } from './desired.ts';
+import type { ObjectMatches } from './objectMatches.ts';
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { ObjectMatches } from './objectMatches.ts';
 
 /** Compares and assigns the untagged VLANs of interfaces. */
 

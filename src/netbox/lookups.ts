@@ -39,7 +39,11 @@ export function linkedIds(
 }
 
 /** Returns the IDs of the objects that are matched or await an adoption decision. */
-export function matchedIds(kind: TrackedKind, desired: DesiredObjects, objectMatches: ObjectMatches): number[] {
+export function matchedIds(
+  kind: TrackedKind,
+  desired: DesiredObjects,
+  objectMatches: ObjectMatches,
+): number[] {
   return desired.listByKind(kind).flatMap(({ key }) => {
     const match = objectMatches.get(key);
     return 'object' in match ? [match.object.id] : [];

@@ -2,8 +2,8 @@ import type { ActualObject } from './actual.ts';
 import type { DesiredObject } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Match, MatchOptions } from './match.ts';
-import type { Ownership } from './ownershipRecord.ts';
 import type { ObjectMatches } from './objectMatches.ts';
+import type { Ownership } from './ownershipRecord.ts';
 
 /** A view of the NetBox matches found so far, used to match dependent objects. `Matching` implements it. */
 export interface MatchResults {

@@ -7,11 +7,11 @@ import { deferred, isWritable, type Match, type MatchOptions, missing, toMatch }
 import type { MatchResults } from './matchResults.ts';
 import { isCustomFieldInUse } from './nestedObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
+import { ObjectMatches } from './objectMatches.ts';
 import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
 import { sourceInfoField } from './sharedObjects.ts';
-import { ObjectMatches } from './objectMatches.ts';
 import { userDataOf } from './userData.ts';
 
 export type { AdoptionPredicate } from './match.ts';

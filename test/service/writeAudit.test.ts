@@ -5,9 +5,9 @@ import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.t
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
 import { requestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
+import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
 import { toWireStep } from '../../src/contract/operate/operationRoutes.ts';
-import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';

@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { type ActualObjects, isRecord } from '../../netbox/actual.ts';
 import { objectTypes } from '../../netbox/kinds.ts';
+import { dependentMessages } from './dependentMessages.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
@@ -21,35 +22,35 @@ const dependentKinds: readonly {
   relation: string;
   owners: readonly OwnerKind[];
 }[] = [
-  { path: '/ipam/services/', noun: 'service', relation: 'parent_object', owners: ['vm'] },
+  { path: '/ipam/services/', noun: dependentMessages.service(), relation: 'parent_object', owners: ['vm'] },
   {
     path: '/extras/journal-entries/',
-    noun: 'journal entry',
+    noun: dependentMessages.journalEntry(),
     relation: 'assigned_object',
     owners: ['vm', 'vmInterface', 'ipAddress'],
   },
   {
     path: '/tenancy/contact-assignments/',
-    noun: 'contact assignment',
+    noun: dependentMessages.contactAssignment(),
     relation: 'object',
     owners: ['vm', 'ipAddress'],
   },
-  { path: '/extras/image-attachments/', noun: 'image', relation: 'object', owners: ['vm'] },
+  { path: '/extras/image-attachments/', noun: dependentMessages.image(), relation: 'object', owners: ['vm'] },
   {
     path: '/ipam/fhrp-group-assignments/',
-    noun: 'FHRP group assignment',
+    noun: dependentMessages.fhrpGroupAssignment(),
     relation: 'interface',
     owners: ['vmInterface'],
   },
   {
     path: '/vpn/tunnel-terminations/',
-    noun: 'tunnel termination',
+    noun: dependentMessages.tunnelTermination(),
     relation: 'termination',
     owners: ['vmInterface'],
   },
   {
     path: '/vpn/l2vpn-terminations/',
-    noun: 'L2VPN termination',
+    noun: dependentMessages.l2vpnTermination(),
     relation: 'assigned_object',
     owners: ['vmInterface'],
   },

@@ -20,11 +20,11 @@ import {
 } from '../../netbox/lookups.ts';
 import { type MatchOptions, newObjectKeyword } from '../../netbox/match.ts';
 import { collectNestedObjects, isListNeeded } from '../../netbox/nestedObjects.ts';
+import { ObjectMatches } from '../../netbox/objectMatches.ts';
 import { addressesByInterface } from '../../netbox/obsoleteParts.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
 import { sourceInfoField, syncTagSlug, vmidField } from '../../netbox/sharedObjects.ts';
-import { ObjectMatches } from '../../netbox/objectMatches.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
@@ -358,7 +358,9 @@ export async function readMatchCandidates(
       ),
     );
     objectMatches = tentativeMatches(desired, actual, options);
-    const clusters = matchedIds('cluster', desired, objectMatches).filter((id) => !knownClusters.includes(id));
+    const clusters = matchedIds('cluster', desired, objectMatches).filter(
+      (id) => !knownClusters.includes(id),
+    );
     await Promise.all(
       (['vmInterface', 'vm', 'device'] as const).map((kind) =>
         reader.readByValues(kind, 'cluster_id', clusters),

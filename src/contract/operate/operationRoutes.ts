@@ -43,7 +43,10 @@ const wireStepSchema = z.strictObject({
  * One operation on a guest, a node or HA. `verb` becomes `operation` only after validation, so that errors use the
  * field names of the request.
  */
-const operationStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({ operation: verb, ...target }));
+const operationStepSchema = wireStepSchema.transform(({ verb, ...target }) => ({
+  operation: verb,
+  ...target,
+}));
 export type OperationStep = z.output<typeof operationStepSchema>;
 
 /** Returns a step as it is sent in a request. */

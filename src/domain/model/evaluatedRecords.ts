@@ -151,7 +151,7 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
     const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
     if (clusterId === undefined || cluster === undefined) return false;
     if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
-    const staleRecords = staleRecordScope(parseFleetId(id)?.kind as MemberKind, cluster);
+    const staleRecords = staleRecordScope(id.slice(0, id.indexOf(':')) as MemberKind, cluster);
     return staleRecords === 'healthy'
       ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
       : staleRecords === 'all';

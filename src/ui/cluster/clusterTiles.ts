@@ -153,7 +153,8 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
       value: [coloredSpan(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)],
       detail,
     };
-  if (tone === 'notice') return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
+  if (tone === 'notice')
+    return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
   const value = isProblemTone(tone) ? [coloredSpan(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
   return { label, value: [{ coloredText: commonMessages.unknown(), tone, hint: explanation }], detail };

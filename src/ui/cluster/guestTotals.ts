@@ -47,10 +47,14 @@ export function countUnprotected(model: FleetModel, clusterId: string): number {
 
 function guestsByNode(model: FleetModel, clusterId: string): ReadonlyMap<string | null, NodeGuests> {
   const index = model.index(clusterId);
-  return cache.get(index, '', () => groupByNode(model, index));
+  return cache.get(index, '', () => groupByNode(model, clusterId, index));
 }
 
-function groupByNode(model: FleetModel, index: ClusterIndex): Map<string | null, NodeGuests> {
+function groupByNode(
+  model: FleetModel,
+  clusterId: string,
+  index: ClusterIndex,
+): Map<string | null, NodeGuests> {
   const byNode = new Map<string | null, NodeGuests>();
   for (const id of index.ids.guest) {
     const fields = index.fields(id);
@@ -65,11 +69,14 @@ function groupByNode(model: FleetModel, index: ClusterIndex): Map<string | null,
     };
     byNode.set(fields.node, guests);
     guests[toRunState(fields.status)] += 1;
-    if (fields.status !== 'running') continue;
-    const resourceId = model.resourceIdOf(id);
-    if (fields.haManaged === 'notManaged') guests.unmanaged += 1;
-    else if (resourceId !== undefined && index.fields(resourceId)?.blocksDrain === false)
-      guests.inactiveResources.push(resourceId);
+    if (fields.status === 'running' && fields.haManaged === 'notManaged') guests.unmanaged += 1;
+  }
+  for (const resourceId of index.ids.ha) {
+    if (index.fields(resourceId)?.blocksDrain !== false) continue;
+    const vmid = model.resource(resourceId)?.vmid;
+    const fields = vmid == null ? undefined : index.fields(model.guestId(clusterId, vmid));
+    if (fields?.status === 'running' && !fields.template && fields.haManaged !== 'notManaged')
+      byNode.get(fields.node)?.inactiveResources.push(resourceId);
   }
   return byNode;
 }

@@ -16,7 +16,10 @@ const maxListed = 10;
  *
  * @param colocatedGuests see {@link findColocatedGuests}
  */
-export function returnLines(steps: readonly OperationStep[], colocatedGuests: readonly Guest[] = []): string[] {
+export function returnLines(
+  steps: readonly OperationStep[],
+  colocatedGuests: readonly Guest[] = [],
+): string[] {
   const namesOf = (operation: OperationStep['operation']): string[] =>
     steps.filter((step) => step.operation === operation).map(stepLabel);
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {

@@ -1,8 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import type { Tone } from '../../contract/stateView.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { downGuests } from '../text/downGuests.ts';
 import {
   changedOutages,
   type GuestOutages,
@@ -39,6 +40,7 @@ class ModelTree implements FleetTree {
   readonly #children = new Map<string | null, readonly string[]>();
   readonly #timeDependentRows = new Set<string>();
   readonly #alarmSubjects = new Map<string, readonly string[]>();
+  readonly #downGuests = new Map<string, ReadonlyMap<string, Tone>>();
   readonly #outages = new Map<string, GuestOutages>();
   readonly #rowsByCluster = new Map<string, Set<string>>();
   readonly #matches: TreeMatches;
@@ -180,7 +182,10 @@ class ModelTree implements FleetTree {
       rows.add(id);
       parents.add(id);
     }
-    for (const id of [...rows]) if (id.startsWith('cluster:')) this.#invalidateAlarmSubjects(id, rows);
+    for (const id of [...rows].filter((row) => row.startsWith('cluster:'))) {
+      this.#invalidateAlarmSubjects(id, rows);
+      this.#invalidateDownGuests(id, rows);
+    }
     this.#emitChanges(parents, rows);
   }
 
@@ -208,11 +213,10 @@ class ModelTree implements FleetTree {
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     const subjects = this.#model.alarms
       .forCluster(clusterId)
-      .flatMap(({ kind, recordId, guests }) => [
+      .flatMap(({ recordId }) => [
         recordId,
         // A node's row also shows the alarms of its local storages.
         this.#model.nodeId(clusterId, this.#model.storage(recordId)?.node ?? ''),
-        ...(alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : []),
       ])
       .flatMap((id) => [id, ...pairedIds(id)]);
     if (this.#model.cluster(clusterId)?.ceph != null)
@@ -221,6 +225,15 @@ class ModelTree implements FleetTree {
     for (const id of [...(this.#alarmSubjects.get(clusterId) ?? []), ...subjects]) rows.add(id);
     if (subjects.length === 0) this.#alarmSubjects.delete(clusterId);
     else this.#alarmSubjects.set(clusterId, subjects);
+  }
+
+  /** Invalidates the guests that alarms have started or stopped to report as down. Thousands may remain down. */
+  #invalidateDownGuests(clusterId: string, rows: Set<string>): void {
+    const [before, after] = [this.#downGuests.get(clusterId), downGuests(this.#model, clusterId)];
+    for (const id of [...(before?.keys() ?? []), ...after.keys()])
+      if (before?.get(id) !== after.get(id)) for (const rowId of [id, ...pairedIds(id)]) rows.add(rowId);
+    if (after.size === 0) this.#downGuests.delete(clusterId);
+    else this.#downGuests.set(clusterId, after);
   }
 
   #invalidate(

@@ -1,8 +1,8 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';

@@ -4,9 +4,9 @@ import { plainText } from '../../../base/text.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import { toWireStep } from '../../../contract/operate/operationRoutes.ts';
-import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type {
   BackupList,

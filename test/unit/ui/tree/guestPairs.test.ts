@@ -117,7 +117,10 @@ describe('a guest with HA in the tree', () => {
       return `${tree.row(withHa)?.tone}: ${tree.row(withHa)?.fullDescription}`;
     };
     const inState = (state: string) => ({ state, requestState: state });
-    assert.equal(reads({ lock: 'backup' }), `notice: ${guestStateMessages.locked({ lock: 'backup' })} · pve1`);
+    assert.equal(
+      reads({ lock: 'backup' }),
+      `notice: ${guestStateMessages.locked({ lock: 'backup' })} · pve1`,
+    );
     assert.equal(reads({ status: 'unknown' }), `unknown: ${guestStateMessages.unknown()} · pve1`);
     assert.equal(reads({ status: 'io-error' }), `fail: ${ioError} · pve1`);
     assert.equal(reads({}, inState('ignored')), `off: ${ignored} · ${running} · pve1`);
