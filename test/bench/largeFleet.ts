@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { splitIntoParts } from '../../src/aggregator/serve/stream/frames.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { buildCluster, FakeConnection } from '../support/fleetBuilders.ts';
@@ -19,12 +20,17 @@ export function createLargeFleet() {
   connection.read = (...args) => pause(5).then(() => read(...args));
   const model = new FleetModel(systemClock);
   model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
-  /** Adds one cluster at a time, as the aggregator's stream does. */
+  /** Adds the records in the parts in which the aggregator's stream sends them. */
   const load = async (): Promise<void> => {
     for (const key of keys) {
       const cluster = buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } });
-      connection.change({ ...buildGuestFleet(key, size.guests), clusters: [cluster] }, [], Date.now());
-      await pause(20);
+      for (const { records } of splitIntoParts({
+        ...buildGuestFleet(key, size.guests),
+        clusters: [cluster],
+      })) {
+        connection.change(records, [], Date.now());
+        await pause(3);
+      }
     }
   };
   /** Changes the load of every third guest, one cluster at a time. */

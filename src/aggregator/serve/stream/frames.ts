@@ -1,4 +1,9 @@
-import { emptyRecords, type FleetRecords, type FleetSnapshot } from '../../../contract/model/fleet.ts';
+import {
+  emptyRecords,
+  type FleetPart,
+  type FleetRecords,
+  type FleetSnapshot,
+} from '../../../contract/model/fleet.ts';
 import {
   type FleetStreamEventName,
   type FleetStreamEvents,
@@ -34,12 +39,10 @@ const recordsPerPart = 200;
 /** The record lists in the order in which they are sent. The cluster record comes last. */
 const recordLists = ['nodes', 'groups', 'rules', 'resources', 'storages', 'guests'] as const;
 
-/** Yields all records of one cluster as `part` events. */
-export function* partFrames(
-  position: { readonly epoch: string; readonly seq: number },
-  cluster: string,
+/** Splits the records of one cluster into the parts in which they are sent. */
+export function* splitIntoParts(
   records: FleetRecords,
-): Generator<Buffer, void> {
+): Generator<Pick<FleetPart, 'isLast' | 'records'>, void> {
   let part = emptyRecords();
   let count = 0;
   for (const name of recordLists) {
@@ -50,17 +53,21 @@ export function* partFrames(
       at += slice.length;
       count += slice.length;
       if (count < recordsPerPart) continue;
-      yield eventFrame('part', { ...position, cluster, isLast: false, records: part });
+      yield { isLast: false, records: part };
       part = emptyRecords();
       count = 0;
     }
   }
-  yield eventFrame('part', {
-    ...position,
-    cluster,
-    isLast: true,
-    records: { ...part, clusters: records.clusters },
-  });
+  yield { isLast: true, records: { ...part, clusters: records.clusters } };
+}
+
+/** Yields all records of one cluster as `part` events. */
+export function* partFrames(
+  position: { readonly epoch: string; readonly seq: number },
+  cluster: string,
+  records: FleetRecords,
+): Generator<Buffer, void> {
+  for (const part of splitIntoParts(records)) yield eventFrame('part', { ...position, cluster, ...part });
 }
 
 /** Encodes how many milliseconds a client should wait before reconnecting. */
