@@ -73,7 +73,16 @@ export async function measureEventLoop(): Promise<Figure[]> {
         { name: '  most CPU time in one turn', value: cpuMs, unit: 'ms' },
       );
     }
-    return figures;
+    const longestMs = Math.max(...figures.map(({ value }) => value));
+    return [
+      ...figures,
+      {
+        name: '100 × 1,000 guests: longest event-loop delay of all events',
+        value: longestMs,
+        unit: 'ms',
+        goal: 200,
+      },
+    ];
   } finally {
     disposables.dispose();
     model.dispose();

@@ -154,7 +154,7 @@ async function readPlacementContext(
   const byId = (kind: 'cluster' | 'device') => new Map(actual.all(kind).map((object) => [object.id, object]));
   return {
     desired,
-    subjects: tentativeMatches(desired, actual, matchOptions),
+    objectMatches: tentativeMatches(desired, actual, matchOptions),
     clusters: byId('cluster'),
     devices: byId('device'),
     siteIds: new Set(sites?.map(({ id }) => id)),
