@@ -15,8 +15,8 @@ export interface EditorHost extends EditorHostPaths {
   readonly dir: string;
   /** The binary that each native module builds, by module name. */
   readonly natives: Readonly<Record<string, string>>;
-  /** Registry versions that replace non-registry dependencies; `null` to install the package unchanged. */
-  readonly pins: Readonly<Record<string, string>> | null;
+  /** Registry versions that replace non-registry dependencies. */
+  readonly pins: Readonly<Record<string, string>>;
 }
 export function editorHost(name?: EditorHostName): EditorHost;
 export function editorHostPaths(dir: string): EditorHostPaths;
@@ -29,6 +29,8 @@ export interface RunStepOptions {
   /** Keeps the command in this process's group and terminal instead of creating a new group. */
   readonly sharesTerminal?: boolean;
 }
+export const testV8Options: readonly string[];
+export const savesScreenshots: boolean;
 export function findBrowser(): string | undefined;
 export function cleanNpmEnv(extra?: Record<string, string>): NodeJS.ProcessEnv;
 export function secondsSince(startedAt: number): string;

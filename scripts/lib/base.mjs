@@ -27,11 +27,11 @@ const editorHosts = {
     dir: path.join(cacheDir, 'editor-host'),
     // The native modules that are loaded, and the binary that each one builds.
     natives: {
+      '@vscode/native-watchdog': 'watchdog.node',
       '@vscode/spdlog': 'spdlog.node',
-      '@vscode/sqlite3': 'vscode-sqlite3.node',
       kerberos: 'kerberos.node',
     },
-    pins: null,
+    pins: {},
   },
   oldest: {
     name: 'oldest',
@@ -40,7 +40,6 @@ const editorHosts = {
     dir: path.join(cacheDir, 'editor-host-oldest'),
     natives: {
       '@vscode/spdlog': 'spdlog.node',
-      kerberos: 'kerberos.node',
       'native-watchdog': 'watchdog.node',
       'node-pty': 'pty.node',
     },
@@ -131,6 +130,15 @@ export function findBrowser() {
     }
   });
 }
+
+/**
+ * V8 options for the Node processes and browsers of tests. When all cores are busy, a larger young generation that is
+ * collected on one thread saves about a quarter of the CPU time.
+ */
+export const testV8Options = ['--min-semi-space-size=32', '--single-threaded-gc'];
+
+/** Whether tests save screenshots for review. A failed test saves one in any case. */
+export const savesScreenshots = Boolean(process.env.PROXBOX_TEST_SCREENSHOTS);
 
 /** Formats the seconds since `startedAt`, a value of `performance.now()`. */
 export function secondsSince(startedAt) {

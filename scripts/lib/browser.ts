@@ -1,5 +1,5 @@
-import { type Browser, chromium } from 'playwright-core';
-import { findBrowser, SetupError } from './base.mjs';
+import { type Browser, type BrowserContext, chromium } from 'playwright-core';
+import { findBrowser, SetupError, testV8Options } from './base.mjs';
 import { markOwnChildren } from './processes.ts';
 
 /** Starts the installed Chromium in headless mode. It is killed when this process exits. */
@@ -21,6 +21,17 @@ export async function launchBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       '--disable-dev-shm-usage',
+      // Benchmarks keep the default options.
+      ...(process.env.PROXBOX_SUITE ? [`--js-flags=${testV8Options.join(' ')}`] : []),
     ],
   });
+}
+
+/** Stops spinners and progress bars, which would keep the software renderer busy for as long as they are visible. */
+export async function stopAnimations(context: BrowserContext): Promise<void> {
+  await context.addInitScript(`if (window === top) {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('*, ::before, ::after { animation: none !important; caret-animation: manual }');
+    document.adoptedStyleSheets.push(sheet);
+  }`);
 }

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { type EditorHostName, editorHost, rootDir } from './base.mjs';
+import { type EditorHostName, editorHost, rootDir, testV8Options } from './base.mjs';
 import { findNode } from './node.mjs';
 import { freePort, type OwnedProcess, startOwned, waitUntil } from './processes.ts';
 
@@ -71,7 +71,7 @@ export interface EditorServerOptions {
   readonly reconnectWithinSeconds?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
-  /** Starts faster, by skipping the user's login shell and the built-in extensions that this one does not use. */
+  /** For tests: skips the user's login shell and the built-in extensions that this one does not use. */
   readonly isMinimal?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
@@ -109,6 +109,7 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
   const owned = startOwned(
     node,
     [
+      ...(options.isMinimal ? testV8Options : []),
       path.join(rootDir, 'scripts', 'lib', 'editorProgram.mjs'),
       serverMain,
       '--host',

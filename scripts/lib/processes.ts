@@ -123,12 +123,15 @@ export async function freePort(preferred = 0): Promise<number> {
   return address.port;
 }
 
-/** Waits until `condition` returns a truthy value. On timeout, the error includes the last exception that it threw. */
+/**
+ * Waits until `condition` returns a truthy value. On timeout, the error includes the last exception that it threw.
+ * Without `intervalMs`, it polls less often as time passes.
+ */
 export async function waitUntil<T>(
   description: string,
   condition: () => Promise<T> | T,
   timeoutMs: number,
-  intervalMs = 100,
+  intervalMs?: number,
 ): Promise<NonNullable<T>> {
   const startedAt = performance.now();
   let reason = '';
@@ -141,11 +144,12 @@ export async function waitUntil<T>(
     } catch (error) {
       reason = ` ${error instanceof Error ? error.message : String(error)}`;
     }
-    if (performance.now() - startedAt > timeoutMs) {
+    const elapsedMs = performance.now() - startedAt;
+    if (elapsedMs > timeoutMs) {
       throw new Error(
         `Timed out after ${Math.round(timeoutMs / 1000)}s waiting for ${description}.${reason}`,
       );
     }
-    await delay(intervalMs);
+    await delay(intervalMs ?? Math.min(Math.max(elapsedMs / 8, 100), 500));
   }
 }

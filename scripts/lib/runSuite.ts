@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cacheDir, rootDir, secondsSince } from './base.mjs';
+import { cacheDir, rootDir, secondsSince, testV8Options } from './base.mjs';
 import type { CpuBudget } from './cpuBudget.ts';
 import { startOwned } from './processes.ts';
 import { saveDurations, splitByDuration } from './testDurations.ts';
@@ -281,7 +281,7 @@ async function runCommand(
     }
   };
   const output = { stdout: lineBuffer(print), stderr: lineBuffer(print) };
-  const owned = startOwned(process.execPath, command, {
+  const owned = startOwned(process.execPath, [...testV8Options, ...command], {
     cwd: rootDir,
     env: {
       PROXBOX_TEST_REPORT: reportFile,

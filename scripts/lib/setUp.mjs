@@ -180,8 +180,8 @@ function pinToRegistry(file, pins) {
 }
 
 /**
- * Repeats the package's own install script with two differences: all dependencies come from the registry, and modules
- * do not download anything themselves (the search binary that one of them fetches is not needed).
+ * Replaces the package's own install script, which downloads from outside the registry and spends minutes compiling
+ * modules that are never loaded.
  */
 async function installEditorModules(folder, host, { install, env }) {
   const { vscodeDir } = editorHostPaths(folder);
@@ -190,15 +190,11 @@ async function installEditorModules(folder, host, { install, env }) {
     for (const name of ['package.json', 'npm-shrinkwrap.json']) {
       pinToRegistry(path.join(cwd, name), host.pins);
     }
-    await runStep(
-      `modules of the ${host.name} editor host`,
-      'npm',
-      [...install, '--ignore-scripts', '--omit=dev'],
-      {
-        cwd,
-        env,
-      },
-    );
+    await runStep(`modules of the ${host.name} editor host`, 'npm', [...install, '--omit=dev'], {
+      cwd,
+      env,
+      detail: () => megabytesIn(folder),
+    });
   }
   await runStep(
     `native modules of the ${host.name} editor host`,
@@ -220,24 +216,15 @@ async function installEditorHost(stagingDir, host, { node, headers }) {
     npm_config_nodedir: nodeDir,
     npm_config_ignore_scripts: 'false',
     npm_config_jobs: 'max',
-    // Disable optimization: compiling SQLite dominates the build time, and the editor barely uses it here.
+    // Disable optimization, which takes most of the build time. The editor spends little time in these modules.
     CFLAGS: `${process.env.CFLAGS ?? ''} -O0`,
     CXXFLAGS: `${process.env.CXXFLAGS ?? ''} -O0`,
   });
   env.PATH = `${path.dirname(node)}${path.delimiter}${env.PATH}`;
   const title = `${host.name} editor host (${editorHostPackage} ${host.version})`;
-  const install = ['install', '--no-audit', '--no-fund', '--loglevel=warn'];
-  const required = `${editorHostPackage}@${host.version}`;
-  if (host.pins === null) {
-    await runStep(title, 'npm', [...install, required], {
-      cwd: stagingDir,
-      env,
-      detail: () => megabytesIn(stagingDir),
-    });
-  } else {
-    await runStep(title, 'npm', [...install, '--ignore-scripts', required], { cwd: stagingDir, env });
-    await installEditorModules(stagingDir, host, { install, env });
-  }
+  const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=warn'];
+  await runStep(title, 'npm', [...install, `${editorHostPackage}@${host.version}`], { cwd: stagingDir, env });
+  await installEditorModules(stagingDir, host, { install, env });
   rmSync(nodeDir);
 }
 

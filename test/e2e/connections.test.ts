@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { connectivityAlarmMessages } from '../../src/domain/alarms/connectivityAlarmMessages.ts';
@@ -11,27 +12,57 @@ import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMe
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { describeNamesakes } from './namesakeTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { waitMs } from './support/locators.ts';
+import { Tree, type TreeRow } from './support/tree.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
-describe('adding a connection to Proxmox nodes in the wizard', function () {
+const guests = [160, 161, 162, 163];
+
+describe('a connection to Proxmox nodes', function () {
   this.timeout(300_000);
+  let folder: string;
   let simulator: Simulator;
   let workbench: Workbench;
 
   before(async () => {
+    folder = mkdtempSync(path.join(tmpdir(), 'proxbox-e2e-connections-'));
+    const creates = guests.map(
+      (vmid) => `  - op: create
+    kind: qemu
+    vmid: ${vmid}
+    node: pve1
+    name: web-${vmid}
+    cores: 1
+    memory_mib: 1024
+    storage: nas
+    disk_gb: 8`,
+    );
+    writeFileSync(
+      path.join(folder, 'shop.proxbox-intent.yaml'),
+      `version: 1\ncluster: lab\nguests:\n${creates.join('\n')}\n`,
+    );
     simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
-    workbench = await launchWorkbench({ viewport: { width: 1280, height: 900 } });
+    // Slow down the third guest, so that it is still being created during the reload.
+    simulator.world
+      .cluster('lab')
+      .workers.faults.add({ kind: 'slow', type: 'qmcreate', vmid: Number(guests[2]), factor: 8 });
+    workbench = await launchWorkbench({ folder, viewport: { width: 1280, height: 900 } });
     await workbench.openViewContainer('Proxbox');
   });
   cleanUpAfterFailure(() => workbench);
   after(async () => {
     await workbench.close();
     await simulator.close();
+    rmSync(folder, { recursive: true, force: true });
   });
 
+  const isQuorate = ({ description }: TreeRow): boolean =>
+    description.includes(quorumStateMessages.quorate());
   const answer = (question: RegExp, text: string): Promise<void> => workbench.fillInputBox(question, text);
   const choose = (label: RegExp): Promise<void> => workbench.choose(label);
   const lab = () => simulator.clusters[0];
@@ -46,7 +77,9 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
         ((await dialog.textContent()) ?? '').includes(String(fingerprint)),
         'the whole fingerprint is shown',
       );
-      await workbench.screenshot(button === tlsPromptMessages.trustCaButton() ? 'authority' : 'certificate');
+      await workbench.saveForReview(
+        button === tlsPromptMessages.trustCaButton() ? 'authority' : 'certificate',
+      );
       await dialog.getByText(button, { exact: true }).click();
     };
     await workbench.runCommand('Proxbox: Add Connection…');
@@ -63,9 +96,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       new X509Certificate(String(cluster.authority)).fingerprint256,
     );
     await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');
-    await workbench
-      .tree('Clusters')
-      .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
+    await workbench.tree('Clusters').waitForRow('lab', isQuorate);
   });
 
   it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
@@ -143,7 +174,7 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       freshnessStateMessages.stale(),
     ];
     await tree.waitForRow('lab', (row) => failureLabels.some((label) => row.description.includes(label)));
-    await workbench.screenshot('cluster-down');
+    await workbench.saveForReview('cluster-down');
     const text = await workbench.statusBarText();
     assert.doesNotMatch(text, messagePattern(quorumStateMessages.quorate));
     simulator.faults.get('lab')?.set({ kind: 'none' });
@@ -158,52 +189,82 @@ describe('adding a connection to Proxmox nodes in the wizard', function () {
       waitMs,
     );
   });
-});
 
-describe('a connection with only its first address trusted', function () {
-  this.timeout(300_000);
+  it('keeps its credentials and resumes following a run after a reload', async () => {
+    const { page } = workbench;
+    const applyButton = changeTextMessages.applyButton({ count: 4 });
+    await workbench.openFile('shop.proxbox-intent.yaml');
+    await workbench.turnOnWrites('lab');
+    await page.locator('.tab', { hasText: 'shop.proxbox-intent.yaml' }).first().click();
+    await workbench.runCommand('Proxbox: Plan Changes');
+    const planned = await workbench.webviewFrame(
+      `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
+    );
+    await planned.getByText(applyButton).first().waitFor();
+    await workbench.runCommand('Proxbox: Apply Plan…');
+    await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
+    const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
+    const running = await workbench.webviewFrame(title);
+    await running
+      .getByText(planPageMessages.progress({ done: 2, total: 4 }))
+      .first()
+      .waitFor();
+    await page.reload();
+    const frame = await workbench.webviewFrame(title);
+    await frame
+      .getByText(planPageMessages.resultApplied({ succeeded: 4, total: 4 }))
+      .first()
+      .waitFor();
+    await workbench.tree('Clusters').waitForRow('lab', isQuorate);
+    await workbench.saveForReview('run-after-reload');
+    const { world } = simulator.world.cluster('lab');
+    assert.ok(guests.every((vmid) => world.guests.has(vmid)));
+  });
+
+  it('has its credentials in a second tab', async () => {
+    const second = await workbench.page.context().newPage();
+    await second.goto(workbench.url);
+    await second.locator('.part.activitybar .action-label[aria-label^="Proxbox"]').first().click();
+    await new Tree(second, 'Clusters').waitForRow('lab', isQuorate);
+    await second.close();
+  });
 
   it('offers the second certificate for review although the cluster is reachable', async () => {
-    const simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
     const {
       endpoints: [first, second],
       token,
-    } = simulator.clusters[0] ?? assert.fail();
+    } = lab() ?? assert.fail();
     const at = (url = '') => ({ host: new URL(url).hostname, port: Number(new URL(url).port) });
     const endpoints = [{ ...at(first?.url), fingerprint: first?.fingerprint }, at(second?.url)];
-    const lab = {
-      id: 'lab',
-      name: 'Lab',
+    const partlyTrusted = {
+      id: 'partly',
+      name: 'Partly trusted',
       kind: 'proxmox',
       enabled: true,
       clusters: [{ name: 'lab', endpoints }],
     };
-    const workbench = await launchWorkbench({ settings: { 'proxbox.connections': [lab] } });
-    try {
-      await workbench.openViewContainer('Proxbox');
-      await workbench.runCommand('Proxbox: Update Key…');
-      await workbench
-        .quickInput()
-        .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
-        .locator('input')
-        .first()
-        .fill(token);
-      await workbench
-        .tree('Clusters')
-        .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
-      await workbench.runCommand('Proxbox: Review Certificate…');
-      await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
-      const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: String(second?.fingerprint) });
-      await dialog.getByText(tlsPromptMessages.trustCertificateButton(), { exact: true }).click();
-      const file = path.join(workbench.dataDir, 'data', 'Machine', 'settings.json');
-      await waitUntil(
-        'the pin',
-        () => readFileSync(file, 'utf8').includes(String(second?.fingerprint)),
-        waitMs,
-      );
-    } finally {
-      await workbench.close();
-      await simulator.close();
-    }
+    await workbench.runCommand('View: Close All Editors');
+    workbench.setSettings({ 'proxbox.connections': [partlyTrusted] });
+    await workbench.tree('Clusters').waitForRow(partlyTrusted.name);
+    await workbench.runCommand('Proxbox: Update Key…');
+    await workbench
+      .quickInput()
+      .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
+      .locator('input')
+      .first()
+      .fill(token);
+    await workbench.tree('Clusters').waitForRow('lab', isQuorate);
+    await workbench.runCommand('Proxbox: Review Certificate…');
+    await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
+    const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: String(second?.fingerprint) });
+    await dialog.getByText(tlsPromptMessages.trustCertificateButton(), { exact: true }).click();
+    const file = path.join(workbench.dataDir, 'data', 'Machine', 'settings.json');
+    await waitUntil(
+      'the pin',
+      () => readFileSync(file, 'utf8').includes(String(second?.fingerprint)),
+      waitMs,
+    );
   });
+
+  describeNamesakes(() => ({ workbench, simulator }));
 });

@@ -25,6 +25,7 @@ import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { withVotes } from '../unit/ui/expectedTexts.ts';
+import { testConsoles } from './consoleTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { ContextMenu, closeMenus } from './support/contextMenu.ts';
 import { attemptOptions, waitMs } from './support/locators.ts';
@@ -132,7 +133,7 @@ describe('the extension in a workbench', function () {
       'Go To',
       'Copy',
     ]);
-    await workbench.screenshot('page-menu');
+    await workbench.saveForReview('page-menu');
     await menu.choose('Go To > Reveal Node');
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (node) => node.selected);
@@ -146,7 +147,7 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow(guestStateMessages.running(), (row) =>
       messagePattern(commonMessages.guestCount, { count: anyCount }).test(row.description),
     );
-    await workbench.screenshot('guests-by-state');
+    await workbench.saveForReview('guests-by-state');
     const entry = (hasText: string | RegExp) =>
       workbench.page.locator('.monaco-menu .action-label', { hasText });
     // The editor closes an open menu when it redraws the view's title.
@@ -170,7 +171,7 @@ describe('the extension in a workbench', function () {
         (await entry('✓').allInnerTexts()).map((text) => text.trim()),
         ['✓ State'],
       );
-      await workbench.screenshot('group-by');
+      await workbench.saveForReview('group-by');
     });
     await inMenu('the default to be selected', async () => {
       // The editor ignores a button release just after a menu has opened.
@@ -186,7 +187,7 @@ describe('the extension in a workbench', function () {
   for (const theme of Object.keys(themes) as ThemeName[]) {
     it(`is readable in the ${theme} theme`, async () => {
       await workbench.setTheme(theme);
-      await workbench.screenshot(`console-${theme}`);
+      await workbench.saveForReview(`console-${theme}`);
       const frame = await workbench.webviewFrame(clusterTab);
       const { text, background } = (await frame.evaluate(
         '({ text: getComputedStyle(document.querySelector("h1")).color, background: getComputedStyle(document.body).backgroundColor })',
@@ -208,7 +209,7 @@ describe('the extension in a workbench', function () {
       frame,
       inSequence(outage, messagePattern(recoveryMessages.unmanaged, { names: 'backup-proxy' })),
     );
-    await workbench.screenshot('plug-pulled');
+    await workbench.saveForReview('plug-pulled');
   });
 
   it('keeps the outage red after it is acknowledged with a comment, and lists the acknowledgment', async () => {
@@ -235,7 +236,7 @@ describe('the extension in a workbench', function () {
     await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));
     await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
     await workbench.quickInput().locator('.monaco-list-row', { hasText: comment }).waitFor();
-    await workbench.screenshot('acknowledged');
+    await workbench.saveForReview('acknowledged');
     await workbench.page.keyboard.press('Escape');
   });
 
@@ -288,7 +289,7 @@ describe('the extension in a workbench', function () {
         recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),
       ),
     );
-    await workbench.screenshot('timeline');
+    await workbench.saveForReview('timeline');
   });
 
   it("keeps a page's filter after switching to another page and back", async () => {
@@ -314,7 +315,7 @@ describe('the extension in a workbench', function () {
       guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }),
     );
     await waitForText(frame, messagePattern(guestPageMessages.maxRelocate));
-    await workbench.screenshot('guest');
+    await workbench.saveForReview('guest');
     await frame.getByRole('tab', { name: guestPageMessages.hardwareTitle() }).click();
     await waitForText(frame, /scsi0|virtio0/);
   });
@@ -331,7 +332,7 @@ describe('the extension in a workbench', function () {
     const frame = await workbench.webviewFrame(nodeTab);
     await frame.getByRole('tab', { name: nodePageMessages.disksTab() }).click();
     await waitForText(frame, /\/dev\/\w+/);
-    await workbench.screenshot('node-disks');
+    await workbench.saveForReview('node-disks');
   });
 
   it('opens the Overview, the guest table and the search with their key bindings', async () => {
@@ -347,11 +348,13 @@ describe('the extension in a workbench', function () {
     await waitForText(await workbench.webviewFrame(overviewMessages.title()), /edge-01/);
     await press('g');
     await waitForText(await workbench.webviewFrame(commonMessages.guests()), /db-01/);
-    await workbench.screenshot('guests');
+    await workbench.saveForReview('guests');
     await press('s');
     await workbench.choose(/pve3/, 'is:node pve3');
     await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve3', cluster: 'lab' }));
   });
+
+  testConsoles(() => workbench);
 
   it('names the invalid field of a connection and keeps the other connections', async () => {
     workbench.setSettings({
@@ -388,6 +391,6 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow(`lab (${labelMessages.demoCluster()})`, (row) =>
       row.description.includes(quorumStateMessages.quorate()),
     );
-    await workbench.screenshot('server-gone');
+    await workbench.saveForReview('server-gone');
   });
 });

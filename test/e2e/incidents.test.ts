@@ -105,7 +105,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       await workbench.page
         .locator('.notifications-toasts a', { hasText: alarmMessages.openGuest() })
         .waitFor();
-      await workbench.screenshot('notice');
+      await workbench.saveForReview('notice');
       await workbench.page
         .locator('.notifications-toasts a', { hasText: notificationMessages.showAlarms() })
         .click();
@@ -141,13 +141,13 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       try {
         await waitForPlace('the status bar', () => visibleStatusText(workbench), headline);
         const name = title.replaceAll(/\W+/g, '-');
-        await workbench.screenshot(`incident-${name}`);
+        await workbench.saveForReview(`incident-${name}`);
         const tab = clusterPageMessages.tab({ cluster: 'prod' });
         await tree.open('prod', tab);
         const page = await workbench.webviewFrame(tab);
         await page.locator('#nodeList tbody tr').first().waitFor();
         await assertShownThreeTimes(page, facts);
-        await workbench.screenshot(`page-${name}`);
+        await workbench.saveForReview(`page-${name}`);
         await page.locator('.banner.one-line a').click();
         const alarms = await workbench.webviewFrame(alarmViewMessages.title());
         const table = async () => (await alarms.locator('#alarms').innerText()).replaceAll(/\s+/g, ' ');

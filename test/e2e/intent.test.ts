@@ -104,7 +104,7 @@ describe('changing guests with two-person approval', function () {
       .join(', ');
     const text = await waitForText(await planFrame(), inOrder(counts));
     assert.match(text, messagePattern(planPageMessages.enableWritesToApply));
-    await workbench.screenshot('intent-plan-writes-off');
+    await workbench.saveForReview('intent-plan-writes-off');
   });
 
   it('enables writes for a cluster only after its name is typed', async () => {
@@ -116,14 +116,14 @@ describe('changing guests with two-person approval', function () {
     await notice(messagePattern(intentCommandMessages.writesEnabled, { cluster: 'lab' }));
     await workbench.runCommand('Proxbox: Plan Changes');
     await waitForText(await planFrame(), inOrder(applyButton));
-    await workbench.screenshot('intent-plan');
+    await workbench.saveForReview('intent-plan');
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`shows the plan in ${theme}`, async () => {
       await workbench.setTheme(theme);
       await waitForText(await planFrame(), inOrder(applyButton));
-      await workbench.screenshot(`intent-plan-${theme}`);
+      await workbench.saveForReview(`intent-plan-${theme}`);
     });
 
   it('applies the plan after one confirmation, and turns the deletion into a request', async () => {
@@ -133,12 +133,12 @@ describe('changing guests with two-person approval', function () {
     await dialog.waitFor();
     const question = (await dialog.textContent()) ?? '';
     assert.match(question, messagePattern(changeTextMessages.deletionsNeedApproval));
-    await workbench.screenshot('intent-apply-question');
+    await workbench.saveForReview('intent-apply-question');
     await dialog.getByText(applyButton, { exact: true }).click();
     const frame = await runFrame();
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
     await waitForText(frame, messagePattern(runStateMessages.applied));
-    await workbench.screenshot('intent-run');
+    await workbench.saveForReview('intent-run');
     await approvals().waitForRow('105 old-wiki', ({ ariaLabel }) =>
       ariaLabel.includes(approvalViewMessages.requestedBy({ user: 'mira' })),
     );
@@ -155,7 +155,7 @@ describe('changing guests with two-person approval', function () {
       await frame.locator('vscode-button[disabled]', { hasText: requestPageMessages.approve() }).count(),
       1,
     );
-    await workbench.screenshot('deletion-own');
+    await workbench.saveForReview('deletion-own');
     await workbench.runCommand('Proxbox: Approve Request…');
     await notice(messagePattern(approvalCommandMessages.noneToApprove));
   });
@@ -167,7 +167,7 @@ describe('changing guests with two-person approval', function () {
     await approvals().waitForRow(approvalViewMessages.approver({ user: 'tom' }));
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
     await waitForText(frame, messagePattern(requestStateMessages.needsYourApproval));
-    await workbench.screenshot('deletion-second-person');
+    await workbench.saveForReview('deletion-second-person');
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/old-wiki/);
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
@@ -184,7 +184,7 @@ describe('changing guests with two-person approval', function () {
       }),
     );
     await waitForText(frame, messagePattern(destroyRequestMessages.succeeded));
-    await workbench.screenshot('deletion-destroyed');
+    await workbench.saveForReview('deletion-destroyed');
     // The palette lists this command only for a document or its plan.
     await workbench.page
       .locator('.tab', { hasText: /^\s*shop\.proxbox-intent\.yaml/ })
@@ -204,7 +204,7 @@ describe('changing guests with two-person approval', function () {
     await workbench.runCommand('Proxbox: Roll Back to Snapshot…');
     await choose(/db-01/, 'db-01');
     await workbench.quickInput().getByText('before-upgrade').waitFor();
-    await workbench.screenshot('rollback-choice');
+    await workbench.saveForReview('rollback-choice');
     await choose(/before-upgrade/);
     await type(
       messagePattern(approvalCommandMessages.rollbackTitle, { snapshot: 'before-upgrade' }),
@@ -212,7 +212,7 @@ describe('changing guests with two-person approval', function () {
     );
     const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 2 }));
     await waitForText(frame, messagePattern(approvedActionMessages.dataLost));
-    await workbench.screenshot('rollback-own');
+    await workbench.saveForReview('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
     await approvals().waitForRow('103 db-01', ({ ariaLabel }) =>
@@ -231,7 +231,7 @@ describe('changing guests with two-person approval', function () {
         state: rollbackRequestMessages.succeeded(),
       }),
     );
-    await workbench.screenshot('rollback-done');
+    await workbench.saveForReview('rollback-done');
   });
 
   it('has removed the guest from the cluster and left the journal intact', async () => {
@@ -272,7 +272,7 @@ describe('changing guests with two-person approval', function () {
       messagePattern(predictionPageMessages.quorumHoldsWithVotes, { votes: 2, needed: 2 }),
     );
     await waitForText(frame, /cad-licence/);
-    await workbench.screenshot('what-if');
+    await workbench.saveForReview('what-if');
     await frame.getByLabel('pve2', { exact: true }).check();
     await waitForText(
       frame,

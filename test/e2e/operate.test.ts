@@ -44,12 +44,7 @@ describe('everyday jobs, started from a row of the tree', function () {
       ...{ clusters: ['lab', 'edge'], noActivity: true, perNodeAddresses: true, speed: 10 },
     });
     workbench = await launchWorkbench({
-      settings: {
-        'security.workspace.trust.enabled': false,
-        'proxbox.notifications.guests': false,
-        // Render the terminal as DOM elements, so that the test can read its text.
-        'terminal.integrated.gpuAcceleration': 'off',
-      },
+      settings: { 'proxbox.notifications.guests': false },
       viewport: { width: 1300, height: 1300 },
     });
     await workbench.openViewContainer('Proxbox');
@@ -91,7 +86,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     steps += 1;
     const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: question });
     await dialog.waitFor();
-    await workbench.screenshot(`operate-question-${button.toLowerCase().replaceAll(/\W+/g, '-')}`);
+    await workbench.saveForReview(`operate-question-${button.toLowerCase().replaceAll(/\W+/g, '-')}`);
     await dialog.getByText(button, { exact: true }).click();
   };
   const typeName = async (question: RegExp, name: string): Promise<void> => {
@@ -144,7 +139,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await menu('251 netbox', 'Snapshots > Take Snapshot…');
     const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
     await box.waitFor();
-    await workbench.screenshot('operate-snapshot');
+    await workbench.saveForReview('operate-snapshot');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
     await expectNotification(
@@ -167,7 +162,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await menu('251 netbox', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
     await list.first().waitFor();
-    await workbench.screenshot('operate-migrate');
+    await workbench.saveForReview('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
     await answer(messagePattern(haImpactMessages.restartSingle), operationLabels.migrate.title);
@@ -223,7 +218,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     const page = await workbench.webviewFrame(failedTaskMessages.title());
     const row = page.locator('tbody tr', { hasText: 'no such dongle' }).first();
     await row.waitFor();
-    await workbench.screenshot('operate-failed-tasks');
+    await workbench.saveForReview('operate-failed-tasks');
     steps += 1;
     await row.locator('a').first().click();
     await workbench.page
@@ -254,7 +249,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await clusters().openContextMenu('ct:251 netbox');
     const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await disabled.first().waitFor();
-    await workbench.screenshot('operate-locked');
+    await workbench.saveForReview('operate-locked');
     const labels = (await disabled.allInnerTexts()).map((text) => text.trim());
     assert.ok(labels.includes('Migrate Guest…') && !labels.includes('Unlock Guest…'), labels.join());
     await workbench.page.keyboard.press('Escape');
@@ -295,7 +290,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     const counts = messagePattern(runStateMessages.guestsCompleted, { succeeded: /(\d+)/, total: 'TOTAL' });
     const allCompleted = new RegExp(counts.source.replace('TOTAL', '\\1'));
     await expectNotification(allCompleted, 180_000);
-    await workbench.screenshot('operate-drained');
+    await workbench.saveForReview('operate-drained');
     assert.notEqual(guestsOnNode(), before);
     assert.ok(steps <= maxSteps);
     steps = 0;

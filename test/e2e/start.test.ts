@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
-import { launchBrowser } from '../../scripts/lib/browser.ts';
+import { launchBrowser, stopAnimations } from '../../scripts/lib/browser.ts';
 import { startOwned, waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
@@ -33,6 +33,7 @@ describe('npm start', function () {
       );
       const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
       page.setDefaultTimeout(waitMs);
+      await stopAnimations(page.context());
       await page.goto(url);
       const overview = await webviewFrame(page, overviewMessages.title());
       await waitForText(overview.locator('#totals'), messagePattern(overviewMessages.allHealthy));

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { announce, resultsDir, rootDir } from '../../scripts/lib/base.mjs';
-import { launchBrowser } from '../../scripts/lib/browser.ts';
+import { launchBrowser, stopAnimations } from '../../scripts/lib/browser.ts';
 import {
   type EditorServer,
   quietSettings,
@@ -122,7 +122,7 @@ async function main(): Promise<number> {
   }
   mkdirSync(path.join(workDir, 'workspace'));
   const dataDir = path.join(workDir, 'data');
-  writeSettings(dataDir, 'User', quietSettings);
+  writeSettings(dataDir, 'User', { ...quietSettings, 'workbench.reduceMotion': 'on' });
   writeSettings(dataDir, 'Machine', notificationsOff);
   server = await startEditorServer({
     host,
@@ -136,6 +136,7 @@ async function main(): Promise<number> {
   });
   browser = await launchBrowser();
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  await stopAnimations(page.context());
   return runInPage(page, server.origin);
 }
 

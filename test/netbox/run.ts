@@ -22,7 +22,7 @@ const files = [
 
 async function main(): Promise<number | null> {
   const log = (text: string): void => void process.stdout.write(`  ${text} …\n`);
-  const startedNetBox = realNetBox() === null ? await startNetBox(log) : null;
+  const startedNetBox = realNetBox() === null ? await startNetBox(log, { skipsUnusedFilters: true }) : null;
   try {
     const mocha = startOwned(
       process.execPath,

@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Frame, Locator, Page } from 'playwright-core';
-import { resultsDir, rootDir } from '../../../scripts/lib/base.mjs';
-import { launchBrowser } from '../../../scripts/lib/browser.ts';
+import { resultsDir, rootDir, savesScreenshots } from '../../../scripts/lib/base.mjs';
+import { launchBrowser, stopAnimations } from '../../../scripts/lib/browser.ts';
 import {
   type EditorServer,
   installVsix,
@@ -66,6 +66,8 @@ export interface Workbench {
   readonly dataDir: string;
   /** Writes test-results/e2e/NAME.png and returns its path. */
   screenshot(name: string): Promise<string>;
+  /** Takes a screenshot if `PROXBOX_TEST_SCREENSHOTS` is set. */
+  saveForReview(name: string): Promise<void>;
   setTheme(name: ThemeName): Promise<void>;
   /** Replaces the launch settings in the running workbench. */
   setSettings(settings: Readonly<Record<string, unknown>>): void;
@@ -133,6 +135,8 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       'window.autoDetectHighContrast': false,
       'workbench.colorTheme': themes[theme].id,
       'workbench.reduceMotion': 'on',
+      // Render the terminal as DOM elements, which a test can read.
+      'terminal.integrated.gpuAcceleration': 'off',
       ...settings,
     };
     // Write both files, so that tests need not know a setting's scope.
@@ -166,6 +170,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
     browser = await launchBrowser();
     const context = await browser.newContext({ viewport: options.viewport ?? { width: 1280, height: 800 } });
     context.setDefaultTimeout(waitMs);
+    await stopAnimations(context);
     const page = await context.newPage();
     const query = new URLSearchParams({ folder });
     if (isDevelopment) {
@@ -224,6 +229,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         await Promise.allSettled(fontsLoaded);
         await page.screenshot({ path: file, animations: 'disabled', caret: 'hide' });
         return file;
+      },
+      async saveForReview(name) {
+        if (savesScreenshots) await workbench.screenshot(name);
       },
       async setTheme(name) {
         theme = name;

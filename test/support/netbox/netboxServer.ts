@@ -46,8 +46,14 @@ export interface RealNetBox {
   stop(): Promise<void>;
 }
 
-/** Starts a real NetBox with the plugin netbox-proxbox on this machine. */
-export async function startNetBox(log: (text: string) => void): Promise<RealNetBox> {
+/**
+ * Starts a real NetBox with the plugin netbox-proxbox on this machine. With `skipsUnusedFilters`, it gives the same
+ * responses faster, so its timings are not representative.
+ */
+export async function startNetBox(
+  log: (text: string) => void,
+  { skipsUnusedFilters = false } = {},
+): Promise<RealNetBox> {
   const programs = findNetBox();
   const redis = findRedis();
   if (programs === undefined || redis === undefined)
@@ -72,6 +78,7 @@ export async function startNetBox(log: (text: string) => void): Promise<RealNetB
     serve(redis, ['--port', String(redisPort), '--bind', '127.0.0.1', '--save', '']);
     mkdirSync(path.join(home, 'conf'));
     writeFileSync(path.join(home, 'conf', 'configuration.py'), configuration(database, Number(redisPort)));
+    writeFileSync(path.join(home, 'skip_unused_filters.py'), skipUnusedFiltersModule);
     const env = { ...process.env, NETBOX_ROOT: home };
     const netbox = (...args: readonly string[]) =>
       run(path.join(programs, 'netbox'), [...args], { cwd: home, env, maxBuffer: 2 ** 26 });
@@ -90,7 +97,7 @@ export async function startNetBox(log: (text: string) => void): Promise<RealNetB
         '--timeout',
         '300',
         '--preload',
-        'netbox.wsgi',
+        skipsUnusedFilters ? 'skip_unused_filters' : 'netbox.wsgi',
       ],
       { NETBOX_ROOT: home },
     );
@@ -149,6 +156,29 @@ import gc
 gc.set_threshold(200_000, 50, 100)
 `;
 }
+
+/** For each request, NetBox builds hundreds of filters that the request does not use. This takes half of its CPU time. */
+const skipUnusedFiltersModule = `
+from functools import cache
+from netbox.wsgi import application
+from django_filters.filterset import BaseFilterSet
+from netbox.filtersets import BaseFilterSet as NetBoxFilterSet
+
+def used(filters, query):
+    return {name: value for name, value in filters.items() if any(key.startswith(name) for key in query or ())}
+
+def init(self, data=None, *args, original=BaseFilterSet.__init__, **kwargs):
+    self.base_filters = used(self.base_filters, data)
+    original(self, data, *args, **kwargs)
+
+def get_form_class(self, original=BaseFilterSet.get_form_class):
+    self.filters = used(self.filters, self.data)
+    return original(self)
+
+BaseFilterSet.__init__ = init
+BaseFilterSet.get_form_class = get_form_class
+NetBoxFilterSet.get_filters = classmethod(cache(NetBoxFilterSet.get_filters.__func__))
+`;
 
 const createTokenScript = `
 from django.contrib.auth import get_user_model

@@ -111,7 +111,9 @@ function createHttpAccess({ url, token }: { readonly url: string; readonly token
 /** Builds the test helpers on top of a function that sends one request. */
 export function createAccess(call: (method: string, path: string, body?: unknown) => Promise<unknown>) {
   const all = async (path: string): Promise<Row[]> =>
-    ((await call('GET', `${path}?limit=1000&ordering=id`)) as { results: Row[] }).results;
+    ((await call('GET', `${path}?limit=1000`)) as { results: Row[] }).results.sort(
+      (a, b) => Number(a.id) - Number(b.id),
+    );
   return {
     all,
     put: async (path: string, fields: Row) => Number(((await call('POST', path, [fields])) as Row[])[0]?.id),

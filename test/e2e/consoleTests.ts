@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { screenMessages } from '../../webview/screen/screenMessages.ts';
-import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { waitMs } from './support/locators.ts';
 import { waitForTerminalText } from './support/waitForTerminalText.ts';
-import { launchWorkbench, type Workbench } from './support/workbench.ts';
-
-const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
+import type { Workbench } from './support/workbench.ts';
 
 /** A script that counts the lit pixels of the screen inside the page. */
 const countLitPixelsScript = `(() => {
@@ -20,32 +16,14 @@ const countLitPixelsScript = `(() => {
   return lit;
 })()`;
 
-describe('consoles in the running workbench', function () {
-  this.timeout(300_000);
-  let workbench: Workbench;
-
-  before(async () => {
-    workbench = await launchWorkbench({
-      settings: {
-        'proxbox.connections': [demo],
-        'security.workspace.trust.enabled': false,
-        // Render the terminal as DOM elements, which a test can read.
-        'terminal.integrated.gpuAcceleration': 'off',
-      },
-    });
-    await workbench.openViewContainer('Proxbox');
-    await workbench
-      .tree('Clusters')
-      .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
-  });
-  cleanUpAfterFailure(() => workbench);
-  after(() => workbench.close());
-
+/** Defines the console tests. They need a workbench with the demo, and turn on writes for its cluster `lab`. */
+export function testConsoles(getWorkbench: () => Workbench): void {
   const openConsole = async (guest: string): Promise<void> => {
+    const workbench = getWorkbench();
     await workbench.runCommand('Proxbox: Open Console');
     await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
   };
-  const waitForText = (expected: RegExp): Promise<void> => waitForTerminalText(workbench, expected);
+  const waitForText = (expected: RegExp): Promise<void> => waitForTerminalText(getWorkbench(), expected);
   const waitForLitPixels = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
     let count = 0;
     await waitUntil(
@@ -60,7 +38,8 @@ describe('consoles in the running workbench', function () {
     return count;
   };
 
-  it("open a container's terminal and send it input and its size", async () => {
+  it("opens a container's terminal and sends it input and its size", async () => {
+    const workbench = getWorkbench();
     await workbench.turnOnWrites('lab');
     await openConsole('dns');
     await waitForText(/dns login: /);
@@ -70,17 +49,18 @@ describe('consoles in the running workbench', function () {
     await waitForText(/root@dns:~# /);
     await workbench.page.keyboard.type('stty size\n');
     await waitForText(/stty size\s*[1-9]\d* [1-9]\d+\s*root@dns/);
-    await workbench.screenshot('console-terminal');
+    await workbench.saveForReview('console-terminal');
   });
 
-  it("show a VM's screen and send it keystrokes", async () => {
+  it("shows a VM's screen and sends it keystrokes", async () => {
+    const workbench = getWorkbench();
     await openConsole('web-1');
     const frame = await workbench.webviewFrame('101 web-1 · lab');
     const first = await waitForLitPixels(frame, (count) => count > 500);
     await frame.locator('canvas').click();
     await workbench.page.keyboard.type('operator');
     const typed = await waitForLitPixels(frame, (count) => count > first);
-    await workbench.screenshot('console-screen');
+    await workbench.saveForReview('console-screen');
     await frame.getByRole('button', { name: 'Ctrl+Alt+Del' }).click();
     await waitForLitPixels(frame, (count) => count !== typed);
     const fit = frame.getByRole('button', { name: screenMessages.fitToWindow() });
@@ -89,4 +69,4 @@ describe('consoles in the running workbench', function () {
     await fit.click();
     assert.notEqual(await width(), fitted);
   });
-});
+}
