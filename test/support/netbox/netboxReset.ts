@@ -1,12 +1,16 @@
 import pg from 'pg';
 
-/** Returns SQL that runs a statement for each of NetBox's tables. `%1$I` is replaced with the table name. */
-const forEachTable = (statement: string): string => `
+/** Returns SQL that runs a statement for each matching table of NetBox. `%1$I` is replaced with the table name. */
+const forEachTable = (statement: string, condition = 'true'): string => `
   do $$ declare name text; begin
-    for name in select tablename from pg_tables where schemaname = 'public' loop
+    for name in select tablename from pg_tables where schemaname = 'public' and ${condition} loop
       execute format('${statement}', name);
     end loop;
   end $$;`;
+
+/** Most tables have never had a row. */
+const isUsed = `pg_relation_size(to_regclass(format('public.%I', tablename)))
+  + pg_relation_size(to_regclass(format('emptied.%I', tablename))) > 0`;
 
 /**
  * Empties a NetBox through its database, which is much faster than its API. The first call runs `empty` and copies the
@@ -25,7 +29,7 @@ export async function resetNetBox(database: string, empty: () => Promise<void>):
         ? `create schema emptied; ${forEachTable('create table emptied.%1$I as table public.%1$I')}`
         : // No triggers, so that the order of the tables does not matter.
           `set session_replication_role = replica;
-          ${forEachTable('delete from public.%1$I; insert into public.%1$I table emptied.%1$I')}`,
+          ${forEachTable('delete from public.%1$I; insert into public.%1$I table emptied.%1$I', isUsed)}`,
     );
   } finally {
     await client.end();
