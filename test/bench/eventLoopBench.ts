@@ -25,7 +25,7 @@ function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposable
   const differ = new PageDiffer();
   const send = (): unknown =>
     JSON.stringify(differ.computeUpdate(page.pageKey, page.build(Date.now()), Date.now()));
-  disposables.add(watchPage(disposables.add(page), model.background, send));
+  disposables.add(watchPage(disposables.add(page), model, send));
   page.setVisible?.(true);
   send();
 }

@@ -14,6 +14,7 @@ import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/fle
 import { hasSameIndexedFields } from '../model/indexedFields.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
+import { prepareForOneTurn } from '../model/preparation.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
@@ -34,7 +35,6 @@ const offsetToleranceMs = 1_000;
 
 /** Above this number of clusters, alarms are evaluated over several event loop turns before views are notified. */
 const maxClustersPerBatch = 20;
-const alarmTimeSliceMs = 25;
 
 /**
  * The records of all connections with their health, alarms and background results. Every view reads from this model.
@@ -56,7 +56,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** @param backgroundBudget limits predictions and checks. Default: no limit. */
   constructor(clock: Clock, backgroundBudget: TimeBudget | null = null) {
     super(clock);
-    this.#events = new ChangeEvents(clock, () => this.#prepareAlarms());
+    this.#events = new ChangeEvents(clock, () => prepareForOneTurn(clock, () => this.prepareAlarms()));
     this.background = new BackgroundQueue(clock, backgroundBudget);
     this.alarms = new AlarmRegistry(this, clock);
     this.#events.immediate((change) => this.alarms.invalidate(change));
@@ -183,17 +183,20 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     return hasSucceeded === true;
   }
 
-  /** Evaluates the outdated alarms of a large fleet for one turn, and returns whether all are current. */
-  #prepareAlarms(): boolean {
-    const ids = this.clusterIds();
-    const endMs = this.clock.monotonicMs() + alarmTimeSliceMs;
-    return (
-      ids.length <= maxClustersPerBatch ||
-      ids.every((id) => {
-        this.alarms.forCluster(id);
-        return this.clock.monotonicMs() < endMs;
-      })
-    );
+  /**
+   * Evaluates the outdated alarms of a large fleet, one cluster per step. Otherwise, the next call of {@link clusters}
+   * evaluates them all at once.
+   */
+  *prepareAlarms(): Iterable<void> {
+    if (!this.#isLargeFleet) return;
+    for (const id of this.clusterIds()) {
+      this.alarms.forCluster(id);
+      yield;
+    }
+  }
+
+  get #isLargeFleet(): boolean {
+    return this.clusterIds().length > maxClustersPerBatch;
   }
 
   /** Reports records as changed after a background result for them was stored. */
@@ -296,8 +299,10 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     const change = newChange();
     change.ticked = true;
     this.indexer.reevaluateTimeDependent(change);
-    // Listing the clusters also evaluates their alarms, which starts the delays even if no view reads them.
-    for (const { id } of this.clusters()) this.indexer.refreshContext(id, change);
+    // Listing the clusters also evaluates their alarms, which starts the delays even if no view reads them. The alarms of
+    // a large fleet are evaluated before each batch instead.
+    const ids = this.#isLargeFleet ? this.clusterIds() : this.clusters().map(({ id }) => id);
+    for (const id of ids) this.indexer.refreshContext(id, change);
     this.#events.publish(change);
   }
 }

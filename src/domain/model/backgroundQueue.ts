@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
+import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
+import { maxPreparationTurns, type Preparation, prepareForOneTurn } from './preparation.ts';
 
 /** Runs background tasks one at a time, without blocking the event loop. */
 
@@ -53,6 +54,18 @@ export class BackgroundQueue implements Disposable {
         this.#due = this.#due.filter((waiting) => waiting !== task);
       },
     };
+  }
+
+  /** Queues an urgent task that first runs a preparation, over several turns if necessary. */
+  schedulePrepared(delayMs: number, preparation: Preparation, work: () => void): Disposable {
+    let turns = 0;
+    const step = (): void => {
+      turns += 1;
+      if (turns > maxPreparationTurns || prepareForOneTurn(this.#clock, preparation)) work();
+      else pending = this.schedule(0, step, true);
+    };
+    let pending = this.schedule(delayMs, step, true);
+    return toDisposable(() => pending.dispose());
   }
 
   dispose(): void {

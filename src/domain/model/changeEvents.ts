@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type ModelChange, type MutableChange, merge, newChange } from './modelChange.ts';
+import { maxPreparationTurns } from './preparation.ts';
 
 /** Emits the change events of the fleet model, both immediately and in batches. */
 
@@ -11,9 +12,6 @@ const batchMs = 250;
 const largeBatchSize = 1_000;
 /** The delay before a large batch is emitted. It is not zero, so that other work can run first. */
 const largeBatchDelayMs = 3;
-
-/** The maximum number of calls to `prepare` before a batch is emitted anyway. */
-const maxPreparationTurns = 20;
 
 /** Emits model changes both immediately and in batches. */
 export class ChangeEvents implements Disposable {

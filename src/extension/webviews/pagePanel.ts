@@ -8,7 +8,7 @@ import type { PageAction } from '../../contract/pageElements.ts';
 import { parseWire, wireName } from '../../contract/wireNames.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { PageDiffer } from '../../ui/pages/pageDiffer.ts';
-import { watchPage } from '../../ui/pages/pageUpdates.ts';
+import { type PageWatcher, watchPage } from '../../ui/pages/pageUpdates.ts';
 import { runPageAction } from '../commands/pageAction.ts';
 import { showError } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
@@ -38,6 +38,7 @@ export class PagePanel implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
   readonly #differ = new PageDiffer();
+  readonly #watcher: PageWatcher;
   /** Whether the webview is listening for messages. */
   #isReady = false;
 
@@ -55,7 +56,14 @@ export class PagePanel implements Disposable {
       dataLease.set(panel.visible);
       page.setVisible?.(panel.visible);
     };
-    disposables.add(watchPage(page, services.model.background, () => this.#send()));
+    this.#watcher = disposables.add(
+      watchPage(
+        page,
+        services.model,
+        () => this.#send(),
+        () => panel.visible,
+      ),
+    );
     disposables.add(panel.onDidChangeViewState(updateVisibility));
     disposables.add(panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)));
     disposables.add(panel.onDidDispose(() => disposables.dispose()));
@@ -98,7 +106,7 @@ export class PagePanel implements Disposable {
         this.#send();
         return;
       case 'more':
-        this.#send();
+        this.#watcher.requestUpdate();
         return;
       case 'renderFailed':
         logger.warn('A page failed to render', { viewType, reason: parsed.reason });

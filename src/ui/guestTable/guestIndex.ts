@@ -61,13 +61,9 @@ export class GuestIndex {
     return this.#filter;
   }
 
-  /** The approximate number of rows that {@link rebuild} has yet to process. */
-  get outdatedCount(): number {
-    return [...this.#clusters.values()].reduce(
-      (sum, { entry, dirty, isAllDirty }) =>
-        sum + Math.max(dirty.size, isAllDirty ? this.#guestIds(entry.id).size : 0),
-      0,
-    );
+  /** The number of guests in the scope, including those that have no row yet. */
+  get guestCount(): number {
+    return [...this.#clusters.keys()].reduce((sum, id) => sum + this.#guestIds(id).size, 0);
   }
 
   /** Whether the row's guest still exists in the scope. */

@@ -15,11 +15,11 @@ import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts
 
 /** Keeps the rows of the guest table filtered and sorted. */
 
-/** Up to this many rows are rebuilt, sorted and filtered in one turn of the event loop. */
+/** A list of up to this many rows is rebuilt, sorted and filtered in one turn of the event loop. */
 const maxSynchronousRows = 3_000;
 
-/** Larger updates are split into batches of this size. */
-const rowsPerBatch = 500;
+/** The rows of a larger list are rebuilt in batches of this size. */
+const rowsPerBatch = 250;
 
 /** Large lists delay each update by 1 ms per this many rows, which limits their CPU usage. */
 const rowsPerDelayMs = 50;
@@ -130,18 +130,31 @@ export class GuestList implements Disposable {
   }
 
   #scheduleUpdate(): void {
-    this.#schedule(this.#source.rows.length / rowsPerDelayMs, () => this.#update());
+    this.#scheduleExclusive(this.#source.rows.length / rowsPerDelayMs, () => this.#update());
   }
 
-  #schedule(delayMs: number, step: () => void): void {
-    this.#timer = this.#services.clock.setTimeout(() => {
-      this.#timer = null;
-      step();
-      if (this.#timer !== null) return;
-      // Schedule first. Without a timer, `onChange` would make `prepare` run the next update synchronously.
-      if (this.#isOutdated) this.#scheduleUpdate();
-      this.#onChange();
-    }, delayMs);
+  /** Schedules a short step. These bypass the background queue, where hundreds of them would delay predictions. */
+  #schedule(step: () => void): void {
+    this.#timer = this.#services.clock.setTimeout(() => this.#runStep(step), 0);
+  }
+
+  /** Schedules a step that reads all alarms or all rows, so that it shares no turn with a page update. */
+  #scheduleExclusive(delayMs: number, step: () => void): void {
+    const { model } = this.#services;
+    this.#timer = model.background.schedulePrepared(
+      delayMs,
+      () => model.prepareAlarms(),
+      () => this.#runStep(step),
+    );
+  }
+
+  #runStep(step: () => void): void {
+    this.#timer = null;
+    step();
+    if (this.#timer !== null) return;
+    // Schedule first. Without a timer, `onChange` would make `prepare` run the next update synchronously.
+    if (this.#isOutdated) this.#scheduleUpdate();
+    this.#onChange();
   }
 
   #update(): void {
@@ -152,12 +165,12 @@ export class GuestList implements Disposable {
 
   #rebuild(): void {
     const isNew = this.#phase === 'new';
-    const limit = this.index.outdatedCount > maxSynchronousRows ? rowsPerBatch : maxSynchronousRows;
+    const limit = this.index.guestCount > maxSynchronousRows ? rowsPerBatch : maxSynchronousRows;
     const isDone = this.index.rebuild(limit, this.#services.clock.now());
     if (isDone && this.index.filter.rows.length > maxSynchronousRows) {
-      this.#schedule(0, () => {
+      this.#scheduleExclusive(0, () => {
         this.#sort();
-        this.#schedule(0, () => this.#showRows('loaded'));
+        this.#schedule(() => this.#showRows('loaded'));
       });
       return;
     }
@@ -165,7 +178,7 @@ export class GuestList implements Disposable {
       this.#sort();
       this.#showRows(isDone ? 'loaded' : 'loading');
     }
-    if (!isDone) this.#schedule(0, () => this.#rebuild());
+    if (!isDone) this.#schedule(() => this.#rebuild());
   }
 
   #showRows(phase: 'loading' | 'loaded'): void {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { clusterCapacity, ratioOf } from '../../domain/fleet/clusterCapacity.ts';
-import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
 import { clusterStats } from './clusterStats.ts';
 
@@ -23,18 +23,19 @@ export class ClusterRowCache {
 
   /** Returns the rows of all clusters, in no particular order. */
   rows(): ClusterRow[] {
-    const model = this.#model;
     const nowMs = this.#clock.now();
-    return model.clusters().flatMap((entry) => {
-      const cached = this.#rows.get(entry.id);
-      if (cached !== undefined) return cached;
-      const context = model.context(entry.id, nowMs);
-      if (context === undefined) return [];
-      const history = this.#cpuHistory.get(entry.id) ?? [];
-      const row = clusterRow(model, clusterStats(model, entry, context), history, nowMs);
-      this.#rows.set(entry.id, row);
-      return row;
-    });
+    return this.#model.clusters().flatMap((entry) => this.#row(entry, nowMs) ?? []);
+  }
+
+  /** Builds the outdated rows with their cells, one per step. */
+  *prepare(): Iterable<void> {
+    const nowMs = this.#clock.now();
+    for (const entry of this.#model.clusters()) {
+      const row = this.#row(entry, nowMs);
+      // The getters cache their results.
+      void [row?.cells, row?.menuTags];
+      yield;
+    }
   }
 
   invalidate({ changed, removed, contexts, connections, ticked }: ModelChange): void {
@@ -60,5 +61,17 @@ export class ClusterRowCache {
       }),
     );
     this.#rows.clear();
+  }
+
+  #row(entry: ClusterEntry, nowMs: number): ClusterRow | undefined {
+    const model = this.#model;
+    const cached = this.#rows.get(entry.id);
+    if (cached !== undefined) return cached;
+    const context = model.context(entry.id, nowMs);
+    if (context === undefined) return undefined;
+    const history = this.#cpuHistory.get(entry.id) ?? [];
+    const row = clusterRow(model, clusterStats(model, entry, context), history, nowMs);
+    this.#rows.set(entry.id, row);
+    return row;
   }
 }

@@ -88,19 +88,19 @@ class OverviewPage extends BasePage implements PageController {
     this.changed.fire();
   }
 
+  *prepare(): Iterable<void> {
+    yield* this.#rows.prepare();
+    const entries = this.#filtered(this.#rows.rows()).map(({ entry }) => entry);
+    yield* this.#rankings.prepare(entries, this.#services.clock.now());
+  }
+
   build(nowMs: number): PageContent {
     const { model } = this.#services;
     const head = { tab: messages.title(), title: messages.title(), subtitle: '', banners: [] };
     if (model.connections.length === 0)
       return { ...head, state: '', buttons: [], summary: '', blocks: [welcomeSection()] };
     const rows = this.#rows.rows();
-    const visibleRows = rows.filter(({ id, name, entry }) =>
-      matchesWords(this.#filter, () => [
-        name,
-        entry.record.name,
-        ...nodesOf(model, id).map((node) => node.name),
-      ]),
-    );
+    const visibleRows = this.#filtered(rows);
     const entries = visibleRows.map(({ entry }) => entry);
     const alarms = model.alarms.all();
     const notices = [...noticeBanners(model, model.clusters(), nowMs), ...emptyConnectionBanners(model)];
@@ -141,6 +141,16 @@ class OverviewPage extends BasePage implements PageController {
     else if (name === 'filter') this.#filter = value;
     else await this.#alarms.handle(input);
     this.changed.fire();
+  }
+
+  #filtered(rows: readonly ClusterRow[]): ClusterRow[] {
+    return rows.filter(({ id, name, entry }) =>
+      matchesWords(this.#filter, () => [
+        name,
+        entry.record.name,
+        ...nodesOf(this.#services.model, id).map((node) => node.name),
+      ]),
+    );
   }
 
   #clusterSection(rows: readonly ClusterRow[], visibleRows: readonly ClusterRow[], nowMs: number): PageBlock {

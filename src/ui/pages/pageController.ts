@@ -52,6 +52,8 @@ export interface PageController extends Disposable {
   readonly onDidChange: Event<void>;
   /** Switches to another subject. Implemented by pages that have only one instance. */
   navigateTo?(pageKey: string): void;
+  /** Fills the caches that make `build` fast, as a `Preparation`. The result of `build` must not depend on it. */
+  prepare?(): Iterable<void>;
   build(nowMs: number): PageContent;
   /** Handles input from one of the page's controls. If it rejects, the error is shown to the user. */
   handle(input: PageInput): void | Promise<void>;

@@ -27,7 +27,8 @@ export interface RankingOptions {
 export class Rankings {
   readonly #model: FleetModel;
   readonly #options: RankingOptions;
-  #cached: { readonly key: string; readonly atMs: number; readonly block: PageBlock } | null = null;
+  #cached: { readonly key: string; readonly atMs: number; readonly lists: readonly (() => Block)[] } | null =
+    null;
 
   constructor(model: FleetModel, options: RankingOptions) {
     this.#model = model;
@@ -36,6 +37,27 @@ export class Rankings {
 
   /** Returns the lists. They are rebuilt immediately if a cluster, node or guest appears or disappears. */
   block(clusters: readonly ClusterEntry[], nowMs: number): PageBlock {
+    const lists = this.#lists(clusters, nowMs);
+    return {
+      id: 'rankings',
+      kind: 'columns',
+      // In a large fleet, the block is not part of the first render.
+      get blocks() {
+        return lists.map((list) => list());
+      },
+    };
+  }
+
+  /** Ranks the records for a following call of {@link block}, one list per step. */
+  *prepare(clusters: readonly ClusterEntry[], nowMs: number): Iterable<void> {
+    for (const list of this.#lists(clusters, nowMs)) {
+      list();
+      yield;
+    }
+  }
+
+  /** Returns a function for each list, which ranks its records when it is first called. */
+  #lists(clusters: readonly ClusterEntry[], nowMs: number): readonly (() => Block)[] {
     const model = this.#model;
     const entries = clusters.filter(
       ({ id, record }) => model.staleReason(id) === null && record.sections.resources.state === 'read',
@@ -44,28 +66,17 @@ export class Rankings {
       .map(({ id }) => [id, model.index(id).ids.guest.size, ...model.offlineNodes(id)].join())
       .join('\n');
     if (this.#cached?.key !== key || Math.abs(nowMs - this.#cached.atMs) >= rankingIntervalMs) {
-      this.#cached = {
-        key,
-        atMs: nowMs,
-        block: this.#lazyBlock(entries, entries.length === clusters.length),
-      };
+      const isComplete = entries.length === clusters.length;
+      const lists = this.#options.lists.map(({ name, showAll }) => {
+        let block: Block | undefined;
+        return (): Block => {
+          block ??= this.#section(name, entries, showAll, isComplete);
+          return block;
+        };
+      });
+      this.#cached = { key, atMs: nowMs, lists };
     }
-    return this.#cached.block;
-  }
-
-  /** Ranks the records when the block is first read. In a large fleet, the block is not part of the first render. */
-  #lazyBlock(entries: readonly ClusterEntry[], isComplete: boolean): PageBlock {
-    const rank = (): Block[] =>
-      this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll, isComplete));
-    let sections: Block[] | undefined;
-    return {
-      id: 'rankings',
-      kind: 'columns',
-      get blocks() {
-        sections ??= rank();
-        return sections;
-      },
-    };
+    return this.#cached.lists;
   }
 
   #section(

@@ -48,6 +48,49 @@ describe('background queue', () => {
     assert.deepEqual(done, ['a', 'b', 'urgent', 'c']);
   });
 
+  describe('with a preparation', () => {
+    /** Queues a task that needs some slow items to be cached. It records those that are. */
+    function prepare(items: readonly string[]) {
+      const clock = new FakeClock();
+      const cache = new Set<string>();
+      const seen: string[][] = [];
+      function* preparation(): Iterable<void> {
+        for (const item of items) {
+          if (!cache.has(item)) clock.sleep(100);
+          cache.add(item);
+          yield;
+        }
+      }
+      const task = new BackgroundQueue(clock).schedulePrepared(0, preparation, () =>
+        seen.push([...cache].sort()),
+      );
+      return { clock, cache, seen, task };
+    }
+
+    it('yields between slow steps, and repeats those that were invalidated meanwhile', async () => {
+      const { clock, cache, seen } = prepare(['a', 'b', 'c']);
+      clock.setTimeout(() => {
+        seen.push([...cache]);
+        cache.clear();
+      }, 50);
+      await clock.advance(1_000);
+      assert.deepEqual(seen, [['a'], ['a', 'b', 'c']]);
+    });
+
+    it('runs the task even if the preparation takes too many turns', async () => {
+      const { clock, seen } = prepare(Array.from({ length: 500 }, (_unused, index) => String(index)));
+      await clock.advance(10_000);
+      assert.equal(seen.length, 1);
+    });
+
+    it('can be canceled between two turns', async () => {
+      const { clock, cache, seen, task } = prepare(['a', 'b', 'c']);
+      clock.setTimeout(() => task.dispose(), 50);
+      await clock.advance(1_000);
+      assert.deepEqual([[...cache], seen], [['a'], []]);
+    });
+  });
+
   it('continues after a task throws', async () => {
     const clock = new FakeClock();
     const background = new BackgroundQueue(clock);

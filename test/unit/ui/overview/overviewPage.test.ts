@@ -56,6 +56,21 @@ function openOverview(...sites: readonly FleetRecords[]) {
   };
 }
 
+describe('preparing the Overview', () => {
+  it('hides no change that arrives before the page is built', () => {
+    const build = (isPrepared: boolean): string => {
+      const fixture = openModel({ c0: joinFleets(buildSite('a'), buildSite('b')) });
+      const { model, clock } = fixture;
+      const page = openOverviewPage('', { model, clock, run: async () => {}, copy: async () => {} });
+      if (isPrepared) Array.from(page.prepare?.() ?? assert.fail());
+      onlyConnection(fixture).change(buildSite('a', { hasOfflineNode: true }));
+      // The start time of an alarm depends on whether the cluster was evaluated before.
+      return JSON.stringify(page.build(clock.now()).blocks.filter(({ id }) => id !== 'alarms'));
+    };
+    assert.equal(build(true), build(false));
+  });
+});
+
 const stale: ClusterOverrides = { freshness: { lastSuccessMs: builtAtMs - 600_000 }, ceph: buildCeph() };
 
 describe('the Overview', () => {
