@@ -5,7 +5,8 @@
  * another, become U+FFFD. The text is truncated to `maxLength` characters with an ellipsis.
  */
 export function plainText(text: string, maxLength = 300): string {
-  const visible = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
+  // Most names are printable ASCII, which is much faster to test for.
+  const visible = /^[ -~]*$/.test(text) ? text : text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
   if (visible.length <= maxLength) return visible;
   const characters = [...visible];
   return characters.length <= maxLength ? visible : `${characters.slice(0, maxLength - 1).join('')}…`;

@@ -64,8 +64,9 @@ function poolAlarms(
 
 function metadataAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  return [...source.index(entry.id).problems].sort(compareNatural).flatMap((id) => {
-    const storage = id.startsWith('storage:') ? source.storage(id) : undefined;
+  const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
+  return ids.sort(compareNatural).flatMap((id) => {
+    const storage = source.storage(id);
     if (storage?.node == null || source.isOffline(entry.id, storage.node)) return [];
     const state = metadataState(storage.metadataRatio, entry.record.thresholds);
     if (state === null) return [];

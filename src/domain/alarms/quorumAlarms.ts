@@ -15,7 +15,7 @@ import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFro
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
-import { byVmid, resourceNames } from './guestNames.ts';
+import { byVmid, resourceNames, vmidOf } from './guestNames.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
@@ -111,8 +111,8 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     .flatMap((id) => source.node(id)?.name ?? [])
     .filter((name) => !offline.includes(name));
   // The status of every guest is uncertain, and none can be restarted if it stops.
-  const guests = guestsAtRisk(input).sort(byVmid);
-  const unreachableGuestCount = guestsAtRisk(input, offline).length;
+  const guests = guestsAtRisk(input);
+  const unreachableGuestCount = offline.length === 0 ? 0 : guestsAtRisk(input, offline).length;
   const unreachable =
     unreachableGuestCount === 0
       ? messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })
@@ -291,22 +291,23 @@ function wakeButton(ids: readonly string[]): ActionButton {
 }
 
 /**
- * Returns the guests and HA resources that should be running. Without quorum, none can be restarted.
+ * Returns the guests and HA resources that should be running, sorted by VMID. Without quorum, none can be restarted.
  *
  * @param nodes the names of the nodes to consider. Default: all.
  */
-function guestsAtRisk(input: AlarmContext, nodes?: readonly string[]): AlarmGuest[] {
+function guestsAtRisk(input: AlarmContext, nodes?: readonly string[]): readonly AlarmGuest[] {
   const { source, entry } = input;
-  const managed = [...source.index(entry.id).ids.ha].flatMap((id) => {
-    const resource = source.resource(id);
-    if (resource === undefined || resource.vmid === null || !isRecoverable(resource)) return [];
-    const guestId = source.guestId(entry.id, resource.vmid);
-    const node = source.guest(guestId)?.node ?? resource.node;
-    return nodes?.includes(node ?? '') === false ? [] : [{ id: guestId, ...resourceNames(resource) }];
-  });
-  return [
-    ...new Map([...managed, ...expectedGuests(input, nodes)].map((guest) => [guest.id, guest])).values(),
-  ];
+  const expected = expectedGuests(input, nodes);
+  const expectedVmids = new Set(expected.map(({ id }) => vmidOf(id)));
+  const others = new Map<string, AlarmGuest>();
+  for (const resourceId of source.index(entry.id).ids.ha) {
+    const resource = source.resource(resourceId);
+    if (resource?.vmid == null || expectedVmids.has(resource.vmid) || !isRecoverable(resource)) continue;
+    const id = source.guestId(entry.id, resource.vmid);
+    const node = source.guest(id)?.node ?? resource.node;
+    if (nodes?.includes(node ?? '') !== false) others.set(id, { id, ...resourceNames(resource) });
+  }
+  return others.size === 0 ? expected : [...expected, ...others.values()].sort(byVmid);
 }
 
 /** Returns alarms for votes that are missing while the cluster still has quorum. */

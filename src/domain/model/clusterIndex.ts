@@ -64,6 +64,7 @@ export class ClusterIndex {
   readonly caches = new Map<object, { readonly revision: number; readonly values: Map<string, unknown> }>();
   readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
+  readonly #guestCountsByNode = new Map<string, number>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
   /** The guests by group key. Each grouping is built when it is first needed. */
   readonly #guestGroups = new Map<GuestGroupKind, Map<string, Set<string>>>();
@@ -75,6 +76,11 @@ export class ClusterIndex {
 
   fields(id: string): IndexedFields | undefined {
     return this.#fields.get(id);
+  }
+
+  /** Calls `visit` for every record, which is much faster than looking up the fields of each. */
+  forEachRecord(visit: (fields: IndexedFields, id: string) => void): void {
+    this.#fields.forEach(visit);
   }
 
   health(id: string): Health | undefined {
@@ -94,6 +100,11 @@ export class ClusterIndex {
 
   guestsOn(node: string): ReadonlySet<string> {
     return this.guestsIn('node', node);
+  }
+
+  /** Counts a node's guests, excluding templates. */
+  guestCountOn(node: string): number {
+    return this.#guestCountsByNode.get(node) ?? 0;
   }
 
   /** Returns the guests on a node that HA does not manage. */
@@ -224,6 +235,9 @@ export class ClusterIndex {
   #count(fields: IndexedFields, by: 1 | -1): void {
     if (fields.template) this.guestCounts.templates += by;
     else if (fields.haManaged !== null) this.guestCounts[fields.haManaged] += by;
+    if (fields.kind !== 'guest' || fields.template) return;
+    const node = fields.node ?? '';
+    this.#guestCountsByNode.set(node, this.guestCountOn(node) + by);
   }
 }
 

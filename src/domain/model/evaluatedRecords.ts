@@ -117,11 +117,13 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
 
   /** Whether the server sent a newer version of a record that could not be parsed. */
   #isOutdated(id: string): boolean {
-    const parsed = parseFleetId(id);
-    return (
-      parsed !== null &&
-      this.connection(parsed.connectionId)?.connection.store.isOutdated(parsed.recordId) === true
-    );
+    for (const { entry } of this.openConnections.values()) {
+      const { store } = entry.connection;
+      // Parsing the id is slow, and every row asks.
+      const parsed = store.hasOutdatedRecords ? parseFleetId(id) : null;
+      if (parsed?.connectionId === entry.id) return store.isOutdated(parsed.recordId);
+    }
+    return false;
   }
 
   /** Returns the health of a record, regardless of the cluster's quorum and the age of the data. */
@@ -132,24 +134,27 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
 
   /** Returns the state of a record for display. It is marked as last known while the record is stale. */
   state(id: string): StateView | undefined {
-    const health = this.health(id);
     const clusterId = this.indexer.clusterOf(id);
+    const health = clusterId === undefined ? undefined : this.index(clusterId).health(id);
     if (health === undefined || clusterId === undefined) return undefined;
-    if (!this.isStale(id)) return health.state;
-    const node = this.node(id);
+    if (!this.#isStaleIn(clusterId, id)) return health.state;
+    const node = id.startsWith('node:') ? this.node(id) : undefined;
     const isMembershipKnown =
-      this.staleReason(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
-    return (
-      (node !== undefined && isMembershipKnown ? nodeStateWithoutQuorum(node) : null) ??
-      lastKnownState(health.state)
-    );
+      node !== undefined &&
+      this.staleReason(clusterId) === 'noQuorum' &&
+      this.cluster(clusterId)?.sections.status.state === 'read';
+    return (isMembershipKnown ? nodeStateWithoutQuorum(node) : null) ?? lastKnownState(health.state);
   }
 
   /** Whether a record's state is stale, because its cluster's data is not current or its section failed to load. */
   isStale(id: string): boolean {
     const clusterId = this.indexer.clusterOf(id);
-    const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
-    if (clusterId === undefined || cluster === undefined) return false;
+    return clusterId !== undefined && this.#isStaleIn(clusterId, id);
+  }
+
+  #isStaleIn(clusterId: string, id: string): boolean {
+    const cluster = this.cluster(clusterId);
+    if (cluster === undefined) return false;
     if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
     const staleRecords = staleRecordScope(id.slice(0, id.indexOf(':')) as MemberKind, cluster);
     return staleRecords === 'healthy'

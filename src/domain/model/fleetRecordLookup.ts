@@ -152,8 +152,9 @@ export class FleetRecordLookup {
     kind: RecordKind,
     list: List,
   ): FleetRecords[List][number] | undefined {
+    if (!id.startsWith(kind)) return undefined;
     const cached = this.byId.get(id);
-    if (cached !== undefined) return id.startsWith(kind) ? (cached as FleetRecords[List][number]) : undefined;
+    if (cached !== undefined) return cached as FleetRecords[List][number];
     const parsed = parseFleetId(id);
     if (parsed === null || parsed.kind !== kind) return undefined;
     return this.openConnections

@@ -96,6 +96,11 @@ export class FleetStore {
     return this.#unparsedIds.has(id);
   }
 
+  /** Whether {@link isOutdated} is true for any record. */
+  get hasOutdatedRecords(): boolean {
+    return this.#unparsedIds.size > 0;
+  }
+
   /** Returns the ids of one list that belong to a cluster, in no particular order. */
   idsOf(clusterKey: string, name: MemberListName): ReadonlySet<string> {
     return this.#byCluster.get(clusterKey)?.[name] ?? noIds;

@@ -56,9 +56,10 @@ function groupByNode(
   index: ClusterIndex,
 ): Map<string | null, NodeGuests> {
   const byNode = new Map<string | null, NodeGuests>();
-  for (const id of index.ids.guest) {
-    const fields = index.fields(id);
-    if (fields === undefined || fields.template) continue;
+  const inactiveResourceIds: string[] = [];
+  index.forEachRecord((fields, id) => {
+    if (fields.kind === 'ha' && fields.blocksDrain === false) inactiveResourceIds.push(id);
+    if (fields.kind !== 'guest' || fields.template) return;
     const guests = byNode.get(fields.node) ?? {
       running: 0,
       stopped: 0,
@@ -70,9 +71,8 @@ function groupByNode(
     byNode.set(fields.node, guests);
     guests[toRunState(fields.status)] += 1;
     if (fields.status === 'running' && fields.haManaged === 'notManaged') guests.unmanaged += 1;
-  }
-  for (const resourceId of index.ids.ha) {
-    if (index.fields(resourceId)?.blocksDrain !== false) continue;
+  });
+  for (const resourceId of inactiveResourceIds) {
     const vmid = model.resource(resourceId)?.vmid;
     const fields = vmid == null ? undefined : index.fields(model.guestId(clusterId, vmid));
     if (fields?.status === 'running' && !fields.template && fields.haManaged !== 'notManaged')

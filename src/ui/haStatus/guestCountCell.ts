@@ -4,14 +4,9 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 
-/** Counts a node's guests, excluding templates, as the tree and the totals do. */
-export function guestCountOn(model: FleetModel, clusterId: string, node: string): number {
-  return [...model.index(clusterId).guestsOn(node)].filter((id) => model.guest(id)?.template !== true).length;
-}
-
 /** Returns the number of guests on a node. It is shown as a minimum if the token cannot see all guests. */
 export function guestCountCell(model: FleetModel, clusterId: string, node: string): Cell {
-  const count = guestCountOn(model, clusterId, node);
+  const count = model.index(clusterId).guestCountOn(node);
   const cluster = model.cluster(clusterId);
   const hint = cluster === undefined ? null : explainHiddenData(cluster, 'guests');
   if (hint === null) return { text: String(count), sort: count };

@@ -14,7 +14,6 @@ import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { tabTones } from '../cluster/tabTones.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
-import { guestCountOn } from '../haStatus/guestCountCell.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { overviewMessages } from '../overview/overviewMessages.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -88,7 +87,7 @@ class NodePage extends BasePage implements PageController {
     const name = nameText(node.name);
     const cluster = clusterDisplayName(model, entry);
     const state = withHealthyTone(displayedState(model, id) ?? notReportedState());
-    const count = guestCountOn(model, entry.id, node.name);
+    const count = model.index(entry.id).guestCountOn(node.name);
     const isCountKnown =
       entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;
     return {

@@ -1,8 +1,9 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
 import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import type { OperationName } from '../../contract/operate/operationNames.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
@@ -11,6 +12,7 @@ import {
   checkHaAvailable,
   checkPrivileges,
   checkWriteAccess,
+  type GuestOperationState,
   inapplicableReason,
   isHaOperation,
   noQuorum,
@@ -27,6 +29,24 @@ export type OperationCommand = OperationName | 'drain' | 'recover';
 /** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
 export type AvailabilityCheck = (command: OperationCommand) => OperationRejection | null;
 
+/** A guest with the other data that determines which of its operations are available. */
+export interface GuestTarget {
+  readonly entry: ClusterEntry;
+  readonly guest: GuestOperationState;
+  readonly resource: Pick<HaResource, 'state'> | undefined;
+  readonly isNodeOffline: boolean;
+}
+
+/** Returns the guest that the operations on a guest or HA resource act on; `null` for other records. */
+export function guestTargetOf(model: FleetModel, id: string): GuestTarget | null {
+  const entry = model.entryOf(id);
+  if (entry === undefined) return null;
+  const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
+  const guest =
+    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : placeholderGuest(resource));
+  return guest && { entry, guest, resource, isNodeOffline: model.isOffline(entry.id, guest.node) };
+}
+
 /**
  * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
  * and the user's permissions. Menus, pages, the Command Palette and alarms all use it.
@@ -40,17 +60,16 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
   if (node !== undefined) return (command) => checkNodeOperation(command, node, record, permissions);
   // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
   const haRejection = checkWriteAccess(permissions, record.key, 'manage_ha') ?? checkHaAvailable(record);
-  const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
-  const guest =
-    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : placeholderGuest(resource));
-  if (guest === null) return () => haRejection;
+  const target = guestTargetOf(model, id);
+  if (target === null) return () => haRejection;
+  const { guest, resource } = target;
   const accessRejection = checkWriteAccess(permissions, record.key);
   const { quorum, fencing, missingPrivileges } = record;
   const location = {
     quorum,
     fencing,
     missingPrivileges,
-    isNodeOffline: model.isOffline(entry.id, guest.node),
+    isNodeOffline: target.isNodeOffline,
   };
   return (command) => {
     if (isGuestOperation(command))

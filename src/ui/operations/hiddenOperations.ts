@@ -1,33 +1,25 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { HaResource } from '../../contract/model/placement.ts';
 import { guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
 import type { OperationName } from '../../contract/operate/operationNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { type GuestTarget, guestTargetOf } from './availability.ts';
 import { disabledTags } from './disabledOperations.ts';
-import { inapplicableReason } from './operationChecks.ts';
-import { placeholderGuest } from './placeholderGuest.ts';
+import { GuestMenuCache } from './guestMenuCache.ts';
+import { type GuestOperationState, inapplicableReason } from './operationChecks.ts';
 
 /**
  * Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but
  * disabled.
  */
 
-/** Returns the operations that do not apply to a guest. */
-export function hiddenGuestOperations(guest: Guest): OperationName[] {
-  return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
-}
+const pageMenus = new GuestMenuCache();
+const treeMenus = new GuestMenuCache();
 
-/**
- * Returns the operations that do not apply to the guest of an HA resource. `guest` is `undefined` if it is not
- * listed.
- */
-export function hiddenResourceOperations(resource: HaResource, guest: Guest | undefined): OperationName[] {
-  const resolved = guest ?? placeholderGuest(resource);
-  return resolved === null ? [...guestOperationNames] : hiddenGuestOperations(resolved);
+function hiddenGuestOperations(guest: GuestOperationState): OperationName[] {
+  return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
 }
 
 /** Returns the operations that do not apply to a node. */
@@ -56,25 +48,33 @@ export function hiddenClusterOperations({
 
 /** Returns the space-separated tags of the hidden and disabled items in a record's context menu on a page. */
 export function menuTags(model: FleetModel, id: string): string {
-  return [hiddenOperationTags(model, id), ...disabledTags(model, id)].filter((tag) => tag !== '').join(' ');
+  const withDisabled = (hidden: string): string =>
+    [hidden, ...disabledTags(model, id)].filter((tag) => tag !== '').join(' ');
+  const target = guestTargetOf(model, id);
+  if (target !== null)
+    return pageMenus.get(model, target, () =>
+      withDisabled(hiddenGuestMenuTags(target.guest, target.resource)),
+    );
+  const [cluster, node] = [model.cluster(id), model.node(id)];
+  if (cluster !== undefined) return withDisabled(hiddenClusterOperations(cluster).join(' '));
+  return withDisabled(node === undefined ? '' : hiddenNodeOperations(node).join(' '));
 }
 
-function hiddenOperationTags(model: FleetModel, id: string): string {
-  const [cluster, node, resource] = [model.cluster(id), model.node(id), model.resource(id)];
-  if (cluster !== undefined) return hiddenClusterOperations(cluster).join(' ');
-  if (node !== undefined) return hiddenNodeOperations(node).join(' ');
-  const guest =
-    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : placeholderGuest(resource));
-  return guest === null
-    ? ''
-    : hiddenGuestMenuTags(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
+/** Returns the tags of the hidden and disabled items in the tree's context menu for a guest or HA resource. */
+export function guestTreeTags(model: FleetModel, id: string): string {
+  const withDisabled = (hidden: readonly OperationName[]): string =>
+    hiddenTreeTags([...hidden, ...disabledTags(model, id)]);
+  const target = guestTargetOf(model, id);
+  return target === null
+    ? withDisabled(guestOperationNames)
+    : treeMenus.get(model, target, () => withDisabled(hiddenGuestOperations(target.guest)));
 }
 
 /**
  * Returns the hidden operations for a guest's context menu on a page. The tree has separate tags for HA, errors and
  * locks.
  */
-export function hiddenGuestMenuTags(guest: Guest, resource: HaResource | undefined): string {
+export function hiddenGuestMenuTags(guest: GuestOperationState, resource: GuestTarget['resource']): string {
   return [
     ...hiddenGuestOperations(guest),
     ...haResourceOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),

@@ -69,6 +69,12 @@ export function rejection(reason: DisabledReason, text: string): OperationReject
 /** An operation that can be started from a guest's row. */
 export type GuestRowOperation = GuestOperation | HaResourceOperation;
 
+/** The fields of a guest that determine which operations apply to it and which are blocked. */
+export type GuestOperationState = Pick<
+  Guest,
+  'kind' | 'template' | 'status' | 'lock' | 'haManaged' | 'haState' | 'node'
+>;
+
 /** Whether an operation acts on an HA resource. */
 export function isHaOperation(operation: string): operation is HaResourceOperation {
   return haResourceOperationNames.some((name) => name === operation);
@@ -101,7 +107,7 @@ export function checkHaAvailable(
 }
 
 /** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
-export function inapplicableReason(operation: GuestRowOperation, guest: Guest): string | null {
+export function inapplicableReason(operation: GuestRowOperation, guest: GuestOperationState): string | null {
   const { template, status, kind, haManaged } = guest;
   const definition = isHaOperation(operation) ? null : declarationOf(operation);
   if (template && definition?.supportsTemplates !== true) return availabilityMessages.isTemplate();
@@ -149,7 +155,7 @@ export function checkGuestOperation(
  */
 export function checkGuestPreconditions(
   operation: GuestRowOperation,
-  guest: Guest,
+  guest: GuestOperationState,
   location: GuestLocation,
 ): OperationRejection | null {
   const { quorum, fencing, isNodeOffline } = location;

@@ -43,6 +43,8 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
   // The quorum alarm lists the guests that should be running.
   for (const { id } of alarms.find(({ kind }) => kind === 'quorumLost')?.guests ?? []) {
     const guest = model.guest(id);
+    if (guest?.node != null && guest.status !== 'stopped' && !model.isOffline(clusterId, guest.node))
+      continue;
     // The resource may be listed without its guest.
     const vmid = id.slice(id.lastIndexOf('/') + 1);
     const resource = ['vm', 'ct']

@@ -15,10 +15,10 @@ import type { RenderedRow } from './treeRowParts.ts';
 
 /** Returns the most severe alarm that is about the record of a row and needs attention. */
 export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string): Alarm | undefined {
+  const alarms = model.alarms.forCluster(clusterId);
+  if (alarms.length === 0) return undefined;
   const records = [rowId, ...pairedIds(rowId)];
-  return model.alarms
-    .forCluster(clusterId)
-    .find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
+  return alarms.find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
 }
 
 /** Converts an alarm to a part of a row's description. The alarm's subject is omitted if it equals the row's label. */

@@ -1,11 +1,11 @@
 import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { Tally } from '../../domain/model/health.ts';
+import type { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedHealth, displayedTally } from '../text/displayedState.ts';
+import { displayedTally, displayedTallyOf } from '../text/displayedState.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
@@ -80,19 +80,14 @@ export function branchRow(
 
 /** Counts rows by the state that they display. */
 function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly ListedRow[]): Tally {
-  const index = model.index(clusterId);
-  const tally = new Tally();
-  for (const row of rows) {
-    const rowId = rowOf(model, row.rowId);
-    const { guestId = rowId } = row;
+  const { abnormalGuests } = model.index(clusterId);
+  const primaryIds = rows.map(({ rowId, guestId }) =>
     // Fast path for long lists: a healthy guest never overrides the state of its HA resource.
-    const canUseRowState =
-      guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
-    const primaryId = canUseRowState ? rowId : primaryRecord(model, rowId);
-    const health = displayedHealth(model, primaryId, index.health(primaryId));
-    if (health !== undefined) tally.add(health);
-  }
-  return tally;
+    guestId !== undefined && abnormalGuests.has(guestId)
+      ? primaryRecord(model, rowOf(model, rowId), guestId)
+      : rowOf(model, rowId),
+  );
+  return displayedTallyOf(model, clusterId, primaryIds);
 }
 
 function rollUp(

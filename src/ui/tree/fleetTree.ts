@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
@@ -230,8 +231,9 @@ class ModelTree implements FleetTree {
   /** Invalidates the guests that alarms have started or stopped to report as down. Thousands may remain down. */
   #invalidateDownGuests(clusterId: string, rows: Set<string>): void {
     const [before, after] = [this.#downGuests.get(clusterId), downGuests(this.#model, clusterId)];
-    for (const id of [...(before?.keys() ?? []), ...after.keys()])
-      if (before?.get(id) !== after.get(id)) for (const rowId of [id, ...pairedIds(id)]) rows.add(rowId);
+    if (this.#members.isTracked(clusterId))
+      for (const id of [...(before?.keys() ?? []), ...after.keys()])
+        if (before?.get(id) !== after.get(id)) for (const rowId of [id, ...pairedIds(id)]) rows.add(rowId);
     if (after.size === 0) this.#downGuests.delete(clusterId);
     else this.#downGuests.set(clusterId, after);
   }
@@ -347,6 +349,6 @@ function sameRow(a: TreeRow, b: TreeRow): boolean {
     a.contextValue === b.contextValue &&
     a.collapsible === b.collapsible &&
     a.accessibleLabel === b.accessibleLabel &&
-    JSON.stringify(a.open) === JSON.stringify(b.open)
+    deepEqual(a.open, b.open)
   );
 }

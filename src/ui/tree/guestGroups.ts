@@ -118,9 +118,11 @@ export class GuestGroups {
     const groups = this.#clusters.get(clusterId);
     if (groups === undefined) return [];
     const current = this.groupOf(clusterId, guestId);
+    const currentGroup = groups.get(current ?? '');
     const affected: string[] = [];
-    for (const [id, { guestIds }] of groups) {
-      const [wasMember, isMember] = [guestIds.has(guestId), id === current];
+    for (const [id, group] of groups) {
+      const wasMember = group.guestIds.has(guestId);
+      const isMember = group === currentGroup;
       if (!wasMember && !isMember) continue;
       affected.push(id);
       if (visibilityMayChange || wasMember !== isMember) groups.delete(id);

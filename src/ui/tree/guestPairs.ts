@@ -49,26 +49,31 @@ const impliedStatuses: Readonly<Record<string, readonly string[]>> = {
  * Returns the guest's state if it adds information to that of its resource, such as a lock, or whether an ignored
  * guest is running.
  */
-export function additionalGuestState(model: FleetModel, resourceId: string): StateView | undefined {
-  const guestId = guestInRow(model, resourceId) ?? '';
+export function additionalGuestState(
+  model: FleetModel,
+  resourceId: string,
+  guestId: string,
+): StateView | undefined {
+  if (model.isStale(guestId)) return undefined;
   const [ha, guestState] = [model.state(resourceId), model.state(guestId)];
-  if (ha === undefined || guestState === undefined) return undefined;
-  if (guestState.code === ha.code && deepEqual(guestState.params, ha.params)) return undefined;
-  const isOnOfflineNode = model.isOffline(
-    model.clusterIdOf(guestId) ?? '',
-    model.guest(guestId)?.node ?? null,
-  );
   // The guest list lags behind while HA is moving or starting a guest.
-  if (ha.tone === 'busy' || isOnOfflineNode || model.isStale(guestId)) return undefined;
+  if (ha === undefined || guestState === undefined || ha.tone === 'busy') return undefined;
+  if (guestState.code === ha.code && deepEqual(guestState.params, ha.params)) return undefined;
   const state = model.isStale(resourceId) ? null : model.resource(resourceId)?.state;
-  return state != null && impliedStatuses[state]?.includes(guestState.code) === true ? undefined : guestState;
+  if (state != null && impliedStatuses[state]?.includes(guestState.code) === true) return undefined;
+  return model.isOffline(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null)
+    ? undefined
+    : guestState;
 }
 
-/** Returns the record whose state a row displays: its own, unless the resource's guest has a worse state. */
-export function primaryRecord(model: FleetModel, rowId: string): string {
-  const additionalState = rowId.startsWith('ha:') ? additionalGuestState(model, rowId) : undefined;
-  const isWorse =
-    additionalState !== undefined &&
-    toneRank[additionalState.tone] > toneRank[model.state(rowId)?.tone ?? 'neutral'];
-  return (isWorse ? guestInRow(model, rowId) : undefined) ?? rowId;
+/**
+ * Returns the record whose state a row displays: its own, unless the resource's guest has a worse state.
+ *
+ * @param guestId the result of {@link guestInRow}, if the caller has it.
+ */
+export function primaryRecord(model: FleetModel, rowId: string, guestId = guestInRow(model, rowId)): string {
+  if (guestId === undefined || guestId === rowId) return rowId;
+  const guestRank = toneRank[model.health(guestId)?.state.tone ?? 'neutral'];
+  const isWorse = guestRank > 0 && guestRank > toneRank[model.state(rowId)?.tone ?? 'neutral'];
+  return isWorse && additionalGuestState(model, rowId, guestId) !== undefined ? guestId : rowId;
 }

@@ -1,30 +1,37 @@
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
-import { RevisionCache } from '../../domain/model/revisionCache.ts';
 import { displayedHealth } from '../text/displayedState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 
-/** The guest of each record with a problem. It is cached because every node's row looks at all of them. */
-const guestIdCaches = new RevisionCache<Map<string, string>>();
+/**
+ * Cached because every node's row needs the result. The key is the cluster's alarm list, which is replaced when any of
+ * the cluster's records changes.
+ */
+const talliesByAlarms = new WeakMap<readonly Alarm[], ReadonlyMap<string, Tally>>();
 
-/** Counts the guests that have a problem, or whose HA resource has one. The cost grows with the cluster's problems. */
-export function countGuestProblems(
-  model: FleetModel,
-  clusterId: string,
-  guestIds: ReadonlySet<string>,
-): Tally {
+/** Counts a node's guests that have a problem, or whose HA resource has one. Returns `undefined` if there are none. */
+export function countGuestProblems(model: FleetModel, clusterId: string, node: string): Tally | undefined {
+  const alarms = model.alarms.forCluster(clusterId);
+  const byNode = talliesByAlarms.get(alarms) ?? countByNode(model, clusterId);
+  talliesByAlarms.set(alarms, byNode);
+  return byNode.get(node);
+}
+
+function countByNode(model: FleetModel, clusterId: string): Map<string, Tally> {
   const index = model.index(clusterId);
-  const guestIdCache = guestIdCaches.get(index, '', () => new Map());
-  const affected = new Set<string>();
+  const byNode = new Map<string, Tally>();
+  const counted = new Set<string>();
   for (const id of index.problems) {
-    const guestId = guestIdCache.get(id) ?? guestInRow(model, id) ?? '';
-    guestIdCache.set(id, guestId);
-    if (guestIds.has(guestId)) affected.add(guestId);
+    const guestId = guestInRow(model, id);
+    if (guestId === undefined || counted.has(guestId)) continue;
+    counted.add(guestId);
+    const health = displayedHealth(model, primaryRecord(model, rowOf(model, id), guestId));
+    if (health === undefined) continue;
+    const node = index.fields(guestId)?.node ?? '';
+    const tally = byNode.get(node) ?? new Tally();
+    tally.add(health);
+    byNode.set(node, tally);
   }
-  const tally = new Tally();
-  for (const guestId of affected) {
-    const health = displayedHealth(model, primaryRecord(model, rowOf(model, guestId)));
-    if (health !== undefined) tally.add(health);
-  }
-  return tally;
+  return byNode;
 }

@@ -12,11 +12,7 @@ import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
-import {
-  hiddenGuestOperations,
-  hiddenResourceOperations,
-  hiddenTreeTags,
-} from '../operations/hiddenOperations.ts';
+import { guestTreeTags, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { displayedState, isOnOfflineNode } from '../text/displayedState.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
@@ -101,8 +97,8 @@ export function commonRowParts(
   rowId: string,
   recordId: string,
   { clusterId }: MemberRowContext,
+  state = displayedState(model, recordId),
 ) {
-  const state = displayedState(model, recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
   return {
@@ -145,40 +141,40 @@ function resourceRow(
 ): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = displayedState(model, id);
-  const primary = primaryRecord(model, id);
-  const base = commonRowParts(model, rowId, primary, rowContext);
+  const pairedGuestId = guestInRow(model, rowId);
+  const additionalState =
+    pairedGuestId === undefined ? undefined : additionalGuestState(model, id, pairedGuestId);
+  const primaryId = additionalState === undefined ? id : primaryRecord(model, id, pairedGuestId);
+  const base = commonRowParts(model, rowId, primaryId, rowContext, primaryId === id ? state : undefined);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differsFromRequest =
     differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const labelIncludesNode = resource.state === 'migrate' || resource.state === 'relocate';
-  const guestId = resource.vmid === null ? null : model.guestId(rowContext.clusterId, resource.vmid);
-  const guest = model.guestOf(id);
+  const guestId =
+    pairedGuestId ?? (resource.vmid === null ? null : model.guestId(rowContext.clusterId, resource.vmid));
+  const guest = guestId === null ? undefined : model.guest(guestId);
   const isUnderNode = rowId !== id;
   const isInGuestList = isUnderNode || rowContext.hasCombinedGuestList;
-  const displayedGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
+  const displayedGuest = isInGuestList && pairedGuestId !== undefined ? guest : undefined;
   const ha =
     displayedGuest === undefined
       ? resourceStateFact(state, resource.node !== null)
       : stateFact(state, treeMessages.haState({ state: state.label }));
-  const additionalState = additionalGuestState(model, id);
   const additionalFact = additionalState === undefined ? null : stateFact(additionalState);
-  const guestState = displayedGuest === undefined ? undefined : displayedState(model, guestId ?? '');
-  const isRunning =
-    guestState !== undefined &&
-    rowTone(guestState) === 'ok' &&
-    base.parts.tone === 'ok' &&
-    additionalFact === null;
+  const isHealthy = displayedGuest !== undefined && base.parts.tone === 'ok' && additionalFact === null;
+  const guestState = isHealthy ? displayedState(model, guestId ?? '') : undefined;
+  const isRunning = guestState !== undefined && rowTone(guestState) === 'ok';
   const isDown = displayedGuest !== undefined && outageCodes.has(state.code);
   const haFacts = isDown
     ? [outageFact(model, guestId ?? '', state) ?? stateFact(state), treeMessages.haManaged()]
     : [ha];
-  const stateFacts = primary === id ? [...haFacts, additionalFact] : [additionalFact, ...haFacts];
+  const stateFacts = primaryId === id ? [...haFacts, additionalFact] : [additionalFact, ...haFacts];
   return {
     isTimeDependent: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
-      ...(isRunning ? { icon: guestState.icon } : {}),
+      icon: isRunning ? guestState.icon : base.parts.icon,
       label: displayedGuest === undefined ? resourceLabel(resource) : guestLabel(displayedGuest),
       facts: [
         ...(isRunning ? [guestState.label, treeMessages.haManaged()] : stateFacts),
@@ -187,7 +183,7 @@ function resourceRow(
           : nameText(resource.node),
         differsFromRequest ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
-      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demoTag}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,
+      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demoTag}${guestTreeTags(model, id)}`,
       kindLabel:
         displayedGuest === undefined ? treeMessages.haResource() : guestKindLabel(displayedGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
@@ -214,7 +210,7 @@ function guestRow(model: FleetModel, id: string, rowContext: MemberRowContext): 
         node,
         managed,
       ],
-      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demoTag}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
+      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demoTag}${guestTreeTags(model, id)}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
     }),

@@ -36,8 +36,7 @@ export function nodeRow(
   const { master } = entry.record;
   const isMaster = master.node === node.name && master.state === 'active' && !isOffline && !isStale;
   const isNormal = state.tone === 'neutral' && state.icon === 'server';
-  const guests = index.guestsOn(node.name);
-  const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
+  const count = index.guestCountOn(node.name);
   const baseTone = index.health(id)?.state.tone ?? 'unknown';
   const name = nameText(node.name);
   const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, rowContext.clusterId, id);
@@ -45,7 +44,7 @@ export function nodeRow(
     alarm?.tone === state.tone ? alarmRowFact(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // Do not count guest problems on a failed node, because they follow from the node's failure.
   const problems =
-    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, rowContext.clusterId, guests);
+    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, rowContext.clusterId, node.name);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({

@@ -43,7 +43,9 @@ export function joinFacts(texts: readonly (string | null)[]): string {
 
 /** Returns the facts that are not `null`, in their detailed form. */
 export function detailedFacts(facts: readonly RowFact[]): DetailedFact[] {
-  return facts.flatMap((fact) => (typeof fact === 'string' ? { text: fact } : (fact ?? [])));
+  return facts
+    .filter((fact) => fact !== null)
+    .map((fact) => (typeof fact === 'string' ? { text: fact } : fact));
 }
 
 /**

@@ -4,17 +4,26 @@ import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { guestGroupings } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import type { FleetTree } from '../../../../src/ui/tree/treeRow.ts';
-import { buildFleet, buildGuest, buildResource, joinFleets } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildFleet,
+  buildGuest,
+  buildResource,
+  joinFleets,
+} from '../../../support/fleetBuilders.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
 const keys = ['lab', 'prod'];
 
-/** Returns the rows down to a depth, as an editor requests them. */
+/** Returns the rows down to a depth, as an editor requests them. Their initial expansion depends on the history. */
 function read(tree: FleetTree, depth: number, id: string | null = null): string[] {
   if (depth === 0) return [];
   return tree
     .children(id)
-    .flatMap((child) => [`${child} ${tree.row(child)?.description}`, ...read(tree, depth - 1, child)]);
+    .flatMap((child) => [
+      `${child} ${JSON.stringify({ ...tree.row(child), collapsible: null })}`,
+      ...read(tree, depth - 1, child),
+    ]);
 }
 
 describe('the cached rows of the clusters tree', () => {
@@ -29,10 +38,19 @@ describe('the cached rows of the clusters tree', () => {
         const cluster = random.pick(model.clusters()).record.key;
         const vmid = random.pick([101, 102, 103, 104, 105]);
         const node = random.pick(['pve1', 'pve2', 'pve3']);
-        const status = random.pick(['running', 'stopped']);
+        const status = random.pick(['running', 'stopped', 'paused']);
         const actions: (() => unknown)[] = [
           () => connection.change({ guests: [buildGuest(vmid, { cluster, node, status })] }),
-          () => connection.change({ resources: [buildResource(vmid, { cluster, node })] }),
+          () =>
+            connection.change({
+              resources: [buildResource(vmid, { cluster, node, state: random.pick(['started', 'error']) })],
+            }),
+          () =>
+            connection.change({
+              clusters: [
+                buildCluster(cluster, { quorum: { state: random.pick(['quorate', 'notQuorate'] as const) } }),
+              ],
+            }),
           () =>
             connection.change({}, [random.pick([`guest:${cluster}/${vmid}`, `ha:${cluster}/vm:${vmid}`])]),
           () => connection.setRecords(buildFleet(cluster)),
