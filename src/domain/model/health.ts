@@ -236,6 +236,16 @@ export class Tally {
       );
   }
 
+  /** Returns a copy that can be changed independently. */
+  clone(): Tally {
+    const copy = new Tally();
+    copy.#total = this.#total;
+    Object.assign(copy.#tones, this.#tones);
+    for (const [category, entry] of this.#categories) copy.#categories.set(category, entry);
+    for (const [runState, count] of this.#runStates) copy.#runStates.set(runState, count);
+    return copy;
+  }
+
   add(health: Health): void {
     this.#adjust(health, 1);
   }

@@ -5,7 +5,7 @@ import type { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedTally, displayedTallyOf } from '../text/displayedState.ts';
+import { displayedHealth, displayedTally, displayedTallyOf } from '../text/displayedState.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
@@ -54,9 +54,11 @@ export function branchRow(
   const all = members.allRows(clusterId, name);
   const rows = kind === 'guest' && !members.hasCombinedGuestList ? all.filter(isUnlisted) : all;
   const tally =
-    kind === 'guest' || kind === 'ha'
-      ? tallyOfRows(model, clusterId, rows)
-      : (tallyWithoutQuorum ?? displayedTally(model, clusterId, kind));
+    kind !== 'guest' && kind !== 'ha'
+      ? (tallyWithoutQuorum ?? displayedTally(model, clusterId, kind))
+      : kind === 'ha' && !members.hasCombinedGuestList
+        ? tallyOfResources(model, clusterId)
+        : tallyOfRows(model, clusterId, rows);
   const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
   // Templates never run, so they are counted separately.
@@ -88,6 +90,20 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
       : rowOf(model, rowId),
   );
   return displayedTallyOf(model, clusterId, primaryIds);
+}
+
+/** Counts the rows of all HA resources. It corrects the model's counts, so the cost grows only with the problems. */
+function tallyOfResources(model: FleetModel, clusterId: string): Tally {
+  const tally = displayedTally(model, clusterId, 'ha').clone();
+  for (const guestId of model.index(clusterId).abnormalGuests) {
+    const rowId = rowOf(model, guestId);
+    if (primaryRecord(model, rowId, guestId) === rowId) continue;
+    const [resourceHealth, guestHealth] = [displayedHealth(model, rowId), displayedHealth(model, guestId)];
+    if (resourceHealth === undefined || guestHealth === undefined) continue;
+    tally.remove(resourceHealth);
+    tally.add(guestHealth);
+  }
+  return tally;
 }
 
 function rollUp(
