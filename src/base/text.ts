@@ -14,8 +14,13 @@ export function plainText(text: string, maxLength = 300): string {
 
 /** Sorts pve2 before pve10. */
 export function compareNatural(a: string, b: string): number {
+  return loadNaturalCollator().compare(a, b);
+}
+
+/** Returns the collator of {@link compareNatural}. The first call takes tens of milliseconds. */
+export function loadNaturalCollator(): Intl.Collator {
   naturalCollator ??= new Intl.Collator('en', { numeric: true, sensitivity: 'variant' });
-  return naturalCollator.compare(a, b);
+  return naturalCollator;
 }
 
 /** Created on first use, because loading the collation rules would slow down startup. */

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import { loadNaturalCollator } from '../../base/text.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
@@ -188,6 +189,9 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
    * evaluates them all at once.
    */
   *prepareAlarms(): Iterable<void> {
+    // The rules sort by name.
+    loadNaturalCollator();
+    yield;
     if (!this.#isLargeFleet) return;
     for (const id of this.clusterIds()) {
       this.alarms.forCluster(id);
