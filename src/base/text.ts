@@ -5,7 +5,8 @@
  * another, become U+FFFD. The text is truncated to `maxLength` characters with an ellipsis.
  */
 export function plainText(text: string, maxLength = 300): string {
-  const visible = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
+  // Most names are printable ASCII, which is much faster to test for.
+  const visible = /^[ -~]*$/.test(text) ? text : text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
   if (visible.length <= maxLength) return visible;
   const characters = [...visible];
   return characters.length <= maxLength ? visible : `${characters.slice(0, maxLength - 1).join('')}…`;
@@ -13,8 +14,13 @@ export function plainText(text: string, maxLength = 300): string {
 
 /** Sorts pve2 before pve10. */
 export function compareNatural(a: string, b: string): number {
+  return loadNaturalCollator().compare(a, b);
+}
+
+/** Returns the collator of {@link compareNatural}. The first call takes tens of milliseconds. */
+export function loadNaturalCollator(): Intl.Collator {
   naturalCollator ??= new Intl.Collator('en', { numeric: true, sensitivity: 'variant' });
-  return naturalCollator.compare(a, b);
+  return naturalCollator;
 }
 
 /** Created on first use, because loading the collation rules would slow down startup. */
