@@ -105,6 +105,54 @@ const writeAsCommonJs = {
   },
 };
 
+/**
+ * Loads Node's modules with `require`. An `import` evaluates all lazy exports of a module, so importing `node:http`
+ * would also load Node's own copy of undici.
+ */
+const requireNodeModules = {
+  name: 'require-node-modules',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'node-module';
+    onResolve({ filter: /^node:/ }, ({ path: name, kind }) =>
+      kind === 'import-statement' ? { path: name, namespace } : undefined,
+    );
+    onLoad({ filter: /./, namespace }, ({ path: name }) => ({
+      contents: `module.exports = require(${JSON.stringify(name)});`,
+    }));
+  },
+};
+
+/**
+ * Escapes all characters outside ASCII, including those in regular expressions and comments, which esbuild keeps. A
+ * single one makes V8 store the whole source with two bytes per character.
+ */
+const writeAsAscii = {
+  name: 'write-as-ascii',
+  setup({ initialOptions, onEnd }) {
+    initialOptions.charset = 'ascii';
+    initialOptions.write = false;
+    const toEscape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+    onEnd(({ outputFiles = [] }) => {
+      for (const { path: file, text } of outputFiles) {
+        mkdirSync(path.dirname(file), { recursive: true });
+        writeFileSync(file, text.replaceAll(/[\u0080-\uffff]/g, toEscape));
+      }
+    });
+  },
+};
+
+/** Packages that the programs never load. They are left out, because Node parses the whole bundle at every start. */
+const unusedPackages = [
+  // Optional native addons of ssh2, which falls back to Node's own crypto without them.
+  'cpu-features',
+  '*/sshcrypto.node',
+  // Fastify's JSON Schema compilers, its logger, and its request injection for tests.
+  '@fastify/ajv-compiler',
+  '@fastify/fast-json-stringify-compiler',
+  'pino',
+  'light-my-request',
+];
+
 /** Returns the build configurations of the entry points that exist, and the names of those that are missing. */
 function configurations({ production, tests, outdir }) {
   const missing = [];
@@ -162,8 +210,8 @@ function configurations({ production, tests, outdir }) {
           ...node,
           entryPoints: { [program]: `src/${folder}/cli.ts` },
           outdir,
-          // Optional native addons of ssh2, which falls back to Node's own crypto without them.
-          external: ['cpu-features', '*/sshcrypto.node'],
+          plugins: [requireNodeModules, writeAsAscii],
+          external: unusedPackages,
         },
       });
     }

@@ -190,6 +190,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     keepAliveTimeout: 30_000,
     return503OnClosing: true,
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: 255 },
+    // The registrar validates and serializes with zod. Without these, Fastify would load its JSON Schema compilers.
+    schemaController: { compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler } },
     frameworkErrors: (error, request, reply) => {
       sendError(error, request, reply, logger);
     },
@@ -352,6 +354,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       return closing;
     },
   };
+}
+
+function noCompiler(): never {
+  throw new Error('Routes declare their schemas in the route table, not in Fastify.');
 }
 
 /** Makes Fastify pass bodies on as bytes. The registrar parses them with the route's schema. */

@@ -1,5 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { type Dispatcher, Pool, WebSocket } from 'undici';
+import type { Dispatcher } from 'undici';
+import requestStream from 'undici/lib/api/api-request.js';
+import Pool from 'undici/lib/dispatcher/pool.js';
 import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
 import { ignoreForwardedClose } from './forwardedClose.ts';
@@ -169,7 +171,7 @@ export class HttpConnection implements Disposable {
       handlers.onEnd(failure);
     };
     const run = async (): Promise<void> => {
-      const reply = await this.#pool.request({
+      const reply = await requestStream.call(this.#pool, {
         method: 'GET',
         path,
         headers: { ...headers },
@@ -204,12 +206,14 @@ export class HttpConnection implements Disposable {
   }
 
   /** Opens a binary WebSocket on its own connection. Rejects with an {@link HttpFailure}. */
-  openSocket(
+  async openSocket(
     { path, protocol, headers, timeoutMs }: RawSocketRequest,
     { onBytes, onEnd }: RawSocketHandlers,
   ): Promise<Disposable & { send(bytes: Uint8Array): void }> {
+    // Loaded on demand, because it needs most of undici.
+    const { WebSocket } = await import('undici');
     const socket = new WebSocket(`${this.#options.origin.replace(/^http/, 'ws')}${path}`, {
-      dispatcher: this.#pool,
+      dispatcher: this.#pool as Dispatcher,
       protocols: [protocol],
       headers: { ...headers },
     });

@@ -10,10 +10,10 @@ export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 const lookupTimeoutMs = 1_000;
 
 /** Loopback, private, shared (used by VPNs) and link-local addresses. */
-const privateNetworks = parseNetworks([
+const privateNetworks = [
   ...['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '169.254.0.0/16'],
   ...['::1', 'fc00::/7', 'fe80::/10'],
-]);
+];
 
 /** Returns the configured proxy, or `null` if there is none. */
 export function configuredProxy(variables: ProxyVariables): string | null {
@@ -30,9 +30,9 @@ export async function bypassesProxy(host: string, port: number, variables: Proxy
   const entries = (variables.NO_PROXY || variables.no_proxy || '').toLowerCase().split(/[\s,]+/);
   const exempt = entries.flatMap((entry) => hostForPort(entry, port) ?? []);
   if (exempt.some((entry) => entry === '*' || isInDomain(host.toLowerCase(), entry))) return true;
-  const networks = [privateNetworks, parseNetworks(exempt)];
+  const networks = parseNetworks([...privateNetworks, ...exempt]);
   const addresses = net.isIP(host) === 0 ? await resolveAddresses(host) : [host];
-  return addresses.some((address) => networks.some((list) => list.check(address, familyOf(address))));
+  return addresses.some((address) => networks.check(address, familyOf(address)));
 }
 
 /** Returns a `NO_PROXY` entry without its port, or `null` if it is for a different port. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { actorSchema, permissionListSchema } from '../../contract/intent/permissions.ts';
 import { parseConfig, type ResolvedConfig, resolveConfig } from '../config.ts';
 import { cliMessages } from './cliMessages.ts';
