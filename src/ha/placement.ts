@@ -108,11 +108,11 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
 
   // Missing metrics are logged even if there is no node to score.
   const scores = usage.scheduler.scores(sid);
-  const sorted = [...nodes].sort(
-    (a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || compareCodeUnits(a, b),
-  );
+  const compare = (a: string, b: string): number =>
+    (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || compareCodeUnits(a, b);
+  if (nodes.length === 0) return null;
+  if (preference !== 'try-next') return nodes.reduce((best, node) => (compare(node, best) < 0 ? node : best));
+  const sorted = nodes.toSorted(compare);
   const currentIndex = currentNode === null ? -1 : sorted.indexOf(currentNode);
-  if (preference === 'try-next' && currentIndex >= 0 && currentIndex < sorted.length - 1)
-    return sorted[currentIndex + 1] ?? null;
-  return sorted[0] ?? null;
+  return sorted[(currentIndex + 1) % sorted.length] ?? null;
 }

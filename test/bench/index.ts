@@ -42,7 +42,7 @@ const benchmarks = {
   limits: measureLimits,
   netbox: measureNetBox,
   ha: measureHaEngine,
-  foresight: measurePredictions,
+  prediction: measurePredictions,
   restart: measureRestart,
   findings: measureFindings,
   console: measureConsole,
@@ -59,10 +59,13 @@ const benchmarks = {
   fleet: measureFleetSize,
   'fleet-alarms': measureFleetAlarms,
 };
-const { values, positionals: selected } = parseArgs({
+/** Former names that a release has documented. */
+const aliases = new Map([['foresight', 'prediction']]);
+const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { runs: { type: 'string', default: '1' } },
 });
+const selected = positionals.map((name) => aliases.get(name) ?? name);
 const runs = Number(values.runs);
 const unknown = selected.filter((name) => !Object.hasOwn(benchmarks, name));
 if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {

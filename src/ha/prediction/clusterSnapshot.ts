@@ -84,13 +84,13 @@ function nodesText(nodes: HaGroup['nodes']): string {
 }
 
 /** Returns a resource's configuration, with Proxmox's defaults for values that were not reported. */
-export function configOf(resource: HaResource): ServiceConfig {
+export function configOf(resource: HaResource, failback = resource.failback): ServiceConfig {
   return {
     type: resource.kind === 'unknown' ? '' : resource.kind,
     node: resource.node ?? '',
     state: resource.requestState === 'enabled' ? 'started' : (resource.requestState ?? ''),
     group: resource.group,
-    failback: resource.failback ?? true,
+    failback: failback ?? true,
     maxRestart: resource.maxRestart ?? 1,
     maxRelocate: resource.maxRelocate ?? 1,
     lock: null,
@@ -107,14 +107,15 @@ export function isIgnored({ requestState, state }: Pick<HaResource, 'requestStat
 
 /** Returns the manager's record of a resource, or `null` if its state or node was not reported. */
 export function recordOf({ crmState, node, sid, target, maintenanceNode }: HaResource): ServiceRecord | null {
-  const state = serviceStates.find((candidate): candidate is ServiceState => candidate === crmState);
-  if (state === undefined || node === null) return null;
-  const isMoving = state === 'migrate' || state === 'relocate';
-  return {
-    state,
-    node,
-    uid: sid,
-    ...(isMoving && target !== null ? { target } : {}),
-    ...(maintenanceNode === null ? {} : { maintenance_node: maintenanceNode }),
-  };
+  if (!isServiceState(crmState) || node === null) return null;
+  const record: ServiceRecord = { state: crmState, node, uid: sid };
+  if ((crmState === 'migrate' || crmState === 'relocate') && target !== null) record.target = target;
+  if (maintenanceNode !== null) record.maintenance_node = maintenanceNode;
+  return record;
+}
+
+const knownStates: ReadonlySet<string | null> = new Set(serviceStates);
+
+function isServiceState(state: string | null): state is ServiceState {
+  return knownStates.has(state);
 }

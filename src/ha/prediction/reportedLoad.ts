@@ -12,7 +12,11 @@ import { guestsBySid } from './guestIds.ts';
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
 export function toLoadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
-  const guestOf = (sid: string): Guest | undefined => guestsBySid(guests).get(sid);
+  let index: ReadonlyMap<string, Guest> | undefined;
+  const guestOf = (sid: string): Guest | undefined => {
+    index ??= guestsBySid(guests);
+    return index.get(sid);
+  };
   return {
     capacityOf: (name) => {
       const node = nodes.find((candidate) => candidate.name === name);

@@ -42,12 +42,12 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     const failback = reportedFailback(resource, snapshot.groups);
     if (failback === null) sidsWithUnknownFailback.add(sid);
     if (resource.maxRelocate === null) sidsWithUnknownMaxRelocate.add(sid);
-    configs[sid] = { ...configOf(resource), failback: failback ?? true };
+    configs[sid] = configOf(resource, failback);
     const record = recordOf(resource);
     if (record === null) continue;
-    const isRunning =
-      scheduler !== 'basic' && record.state === 'started' && metrics.isRunning(sid, record.node ?? '');
-    records[sid] = isRunning ? { ...record, running: 1 } : record;
+    if (scheduler !== 'basic' && record.state === 'started' && metrics.isRunning(sid, record.node ?? ''))
+      record.running = 1;
+    records[sid] = record;
   }
   const sections = sectionsOf(snapshot);
   const rejected = new Set(snapshot.rules.filter(isRejected).map(({ name }) => name));

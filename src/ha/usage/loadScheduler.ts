@@ -42,7 +42,7 @@ export class LoadScheduler implements Scheduler {
   readonly #baseLoads: ReadonlyMap<string, Load>;
   readonly #entries = new Map<string, Entry>();
   /** The entries on each node. A node's cached sum is recalculated when an entry leaves it. */
-  readonly #entriesByNode: ReadonlyMap<string, Map<string, Entry>>;
+  readonly #entriesByNode: ReadonlyMap<string, Entry[]>;
   readonly #sums = new Map<string, Load>();
 
   private constructor(
@@ -57,7 +57,7 @@ export class LoadScheduler implements Scheduler {
     this.nodes = nodes;
     this.#capacity = capacity;
     this.#baseLoads = base;
-    this.#entriesByNode = new Map(nodes.map((node) => [node, new Map()]));
+    this.#entriesByNode = new Map(nodes.map((node) => [node, []]));
   }
 
   /** Returns `null` if the required metrics are missing. */
@@ -89,28 +89,29 @@ export class LoadScheduler implements Scheduler {
 
   set(sid: string, { current, target }: UsedNodes, isRunning: boolean): void {
     this.#remove(sid);
-    if (current === null && target === null) return;
+    const first = current ?? target;
+    if (first === null) return;
+    const nodes = target === null || target === first ? [first] : [first, target];
     const metrics = this.#metricsOf(sid);
     if (metrics === null || (current !== null && current === target)) {
       this.#metrics.logWarning();
       return;
     }
-    const entry: Entry = {
-      nodes: [current, target].filter((node) => node !== null),
-      isRunning,
-      metrics,
-    };
+    const entry: Entry = { nodes, isRunning, metrics };
     this.#entries.set(sid, entry);
     for (const node of entry.nodes) {
-      this.#entriesByNode.get(node)?.set(sid, entry);
+      this.#entriesByNode.get(node)?.push(entry);
       const sum = this.#sums.get(node);
       if (sum !== undefined) this.#sums.set(node, this.#withEntry(sum, entry, node));
     }
   }
 
   #remove(sid: string): void {
-    for (const node of this.#entries.get(sid)?.nodes ?? []) {
-      this.#entriesByNode.get(node)?.delete(sid);
+    const entry = this.#entries.get(sid);
+    if (entry === undefined) return;
+    for (const node of entry.nodes) {
+      const entries = this.#entriesByNode.get(node);
+      entries?.splice(entries.indexOf(entry), 1);
       this.#sums.delete(node);
     }
     this.#entries.delete(sid);
@@ -175,7 +176,7 @@ export class LoadScheduler implements Scheduler {
     const cached = this.#sums.get(node);
     if (cached !== undefined) return cached;
     let load = this.#baseLoads.get(node) ?? { cpu: 0, mem: 0 };
-    for (const entry of this.#entriesByNode.get(node)?.values() ?? [])
+    for (const entry of this.#entriesByNode.get(node) ?? [])
       load = this.#withEntry(load, entry, node);
     this.#sums.set(node, load);
     return load;
@@ -212,16 +213,18 @@ export class LoadScheduler implements Scheduler {
  * node on every placement.
  */
 function criteriaOf(utilizations: readonly Load[]): number[] {
-  const squares = { cpu: 0, mem: 0 };
-  const peak = { cpu: -Infinity, mem: -Infinity };
+  let cpuSquares = 0;
+  let memSquares = 0;
+  let cpuPeak = -Infinity;
+  let memPeak = -Infinity;
   for (const { cpu, mem } of utilizations) {
-    squares.cpu += cpu * cpu;
-    squares.mem += mem * mem;
-    peak.cpu = Math.max(peak.cpu, cpu);
-    peak.mem = Math.max(peak.mem, mem);
+    cpuSquares += cpu * cpu;
+    memSquares += mem * mem;
+    cpuPeak = Math.max(cpuPeak, cpu);
+    memPeak = Math.max(memPeak, mem);
   }
-  const mean = (sum: number): number => 1 + Math.sqrt(sum / utilizations.length);
-  return [mean(squares.cpu), 1 + peak.cpu, mean(squares.mem), 1 + peak.mem];
+  const { length } = utilizations;
+  return [1 + Math.sqrt(cpuSquares / length), 1 + cpuPeak, 1 + Math.sqrt(memSquares / length), 1 + memPeak];
 }
 
 export function addLoads(a: Load | undefined, b: Load): Load {

@@ -11,25 +11,44 @@ export function rateByTopsis(
   rows: readonly (readonly number[])[],
   weights: readonly number[] = placementWeights,
 ): number[] {
-  const columns = weights.map((_, column) => rows.map((row) => row[column] ?? 0));
-  const normalized = columns.map((values) => {
-    const length = Math.sqrt(values.reduce((sum, value) => sum + value * value, 0));
-    return length === 0 ? values : values.map((value) => value / length);
-  });
-  const best = normalized.map((values) => Math.min(...values));
-  const worst = normalized.map((values) => Math.max(...values));
-  return rows.map((_, row) => {
-    const distance = (from: readonly number[]): number =>
-      Math.sqrt(
-        weights.reduce((sum, weight, column) => {
-          const part = weight * ((normalized[column]?.[row] ?? 0) - (from[column] ?? 0));
-          return sum + part * part;
-        }, 0),
-      );
-    const distanceToBest = distance(best);
-    const distanceToWorst = distance(worst);
+  const columns = weights.map((weight, index) => describeColumn(rows, index, weight));
+  return rows.map((row) => {
+    let squaresToBest = 0;
+    let squaresToWorst = 0;
+    for (const { index, weight, length, best, worst } of columns) {
+      const value = (row[index] ?? 0) / length;
+      const toBest = weight * (value - best);
+      const toWorst = weight * (value - worst);
+      squaresToBest += toBest * toBest;
+      squaresToWorst += toWorst * toWorst;
+    }
+    const distanceToBest = Math.sqrt(squaresToBest);
+    const distanceToWorst = Math.sqrt(squaresToWorst);
     const rating =
       distanceToBest + distanceToWorst === 0 ? 0 : distanceToWorst / (distanceToBest + distanceToWorst);
     return Math.round(rating * 1e12) / 1e12;
   });
+}
+
+/** One criterion. Its values are normalized by dividing them by `length`, as `best` and `worst` already are. */
+interface Column {
+  readonly index: number;
+  readonly weight: number;
+  readonly length: number;
+  readonly best: number;
+  readonly worst: number;
+}
+
+function describeColumn(rows: readonly (readonly number[])[], index: number, weight: number): Column {
+  let squares = 0;
+  let min = Infinity;
+  let max = -Infinity;
+  for (const row of rows) {
+    const value = row[index] ?? 0;
+    squares += value * value;
+    min = Math.min(min, value);
+    max = Math.max(max, value);
+  }
+  const length = squares === 0 ? 1 : Math.sqrt(squares);
+  return { index, weight, length, best: min / length, worst: max / length };
 }
