@@ -19,9 +19,20 @@ function redactRow(row: unknown): unknown {
   return redactFields(redactFields(row, freeTextFields, redactFreeText), errorFields, redactError);
 }
 
+/** Short texts that contain no secret. The status of each HA resource is the same in almost every response. */
+const cleanTexts = new Set<string>();
+const maxCleanTexts = 10_000;
+const maxCleanTextLength = 100;
+
 /** Most of these values are a single word, such as `OK` or `running`. */
 function redactError(text: string): string {
-  return /^\w*$/.test(text) ? text : redactText(text);
+  if (/^\w*$/.test(text) || cleanTexts.has(text)) return text;
+  const redacted = redactText(text);
+  if (redacted === text && text.length <= maxCleanTextLength) {
+    if (cleanTexts.size >= maxCleanTexts) cleanTexts.clear();
+    cleanTexts.add(text);
+  }
+  return redacted;
 }
 
 function redactFields(row: object, fields: readonly string[], redact: (text: string) => string): object {

@@ -50,10 +50,13 @@ function findNul(input: unknown): (string | number)[] | null {
   ];
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { value, pathNode } = next;
-    if (typeof value === 'string' && value.includes('\0')) return pathOf(pathNode);
+    if (hasNul(value)) return pathOf(pathNode);
     if (typeof value !== 'object' || value === null) continue;
-    for (const [key, child] of Object.entries(value)) {
-      if (key.includes('\0')) return pathOf(pathNode);
+    // A body can have 300,000 values, so nothing is allocated for those that need no further search.
+    for (const key of Object.keys(value)) {
+      if (hasNul(key)) return pathOf(pathNode);
+      const child: unknown = Reflect.get(value, key);
+      if (typeof child !== 'object' && !hasNul(child)) continue;
       stack.push({
         value: child,
         pathNode: { key: Array.isArray(value) ? Number(key) : key, parent: pathNode },
@@ -61,6 +64,10 @@ function findNul(input: unknown): (string | number)[] | null {
     }
   }
   return null;
+}
+
+function hasNul(value: unknown): boolean {
+  return typeof value === 'string' && value.includes('\0');
 }
 
 function pathOf(location: PathNode | null): (string | number)[] {

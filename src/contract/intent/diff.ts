@@ -16,6 +16,17 @@ const wireKind = z.enum(['qemu', 'lxc', 'virtualmachine', 'firewall']);
 const vmidOrNull = z.number().int().nullable().optional();
 const textOrNull = z.string().max(255).nullable().optional();
 
+/** Like `z.record(z.string(), z.unknown())`, but does not copy the object, which would double the memory of a request. */
+const anyFields = z
+  .custom<Record<string, unknown>>()
+  .check(({ value, issues }) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value))
+      issues.push({ code: 'invalid_type', expected: 'record', input: value });
+    // `Object.assign` would turn this field into the prototype of its target.
+    else Reflect.deleteProperty(value, '__proto__');
+  })
+  .meta({ type: 'object', propertyNames: { type: 'string' }, additionalProperties: {} });
+
 /**
  * One requested change. The apply route takes `payload`; the `proxmox_…` fields are the short form of proxbox-api's
  * plan route. Unknown fields are rejected with their path, whereas proxbox-api ignores them.
@@ -33,7 +44,7 @@ export const intentDiffSchema = z.strictObject({
   /** Reason for a deletion, shown to the approver. */
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
   /** Validated against {@link guestPayloadSchema} per diff, so that an invalid payload blocks only its own diff. */
-  payload: z.record(z.string(), z.unknown()).optional(),
+  payload: anyFields.optional(),
 });
 export type IntentDiff = z.infer<typeof intentDiffSchema>;
 

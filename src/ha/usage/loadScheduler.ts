@@ -176,8 +176,7 @@ export class LoadScheduler implements Scheduler {
     const cached = this.#sums.get(node);
     if (cached !== undefined) return cached;
     let load = this.#baseLoads.get(node) ?? { cpu: 0, mem: 0 };
-    for (const entry of this.#entriesByNode.get(node) ?? [])
-      load = this.#withEntry(load, entry, node);
+    for (const entry of this.#entriesByNode.get(node) ?? []) load = this.#withEntry(load, entry, node);
     this.#sums.set(node, load);
     return load;
   }

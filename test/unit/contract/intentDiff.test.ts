@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import * as z from 'zod';
 import { redactText } from '../../../src/base/redact.ts';
-import { type IntentDiff, parseDiff } from '../../../src/contract/intent/diff.ts';
+import { type IntentDiff, intentDiffSchema, parseDiff } from '../../../src/contract/intent/diff.ts';
 import { intentValidationMessages } from '../../../src/contract/intent/intentValidationMessages.ts';
 
 describe('a change that names its target twice', () => {
@@ -34,5 +35,33 @@ describe('a change with an unknown field', () => {
       redactText(diff.problem.message),
       `${intentValidationMessages.unknownField()} (payload.cloud_init.password)`,
     );
+  });
+});
+
+describe('the payload of a change', () => {
+  const { payload } = intentDiffSchema.shape;
+  const record = z.record(z.string(), z.unknown()).optional();
+
+  it('is parsed like a record of unknown values', () => {
+    for (const text of [
+      '{}',
+      '{"a":[1],"b":null}',
+      '{"__proto__":{"vmid":1},"a":1}',
+      '[]',
+      'null',
+      '7',
+      '"a"',
+    ]) {
+      const [actual, expected] = [payload, record].map((schema) => schema.safeParse(JSON.parse(text)));
+      assert.deepEqual(
+        [actual?.data, actual?.error?.issues],
+        [expected?.data, expected?.error?.issues],
+        text,
+      );
+    }
+  });
+
+  it('has the JSON Schema of such a record', () => {
+    assert.deepEqual(z.toJSONSchema(payload, { unrepresentable: 'any' }), z.toJSONSchema(record));
   });
 });
