@@ -151,6 +151,8 @@ const unusedPackages = [
   '@fastify/fast-json-stringify-compiler',
   'pino',
   'light-my-request',
+  // All of undici, which only the extension's WebSockets need.
+  'undici/index.js',
 ];
 
 /** Returns the build configurations of the entry points that exist, and the names of those that are missing. */

@@ -211,7 +211,7 @@ export class HttpConnection implements Disposable {
     { onBytes, onEnd }: RawSocketHandlers,
   ): Promise<Disposable & { send(bytes: Uint8Array): void }> {
     // Loaded on demand, because it needs most of undici.
-    const { WebSocket } = await import('undici');
+    const { WebSocket } = await import('undici/index.js');
     const socket = new WebSocket(`${this.#options.origin.replace(/^http/, 'ws')}${path}`, {
       dispatcher: this.#pool as Dispatcher,
       protocols: [protocol],

@@ -105,6 +105,8 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
   // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // Optimizing undici's HTTP parser, which is WebAssembly, is expensive, and the parser reads little but headers.
+  setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
   const { config, readConfig } = startOptions;
   const secrets = secretsOf(config);
   const logger = createCliLogger(secrets, startOptions.logLevel);
