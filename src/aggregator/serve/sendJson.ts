@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { createGzip, gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { type Clock, systemClock } from '../../base/clock.ts';
 import { jsonChunks } from './jsonChunks.ts';
 
 /** Sends JSON responses, with gzip compression and chunking for large ones. */
@@ -12,8 +13,9 @@ const minGzipLength = 32 * 1024;
 /** The fastest level. It shrinks fleet records 15-fold, and higher levels gain little. */
 const gzipOptions = { level: 1 } as const;
 
-/** How many characters are sent before yielding to the event loop. It corresponds to a few milliseconds of work. */
-const yieldThresholdChars = 1_000_000;
+/** How many characters are sent before yielding to the event loop. The minimum takes a few milliseconds to produce. */
+const minBatchChars = 1_000_000;
+const maxBatchChars = 4_000_000;
 
 /** The gzip output buffer size. Each full buffer also costs an event loop turn. */
 const gzipChunkBytes = 256 * 1024;
@@ -59,15 +61,25 @@ export function sendJsonChunks(
   return reply.header('content-encoding', 'gzip').send(text.pipe(compressed));
 }
 
-/** Batches small chunks, because yielding to the event loop is slow in a busy process. */
-async function* batchAndYield(chunks: Iterable<string>): AsyncGenerator<string, void> {
+/**
+ * Batches small chunks, and yields to the event loop between batches. A busy process returns to the response rarely, so
+ * a batch may take as long as the preceding wait did. Otherwise, polling a large fleet would starve the response.
+ */
+export async function* batchAndYield(
+  chunks: Iterable<string>,
+  clock: Pick<Clock, 'monotonicMs'> = systemClock,
+): AsyncGenerator<string, void> {
   let text = '';
+  let fillUntilMs = Number.NEGATIVE_INFINITY;
   for (const chunk of chunks) {
     text += chunk;
-    if (text.length < yieldThresholdChars) continue;
+    if (text.length < (clock.monotonicMs() < fillUntilMs ? maxBatchChars : minBatchChars)) continue;
+    const pausedAtMs = clock.monotonicMs();
     yield text;
     text = '';
     await yieldToEventLoop();
+    const waitedMs = clock.monotonicMs() - pausedAtMs;
+    fillUntilMs = clock.monotonicMs() + waitedMs;
   }
   if (text !== '') yield text;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
 import { jsonChunks } from '../../../../src/aggregator/serve/jsonChunks.ts';
-import { acceptsGzip } from '../../../../src/aggregator/serve/sendJson.ts';
+import { acceptsGzip, batchAndYield } from '../../../../src/aggregator/serve/sendJson.ts';
 import { serializeSnapshot } from '../../../../src/aggregator/serve/serializeSnapshot.ts';
 import { fleetSnapshotSchema } from '../../../../src/contract/model/fleet.ts';
 import { buildGuest, buildSnapshot } from '../../../support/fleetBuilders.ts';
@@ -63,6 +63,34 @@ describe('a chunked JSON response', () => {
     assert.equal(pieces.join(''), payload);
     assert.ok(payload.length > 5_000_000);
     assert.ok(Math.max(...pieces.map(({ length }) => length)) < 600_000);
+  });
+});
+
+describe('the batches of a streamed response', () => {
+  /** Returns the batch sizes for ten chunks of a million characters that each take 10 ms to produce. */
+  async function batchSizes(waitMs: number): Promise<number[]> {
+    let nowMs = 0;
+    function* chunks(): Generator<string, void> {
+      for (let count = 0; count < 10; count += 1) {
+        nowMs += 10;
+        yield 'x'.repeat(1_000_000);
+      }
+    }
+    const sizes: number[] = [];
+    for await (const batch of batchAndYield(chunks(), { monotonicMs: () => nowMs })) {
+      sizes.push(batch.length / 1_000_000);
+      nowMs += waitMs;
+    }
+    return sizes;
+  }
+
+  it('are small in an idle process', async () => {
+    assert.deepEqual(await batchSizes(1), Array(10).fill(1));
+  });
+
+  it('grow with the wait in a busy process, up to a limit', async () => {
+    assert.deepEqual(await batchSizes(30), [1, 3, 3, 3]);
+    assert.deepEqual(await batchSizes(1_000), [1, 4, 4, 1]);
   });
 });
 
