@@ -210,8 +210,8 @@ export class HttpConnection implements Disposable {
     { path, protocol, headers, timeoutMs }: RawSocketRequest,
     { onBytes, onEnd }: RawSocketHandlers,
   ): Promise<Disposable & { send(bytes: Uint8Array): void }> {
-    // Loaded on demand, because it needs most of undici.
-    const { WebSocket } = await import('undici/index.js');
+    // Loaded on demand, because it needs most of undici. In a bundle, a CommonJS package has only a default export.
+    const { WebSocket } = (await import('undici/index.js')).default;
     const socket = new WebSocket(`${this.#options.origin.replace(/^http/, 'ws')}${path}`, {
       dispatcher: this.#pool as Dispatcher,
       protocols: [protocol],
