@@ -10,7 +10,7 @@ import { slowComponents, suiteComponents, suitesDuringSetUp } from './lib/suites
 import { ensureVsix } from './lib/vsix.ts';
 
 /** The suites that require the bundle, and those that require the VSIX. */
-const needsBundle = new Set(['store', 'service', 'smoke', 'host', 'oldest', 'e2e']);
+const needsBundle = new Set(['store', 'released', 'service', 'smoke', 'host', 'oldest', 'e2e']);
 const needsVsix = new Set(['smoke', 'e2e']);
 
 const separator = process.argv.indexOf('--', 2);

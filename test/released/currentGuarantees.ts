@@ -8,7 +8,7 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { FilledStore } from './fillStore.ts';
-import { type RunningStore, runNode } from './runningStore.ts';
+import { aggregatorProgram, type RunningStore, runNode } from './runningStore.ts';
 import { type JsonSchema, schemaGuarantees } from './schemaGuarantees.ts';
 
 const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, file), 'utf8'));
@@ -219,9 +219,9 @@ async function streamGuarantees(running: RunningStore, { keys }: FilledStore): P
 /** Lists the options in the help texts. */
 async function optionGuarantees(): Promise<string[]> {
   const helpCommands = {
-    'npm run aggregator': ['src/aggregator/cli.ts'],
-    'npm run aggregator keys': ['src/aggregator/cli.ts', 'keys'],
-    'npm run aggregator sync': ['src/aggregator/cli.ts', 'sync'],
+    'npm run aggregator': [aggregatorProgram],
+    'npm run aggregator keys': [aggregatorProgram, 'keys'],
+    'npm run aggregator sync': [aggregatorProgram, 'sync'],
     'npm run simulator': ['src/simulator/cli.ts'],
     'npm start': ['scripts/start.mjs'],
     'npm test': ['scripts/test.mjs'],
@@ -264,10 +264,8 @@ async function exitCodeGuarantees(): Promise<string[]> {
     ['with an unknown option', '--no-such-option'],
     ['with a configuration that is not there', '--config', '/nowhere.yaml'],
   ])
-    lines.push(
-      `The aggregator ends with ${(await runNode(['src/aggregator/cli.ts', ...args])).status} ${when}`,
-    );
-  const child = spawn(process.execPath, ['src/aggregator/cli.ts', '--embedded'], { cwd: rootDir });
+    lines.push(`The aggregator ends with ${(await runNode([aggregatorProgram, ...args])).status} ${when}`);
+  const child = spawn(process.execPath, [aggregatorProgram, '--embedded'], { cwd: rootDir });
   const ended = new Promise((resolve) => child.once('close', resolve));
   child.stdout.once('data', () => child.stdin.end());
   child.stdin.write(`${JSON.stringify({ config: { clusters: [] }, apiKey: 'k'.repeat(32) })}\n`);

@@ -8,7 +8,8 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { startProgram } from '../support/processes.ts';
 import { type RegisteredServers, startRegisteredServers } from './registeredServers.ts';
 
-const cli = 'src/aggregator/cli.ts';
+/** The bundle starts faster, but only the test runner ensures that it is up to date. */
+export const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/aggregator/cli.ts';
 
 export type StoreLocation = { readonly sqlite: string } | { readonly postgres: string };
 
@@ -71,7 +72,9 @@ export async function startWithStore(
       rateLimitPerMinute: 100_000,
     }),
   );
-  const program = await startProgram(cli, ['--config', config, '--port', '0'], { deadlineMs: 60_000 });
+  const program = await startProgram(aggregatorProgram, ['--config', config, '--port', '0'], {
+    deadlineMs: 60_000,
+  });
   const { url } = program.ready as { url: string };
   return {
     url,
@@ -93,7 +96,7 @@ export async function startWithStore(
       return { status: response.status, text, body: isJson ? JSON.parse(text) : undefined };
     },
     async keys(...args) {
-      const result = await runNode([cli, 'keys', ...args, '--config', config]);
+      const result = await runNode([aggregatorProgram, 'keys', ...args, '--config', config]);
       if (result.status !== 0) throw new Error(`keys ${args.join(' ')}: ${result.stderr}`);
       return result.stdout.trim();
     },

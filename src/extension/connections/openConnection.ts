@@ -160,7 +160,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         history: { retentionDays: options.timelineRetentionDays() },
         thresholds: options.thresholds?.() ?? {},
       },
-      [toActorName(userInfo().username)],
+      [toActorName(systemUserName())],
       host,
     );
   };
@@ -302,4 +302,13 @@ async function readCaFile(name: string): Promise<{ readonly name: string; readon
 
 function secretError(message: string): ClientError {
   return new ClientError(fleetError('secretUnavailable', message));
+}
+
+/** Returns an empty name in a container whose user has none. */
+function systemUserName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return '';
+  }
 }
