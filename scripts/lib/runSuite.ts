@@ -52,7 +52,7 @@ const suites: Readonly<Record<string, Suite>> = {
   netbox: { run: { program: 'test/netbox/run.ts' }, cores: 1, deadlineMs: 45 * minuteMs, isVerbose: true },
   e2e: {
     run: { files: 'test/e2e', processes: 2, timeoutMs: 300_000 },
-    cores: 1,
+    cores: 0.75,
     deadlineMs: 45 * minuteMs,
     isVerbose: true,
   },

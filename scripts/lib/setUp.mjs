@@ -86,7 +86,8 @@ async function setUpDependencies() {
   if (stamp !== lockHash) {
     const required = JSON.parse(lockText).packages;
     if (!hasLockedPackages(required, installedPackages(rootDir))) {
-      await runStep('npm dependencies', 'npm', ['ci', '--ignore-scripts=false', '--no-audit', '--no-fund'], {
+      // The install scripts only build optional native modules, and the programs of the npm package.
+      await runStep('npm dependencies', 'npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], {
         env: cleanNpmEnv(),
       });
       if (!hasLockedPackages(required, installedPackages(rootDir))) {
@@ -297,8 +298,10 @@ export async function setUp(components = defaultComponents, { isQuiet = false, s
   mkdirSync(cacheDir, { recursive: true });
   await withLock('setup', async () => {
     await setUpPackages(packagesFor(components));
-    await setUpDependencies();
-    await runSteps(components.filter((component) => !slow.includes(component)));
+    await Promise.all([
+      setUpDependencies(),
+      runSteps(components.filter((component) => !slow.includes(component))),
+    ]);
   });
   // Use a separate lock, so that commands that do not need the slow components can run in the meantime.
   if (slow.length > 0 && !skipSlow) await withLock('setup-slow', () => runSteps(slow));

@@ -137,10 +137,11 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     nextStep: describeLastData(context) ?? messages.timeoutNextStep(),
     actions: [testAction],
   }),
-  connectionRefused: (error) => ({
+  connectionRefused: (error, { clusterName }) => ({
     summary: messages.connectionRefused({ server: serverName(error) }),
     cause: null,
-    nextStep: messages.connectionRefusedNextStep(),
+    nextStep:
+      clusterName === undefined ? messages.connectionRefusedNextStep() : messages.nodeRefusedNextStep(),
     actions: [testAction, editAction],
   }),
   connectionReset: (error, context) => ({

@@ -35,6 +35,14 @@ describe('error text', () => {
     assert.ok(sentence.includes(messages.details({ message })), sentence);
   });
 
+  it('points to the Proxmox service only if a node refused the connection', () => {
+    const nextStep = (clusterName?: string) =>
+      explainFleetError(buildError({ code: 'connectionRefused' }), { connectionName: 'a', clusterName })
+        .nextStep;
+    assert.equal(nextStep('lab'), messages.nodeRefusedNextStep());
+    assert.equal(nextStep(), messages.connectionRefusedNextStep());
+  });
+
   it('offers matching actions', () => {
     const verbs = (code: FleetErrorCode) =>
       explainFleetError(buildError({ code }), { connectionName: 'a', connectionId: 'a' }).buttons.map(
