@@ -19,14 +19,26 @@ import { startViews } from './startViews.ts';
 /** How long the event loop is watched after each event, which covers the work that the event has deferred. */
 const settleMs = 5_000;
 
-function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposables: DisposableStore): void {
+/** A short time for a webview to load. In a browser workbench, it takes several hundred milliseconds. */
+const webviewLoadMs = 200;
+
+/** Opens a page as its panel does: it is prepared while the webview loads, and sent when the webview is ready. */
+async function showPage(
+  open: OpenPage,
+  pageKey: string,
+  model: FleetModel,
+  disposables: DisposableStore,
+): Promise<void> {
   const page = open(pageKey, { model, clock: systemClock, run: async () => {}, copy: async () => {} });
   if (page === null) throw new Error(`The page key ${pageKey} is invalid.`);
   const differ = new PageDiffer();
   const send = (): unknown =>
     JSON.stringify(differ.computeUpdate(page.pageKey, page.build(Date.now()), Date.now()));
-  disposables.add(watchPage(disposables.add(page), model, send));
+  const watcher = disposables.add(watchPage(disposables.add(page), model, send));
   page.setVisible?.(true);
+  watcher.requestUpdate();
+  await pause(webviewLoadMs);
+  differ.reset();
   send();
 }
 

@@ -76,7 +76,7 @@ export class PagePanel implements Disposable {
     updateVisibility();
     panel.webview.html = pageHtml(panel.webview, extensionUri);
     // The first update is the slowest to compute, so its caches are filled while the webview loads.
-    disposables.add(systemClock.setTimeout(() => this.#send(), 0));
+    this.#watcher.requestUpdate();
   }
 
   dispose(): void {

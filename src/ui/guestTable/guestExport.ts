@@ -6,7 +6,7 @@ import type { GuestRow } from './guestRow.ts';
 /** Formats the rows of the guest table for export. */
 
 /** The number of rows that are formatted before the event loop gets a turn. */
-const rowsPerBatch = 2_000;
+const rowsPerBatch = 500;
 
 /** The exported fields. An unknown value is `null`, which is an empty cell in CSV. */
 const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>> = {

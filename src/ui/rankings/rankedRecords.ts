@@ -21,10 +21,11 @@ export interface RankedRecord {
   readonly tone: Tone | null;
 }
 
-/** Returns the records with the highest usage, highest first. Records on offline nodes are omitted. */
-type Ranker = (model: FleetModel, entries: readonly ClusterEntry[]) => RankedRecord[];
+/** Returns a cluster's candidates for a ranking. Records on offline nodes are omitted. */
+type Ranker = (model: FleetModel, entry: ClusterEntry) => RankedRecord[];
 
-function topByUsage(records: readonly RankedRecord[]): RankedRecord[] {
+/** Returns the records with the highest usage, highest first. */
+export function topByUsage(records: readonly RankedRecord[]): RankedRecord[] {
   return records.toSorted((a, b) => b.ratio - a.ratio).slice(0, rankingLength);
 }
 
@@ -32,26 +33,20 @@ function memoryRatio(used: number | null, max: number | null): number | null {
   return used === null || !max ? null : used / max;
 }
 
-/** Reads the stores directly and rejects most guests with one comparison, so that 100,000 guests stay cheap. */
+/** Reads the store directly and rejects most guests with one comparison, so that 100,000 guests stay cheap. */
 function rankGuests(ratioOf: (guest: Guest) => number | null): Ranker {
-  return (model, entries) => {
+  return (model, entry) => {
     let top: RankedRecord[] = [];
-    for (const { id: connectionId, connection } of model.connections) {
-      const connectionEntries = entries.filter((entry) => entry.connection.id === connectionId);
-      const byKey = new Map(connectionEntries.map((entry) => [entry.record.key, entry]));
-      if (byKey.size === 0) continue;
-      for (const guest of connection.store.list('guests').values()) {
-        const ratio = ratioOf(guest);
-        if (ratio === null || ratio <= (top[rankingLength - 1]?.ratio ?? -1)) continue;
-        const entry = byKey.get(guest.cluster);
-        if (entry === undefined || guest.status !== 'running' || model.isOffline(entry.id, guest.node))
-          continue;
-        const id = model.guestId(entry.id, guest.vmid);
-        top = topByUsage([
-          ...top,
-          { id, entry, label: () => guestLabel(guest), node: guest.node, ratio, tone: null },
-        ]);
-      }
+    const store = model.connection(entry.connection.id)?.connection.store;
+    for (const guest of store?.recordsOf(entry.record.key, 'guests') ?? []) {
+      const ratio = ratioOf(guest);
+      if (ratio === null || ratio <= (top[rankingLength - 1]?.ratio ?? -1)) continue;
+      if (guest.status !== 'running' || model.isOffline(entry.id, guest.node)) continue;
+      const id = model.guestId(entry.id, guest.vmid);
+      top = topByUsage([
+        ...top,
+        { id, entry, label: () => guestLabel(guest), node: guest.node, ratio, tone: null },
+      ]);
     }
     return top;
   };
@@ -60,31 +55,23 @@ function rankGuests(ratioOf: (guest: Guest) => number | null): Ranker {
 function rankNodes(
   usageOf: (node: ClusterNode, entry: ClusterEntry) => Pick<RankedRecord, 'ratio' | 'tone'> | null,
 ): Ranker {
-  return (model, entries) =>
-    topByUsage(
-      entries.flatMap((entry) =>
-        [...model.index(entry.id).ids.node].flatMap((id) => {
-          const node = model.node(id);
-          if (node === undefined || isNodeOffline(node) === true) return [];
-          const usage = usageOf(node, entry);
-          return usage === null ? [] : { id, entry, label: () => nameText(node.name), node: null, ...usage };
-        }),
-      ),
-    );
+  return (model, entry) =>
+    [...model.index(entry.id).ids.node].flatMap((id) => {
+      const node = model.node(id);
+      if (node === undefined || isNodeOffline(node) === true) return [];
+      const usage = usageOf(node, entry);
+      return usage === null ? [] : { id, entry, label: () => nameText(node.name), node: null, ...usage };
+    });
 }
 
-const rankStorages: Ranker = (model, entries) =>
-  topByUsage(
-    entries.flatMap((entry) =>
-      [...model.index(entry.id).ids.storage].flatMap((id) => {
-        const storage = model.storage(id);
-        if (storage?.usedRatio == null || model.isOffline(entry.id, storage.node)) return [];
-        const ratio = storage.usedRatio;
-        const tone = usageTone(ratio, entry.record.thresholds.storage);
-        return { id, entry, label: () => storageLabel(storage), node: null, ratio, tone };
-      }),
-    ),
-  );
+const rankStorages: Ranker = (model, entry) =>
+  [...model.index(entry.id).ids.storage].flatMap((id) => {
+    const storage = model.storage(id);
+    if (storage?.usedRatio == null || model.isOffline(entry.id, storage.node)) return [];
+    const ratio = storage.usedRatio;
+    const tone = usageTone(ratio, entry.record.thresholds.storage);
+    return { id, entry, label: () => storageLabel(storage), node: null, ratio, tone };
+  });
 
 /** The ranking functions, by the message key of their title. */
 export const rankers = {

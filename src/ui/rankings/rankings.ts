@@ -8,7 +8,7 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { usageBar } from '../pages/usageSpans.ts';
-import { type RankedRecord, type RankingName, rankers } from './rankedRecords.ts';
+import { type RankedRecord, type RankingName, rankers, topByUsage } from './rankedRecords.ts';
 import { rankingMessages as messages } from './rankingMessages.ts';
 
 /** Builds the lists of the guests, nodes and storages with the highest usage. */
@@ -16,18 +16,32 @@ import { rankingMessages as messages } from './rankingMessages.ts';
 /** The minimum time between re-rankings, so that rows do not jump while the user points at them. */
 export const rankingIntervalMs = 15_000;
 
+interface ListOptions {
+  readonly name: RankingName;
+  /** The action that shows all of the list's records. */
+  readonly showAll?: PageAction;
+}
+
 export interface RankingOptions {
   /** Whether the Location column shows the cluster or the node. */
   readonly location: 'cluster' | 'node';
-  /** The lists, in order, each with the action that shows all of its records. */
-  readonly lists: readonly { readonly name: RankingName; readonly showAll?: PageAction }[];
+  /** The lists, in display order. */
+  readonly lists: readonly ListOptions[];
+}
+
+/** A list that is ranked one cluster at a time. */
+interface PendingList {
+  /** Ranks the next cluster, and returns whether there was one. */
+  rankNext(): boolean;
+  /** Ranks the remaining clusters, and returns the list. */
+  finish(): Block;
 }
 
 /** Short lists of the records with the highest usage. Clusters whose data is not current are left out. */
 export class Rankings {
   readonly #model: FleetModel;
   readonly #options: RankingOptions;
-  #cached: { readonly key: string; readonly atMs: number; readonly lists: readonly (() => Block)[] } | null =
+  #cached: { readonly key: string; readonly atMs: number; readonly lists: readonly PendingList[] } | null =
     null;
 
   constructor(model: FleetModel, options: RankingOptions) {
@@ -43,21 +57,17 @@ export class Rankings {
       kind: 'columns',
       // In a large fleet, the block is not part of the first render.
       get blocks() {
-        return lists.map((list) => list());
+        return lists.map((list) => list.finish());
       },
     };
   }
 
-  /** Ranks the records for a following call of {@link block}, one list per step. */
+  /** Ranks the records for a following call of {@link block}, one cluster per step. */
   *prepare(clusters: readonly ClusterEntry[], nowMs: number): Iterable<void> {
-    for (const list of this.#lists(clusters, nowMs)) {
-      list();
-      yield;
-    }
+    for (const list of this.#lists(clusters, nowMs)) while (list.rankNext()) yield;
   }
 
-  /** Returns a function for each list, which ranks its records when it is first called. */
-  #lists(clusters: readonly ClusterEntry[], nowMs: number): readonly (() => Block)[] {
+  #lists(clusters: readonly ClusterEntry[], nowMs: number): readonly PendingList[] {
     const model = this.#model;
     const entries = clusters.filter(
       ({ id, record }) => model.staleReason(id) === null && record.sections.resources.state === 'read',
@@ -67,26 +77,39 @@ export class Rankings {
       .join('\n');
     if (this.#cached?.key !== key || Math.abs(nowMs - this.#cached.atMs) >= rankingIntervalMs) {
       const isComplete = entries.length === clusters.length;
-      const lists = this.#options.lists.map(({ name, showAll }) => {
-        let block: Block | undefined;
-        return (): Block => {
-          block ??= this.#section(name, entries, showAll, isComplete);
-          return block;
-        };
-      });
+      const lists = this.#options.lists.map((options) => this.#pendingList(options, entries, isComplete));
       this.#cached = { key, atMs: nowMs, lists };
     }
     return this.#cached.lists;
   }
 
+  #pendingList(options: ListOptions, entries: readonly ClusterEntry[], isComplete: boolean): PendingList {
+    const remaining = entries.values();
+    let top: readonly RankedRecord[] = [];
+    let block: Block | undefined;
+    const rankNext = (): boolean => {
+      const { value: entry } = remaining.next();
+      if (entry !== undefined) top = topByUsage([...top, ...rankers[options.name](this.#model, entry)]);
+      return entry !== undefined;
+    };
+    return {
+      rankNext,
+      finish: () => {
+        while (rankNext());
+        block ??= this.#section(options, top, entries, isComplete);
+        return block;
+      },
+    };
+  }
+
   #section(
-    name: RankingName,
+    { name, showAll }: ListOptions,
+    top: readonly RankedRecord[],
     entries: readonly ClusterEntry[],
-    showAll: PageAction | undefined,
     isComplete: boolean,
   ): Block {
     const title = messages[name]();
-    const rows = rankers[name](this.#model, entries).map((record) => this.#row(record));
+    const rows = top.map((record) => this.#row(record));
     const link: Span[] =
       showAll === undefined
         ? []
