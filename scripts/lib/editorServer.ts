@@ -24,6 +24,12 @@ export const quietSettings: Readonly<Record<string, unknown>> = {
   'telemetry.telemetryLevel': 'off',
 };
 
+/**
+ * Sizes V8's thread pool by the number of cores. The extension host inherits the option. On two cores, the default of
+ * four threads starves the main thread during garbage collection.
+ */
+export const editorNodeOption = '--v8-pool-size=0';
+
 export type SettingsScope = 'User' | 'Machine';
 
 function settingsFile(dataDir: string, scope: SettingsScope): string {
@@ -109,6 +115,7 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
   const owned = startOwned(
     node,
     [
+      editorNodeOption,
       ...(options.isMinimal ? testV8Options : []),
       path.join(rootDir, 'scripts', 'lib', 'editorProgram.mjs'),
       serverMain,

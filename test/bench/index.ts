@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { editorNodeOption } from '../../scripts/lib/editorServer.ts';
 import { measureActivation } from './activationBench.ts';
 import { measureAggregator } from './aggregatorBench.ts';
 import { measureAlarmAccuracy } from './alarmAccuracyBench.ts';
@@ -52,8 +53,8 @@ const benchmarks = {
   quiet: measureAlarmAccuracy,
   storage: measureStorageRequestRate,
   page: measurePage,
-  guests: measureGuestTable,
-  'event-loop': measureEventLoop,
+  guests: () => asExtensionHost('guests', measureGuestTable),
+  'event-loop': () => asExtensionHost('event-loop', measureEventLoop),
   overview: measureOverview,
   activation: measureActivation,
   fleet: measureFleetSize,
@@ -77,15 +78,21 @@ if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
 const file = new URL('../../bench-results.json', import.meta.url);
 
 /** Runs the benchmarks in a new process, so that no run inherits the heap or compiled code of another. */
-function runInChild(): Figure[] {
-  execFileSync(process.execPath, [import.meta.filename, ...selected], {
+function runInChild(names: readonly string[], nodeOptions = process.execArgv): Figure[] {
+  execFileSync(process.execPath, [...nodeOptions, import.meta.filename, ...names], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   return JSON.parse(readFileSync(file, 'utf8')).figures;
 }
 
+/** Runs a benchmark with the thread pool of the workbench's extension host, unless a size was given. */
+async function asExtensionHost(name: string, measure: () => Promise<Figure[]>): Promise<Figure[]> {
+  const hasPoolSize = process.execArgv.some((option) => option.startsWith('--v8-pool-size'));
+  return hasPoolSize ? measure() : runInChild([name], [editorNodeOption]);
+}
+
 const figures: Figure[] = [];
-if (runs > 1) figures.push(...combineRuns(Array.from({ length: runs }, runInChild)));
+if (runs > 1) figures.push(...combineRuns(Array.from({ length: runs }, () => runInChild(selected))));
 else
   for (const [name, measure] of Object.entries(benchmarks))
     if (selected.length === 0 || selected.includes(name)) figures.push(...(await measure()));

@@ -234,7 +234,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     this.openConnections.delete(entry.id);
     this.results.delete(entry.id);
     change.connections.add(entry.id);
-    for (const id of this.byId.keys())
+    for (const [id] of this.byId)
       if (id.startsWith(`${entry.id}.`, id.indexOf(':') + 1)) this.byId.delete(id);
     this.indexer.removeConnection(entry.id, change);
   }
