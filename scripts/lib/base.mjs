@@ -133,7 +133,7 @@ export function findBrowser() {
 
 /**
  * V8 options for the Node processes and browsers of tests. When all cores are busy, a larger young generation that is
- * collected on one thread saves about a quarter of the CPU time.
+ * collected on one thread needs less CPU time.
  */
 export const testV8Options = ['--min-semi-space-size=32', '--single-threaded-gc'];
 
