@@ -95,7 +95,17 @@ async function measure(
       );
     }
   const sorts: number[] = [];
-  for (const { id } of guestColumns) sorts.push(await timed(() => input('sort', id)));
+  /** The click only marks the column. The rows follow with the next change. */
+  const sort = async (column: string): Promise<void> => {
+    await input('sort', column);
+    await new Promise<void>((resolve) => {
+      const subscription = page.onDidChange(() => {
+        subscription.dispose();
+        resolve();
+      });
+    });
+  };
+  for (const { id } of guestColumns) sorts.push(await timed(() => sort(id)));
   await input('preset', 'topCpu');
   for (let round = 0; round < 3; round += 1) await changeLoad();
   await new Promise((resolve) =>

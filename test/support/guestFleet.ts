@@ -74,6 +74,7 @@ export const neverBackedUp = {
 export function serveGuestDetails(
   connection: FakeConnection,
   coverageOf: (vmid: number) => Partial<GuestCoverage> | undefined = () => undefined,
+  addressOf = (vmid: number, _cluster: string): string => `10.20.${vmid % 7}.${(vmid * 3) % 250}`,
 ): string[] {
   const requests: string[] = [];
   connection.responder = (path, query) => {
@@ -86,7 +87,7 @@ export function serveGuestDetails(
           vmid,
           addresses: [
             `bc:24:11:00:00:${(vmid % 256).toString(16).padStart(2, '0')}`,
-            `10.20.${vmid % 7}.${(vmid * 3) % 250}`,
+            addressOf(vmid, cluster),
           ],
         })),
       };

@@ -8,8 +8,6 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
 export interface ClusterPollerOptions<T> {
   readonly clock: Clock;
-  /** The maximum number of concurrent requests per server. It leaves sockets free for the user's operations. */
-  readonly maxConcurrency: number;
   readonly read: (cluster: ClusterEntry) => Promise<T>;
   /** Returns the delay until a cluster is read again. `previous` is the previous result. */
   readonly intervalMs: (value: T, previous: T | null, cluster: ClusterEntry) => number;
@@ -75,7 +73,7 @@ export class ClusterPoller<T> implements Disposable {
   }
 
   #run(): void {
-    const { clock, maxConcurrency } = this.#options;
+    const { clock } = this.#options;
     const needsRead = ({ id }: ClusterEntry): boolean => !this.#dueAtMs.has(id);
     for (const { clusters, resolve } of this.#pendingLoads) if (!clusters.some(needsRead)) resolve();
     this.#pendingLoads = this.#pendingLoads.filter(({ clusters }) => clusters.some(needsRead));
@@ -92,8 +90,9 @@ export class ClusterPoller<T> implements Disposable {
         this.#timer = clock.setTimeout(() => this.#run(), waitMs);
         return;
       }
-      const running = [...this.#running.values()].filter((id) => id === cluster.connection.id);
-      if (running.length < maxConcurrency) void this.#read(cluster);
+      // One request per server leaves sockets free for the user's operations. It also keeps several large responses
+      // out of one turn of the event loop, where they would block the editor during a major garbage collection.
+      if (![...this.#running.values()].includes(cluster.connection.id)) void this.#read(cluster);
     }
   }
 

@@ -32,9 +32,14 @@ function rankOf(ip: string): number {
   return (/^(?:fe80:|169\.254\.)/.test(ip) ? 2 : 0) + (ip.includes(':') ? 1 : 0);
 }
 
+/** Encodes the IP version and each 16 bits of the address as one character, because short keys sort faster. */
 function sortKeyOf(ip: string): string {
-  if (!ip.includes(':')) return `4${ip.replace(/\d+/g, (octet) => octet.padStart(3, '0'))}`;
+  if (!ip.includes(':')) {
+    const [a = 0, b = 0, c = 0, d = 0] = ip.split('.').map((octet) => Number.parseInt(octet, 10));
+    return String.fromCharCode(4, a * 256 + b, c * 256 + d);
+  }
   const [head = [], tail = []] = ip.split('::').map((part) => part.split(':'));
-  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '');
-  return `6${[...head, ...zeros, ...tail].map((group) => group.padStart(4, '0')).join('')}`;
+  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '0');
+  const groups = [...head, ...zeros, ...tail].slice(0, 8);
+  return String.fromCharCode(6, ...groups.map((group) => Number.parseInt(group, 16)));
 }

@@ -1,7 +1,7 @@
 import type { GridColumn } from '../../contract/grid.ts';
 import type { GridCell } from '../../contract/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import type { SortKey } from '../table/sortedRows.ts';
+import type { SortKey } from '../table/sortPositions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import * as cells from './guestCells.ts';
 import type { GuestRow } from './guestRow.ts';

@@ -29,7 +29,6 @@ export class GuestDetails implements Disposable {
     this.backupSummaries = new ClusterPoller({
       clock,
       onDidRead,
-      maxConcurrency: 2,
       read: async ({ id, connection, record }) =>
         toBackupSummaries(
           await asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
@@ -42,7 +41,6 @@ export class GuestDetails implements Disposable {
     this.addresses = new ClusterPoller({
       clock,
       onDidRead,
-      maxConcurrency: 1,
       read: async ({ connection, record }) =>
         toAddressLists(
           await asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),

@@ -48,18 +48,25 @@ export class GuestExport {
   /** Returns the file's content. CSV starts with a byte order mark, without which Excel misreads non-ASCII text. */
   async read(format: 'csv' | 'json'): Promise<string> {
     const entries = Object.entries(fields);
-    const lines: string[] = [];
-    for (const row of await this.#loadRows()) {
-      lines.push(
-        format === 'csv'
-          ? entries.map(([, read]) => csvCell(read(row))).join(',')
-          : JSON.stringify(Object.fromEntries(entries.map(([name, read]) => [name, read(row)]))),
+    const lineOf = (row: GuestRow): string =>
+      format === 'csv'
+        ? entries.map(([, read]) => csvCell(read(row))).join(',')
+        : JSON.stringify(Object.fromEntries(entries.map(([name, read]) => [name, read(row)])));
+    const separator = format === 'csv' ? '\r\n' : ',\n';
+    const rows = await this.#loadRows();
+    const batches: string[] = [];
+    for (let start = 0; start < rows.length; start += rowsPerBatch) {
+      if (start > 0) await delay(this.#clock, 0);
+      batches.push(
+        rows
+          .slice(start, start + rowsPerBatch)
+          .map(lineOf)
+          .join(separator),
       );
-      if (lines.length % rowsPerBatch === 0) await delay(this.#clock, 0);
     }
     return format === 'csv'
-      ? `\ufeff${[Object.keys(fields).join(',')].concat(lines).join('\r\n')}\r\n`
-      : `[\n${lines.join(',\n')}\n]\n`;
+      ? `\ufeff${[Object.keys(fields).join(','), ...batches].join(separator)}\r\n`
+      : `[\n${batches.join(separator)}\n]\n`;
   }
 }
 

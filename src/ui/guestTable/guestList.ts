@@ -1,9 +1,11 @@
 import { delay } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Line } from '../../contract/page.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
 import { SortedRows } from '../table/sortedRows.ts';
+import type { Steps } from '../table/sortPositions.ts';
 import { WindowedRows } from '../table/windowedRows.ts';
 import { guestColumns } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
@@ -30,6 +32,12 @@ const maxEagerGuests = 5_000;
 /** The input that shows the guests for which the data needed by the filter is unknown. */
 export const showUnknownInput = 'guests.undecided';
 
+/** The rows as of a sort, and their positions in display order. `null` is the filter's own order. */
+interface SortResult {
+  readonly source: GuestFilter;
+  readonly order: Uint32Array | null;
+}
+
 /** Keeps the guests of a scope filtered and sorted while they are visible. */
 export class GuestList implements Disposable {
   readonly rows = new WindowedRows<GuestRow>();
@@ -40,9 +48,9 @@ export class GuestList implements Disposable {
   readonly #disposables = new DisposableStore();
   readonly #sorter = new SortedRows<GuestRow>();
   #view = guestViewSchema.parse({});
-  /** The rows as of the last sort, and their positions in display order. `null` is the filter's own order. */
-  #source = new GuestFilter([]);
-  #order: Uint32Array | null = null;
+  #sorted: SortResult = { source: new GuestFilter([]), order: null };
+  /** Whether the user has chosen an order that is not shown yet. */
+  #isOrderPending = false;
   #unknownDataNotices: readonly Line[] = [];
   #phase: 'new' | 'loading' | 'loaded' = 'new';
   #isOutdated = true;
@@ -74,7 +82,7 @@ export class GuestList implements Disposable {
 
   /** The number of guests in the scope, and how many of them have each value of `is:`. */
   get counts(): { readonly total: number; readonly byFlag: ReadonlyMap<string, number> } {
-    return { total: this.#source.rows.length, byFlag: this.#source.flagCounts };
+    return { total: this.#sorted.source.rows.length, byFlag: this.#sorted.source.flagCounts };
   }
 
   /** Notices about the guests for which the data needed by the filter is unknown. */
@@ -82,11 +90,13 @@ export class GuestList implements Disposable {
     return this.#unknownDataNotices;
   }
 
+  /** Applies the filter immediately. In a large list, a new order follows in later turns of the event loop. */
   setView(view: GuestView): void {
-    const isSameOrder = JSON.stringify(sortOf(view)) === JSON.stringify(sortOf(this.#view));
+    const isSameOrder = deepEqual(sortOf(view), sortOf(this.#view));
+    const isSameFilter = view.preset === this.#view.preset && view.query === this.#view.query;
     this.#view = view;
-    if (!isSameOrder) this.#sort();
-    this.rows.reset(this.#filter());
+    if (!isSameOrder) this.#changeOrder();
+    this.rows.reset(isSameFilter && this.#isOrderPending ? this.rows.all : this.#filter());
   }
 
   setVisible(isVisible: boolean): void {
@@ -113,8 +123,11 @@ export class GuestList implements Disposable {
     await this.details.load(dependsOnDetails ? this.index.clusters : clustersOf(this.rows.all));
     this.index.syncClusters();
     while (!this.index.rebuild(rowsPerBatch, clock.now())) await delay(clock, 0);
-    this.#sort();
-    return this.#filter();
+    const steps = this.#sort();
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value.source.select(termsOf(this.#view), step.value.order);
+      if (this.#isLarge) await delay(clock, 0);
+    }
   }
 
   dispose(): void {
@@ -122,15 +135,31 @@ export class GuestList implements Disposable {
     this.#disposables.dispose();
   }
 
+  get #isLarge(): boolean {
+    return this.index.guestCount > maxSynchronousRows;
+  }
+
+  #changeOrder(): void {
+    if (this.#phase === 'new' || !this.#isLarge) {
+      this.#sortNow();
+      return;
+    }
+    this.#isOrderPending = true;
+    // This replaces an update that is under way, which then starts again.
+    if (this.#timer !== null) this.#isOutdated = true;
+    this.#timer?.dispose();
+    this.#schedule(() => (this.isLoading ? this.#rebuild() : this.#sortAndShow()));
+  }
+
   #invalidate(): void {
     this.#isOutdated = true;
     if (!this.#isVisible || this.#timer !== null) return;
-    if (this.#source.rows.length <= maxSynchronousRows) this.#onChange();
+    if (this.#sorted.source.rows.length <= maxSynchronousRows) this.#onChange();
     else this.#scheduleUpdate();
   }
 
   #scheduleUpdate(): void {
-    this.#scheduleExclusive(this.#source.rows.length / rowsPerDelayMs, () => this.#update());
+    this.#scheduleExclusive(this.#sorted.source.rows.length / rowsPerDelayMs, () => this.#update());
   }
 
   /** Schedules a short step. These bypass the background queue, where hundreds of them would delay predictions. */
@@ -165,17 +194,14 @@ export class GuestList implements Disposable {
 
   #rebuild(): void {
     const isNew = this.#phase === 'new';
-    const limit = this.index.guestCount > maxSynchronousRows ? rowsPerBatch : maxSynchronousRows;
+    const limit = this.#isLarge ? rowsPerBatch : maxSynchronousRows;
     const isDone = this.index.rebuild(limit, this.#services.clock.now());
     if (isDone && this.index.filter.rows.length > maxSynchronousRows) {
-      this.#scheduleExclusive(0, () => {
-        this.#sort();
-        this.#schedule(() => this.#showRows('loaded'));
-      });
+      this.#scheduleExclusive(0, () => this.#sortAndShow());
       return;
     }
     if (isDone || isNew) {
-      this.#sort();
+      this.#sortNow();
       this.#showRows(isDone ? 'loaded' : 'loading');
     }
     if (!isDone) this.#schedule(() => this.#rebuild());
@@ -183,24 +209,40 @@ export class GuestList implements Disposable {
 
   #showRows(phase: 'loading' | 'loaded'): void {
     this.rows.update(this.#filter(), (row) => this.index.has(row));
-    // While the list is loading, apply the new order even if the user is pointing at a row.
-    if (this.#phase !== 'loaded') this.rows.applyOrder();
+    // While the list is loading, or if the user chose it, apply the new order even if the user is pointing at a row.
+    if (this.#phase !== 'loaded' || this.#isOrderPending) this.rows.applyOrder();
+    this.#isOrderPending = false;
     this.#phase = phase;
   }
 
-  #sort(): void {
+  /** Takes one step of a sort per turn of the event loop, and then shows the rows. */
+  #sortAndShow(steps = this.#sort()): void {
+    const step = steps.next();
+    if (step.done) this.#sorted = step.value;
+    this.#schedule(() => (step.done ? this.#showRows('loaded') : this.#sortAndShow(steps)));
+  }
+
+  #sortNow(): void {
+    const steps = this.#sort();
+    let step = steps.next();
+    while (!step.done) step = steps.next();
+    this.#sorted = step.value;
+  }
+
+  *#sort(): Steps<SortResult> {
     const sort = sortOf(this.#view);
     const column = guestColumns.find(({ id }) => id === sort?.column);
-    this.#source = this.index.filter;
-    this.#order =
-      column === undefined
-        ? null
-        : this.#sorter.sort(this.#source.rows, column.sortKey, sort?.isDescending === true);
+    const source = this.index.filter;
+    if (column === undefined) return { source, order: null };
+    return {
+      source,
+      order: yield* this.#sorter.sort(source.rows, column.sortKey, sort?.isDescending === true),
+    };
   }
 
   #filter(): readonly GuestRow[] {
-    this.#unknownDataNotices = unknownGuestNotices(this.#source, this.#view, showUnknownInput);
-    return this.#source.select(termsOf(this.#view), this.#order);
+    this.#unknownDataNotices = unknownGuestNotices(this.#sorted.source, this.#view, showUnknownInput);
+    return this.#sorted.source.select(termsOf(this.#view), this.#sorted.order);
   }
 
   /** Whether the view's filter or order depends on these details. */
@@ -221,7 +263,7 @@ export class GuestList implements Disposable {
     }
     const visibleClusters = clustersOf(this.rows.window.rows);
     const all = [...new Set([...visibleClusters, ...this.index.clusters])];
-    const isSmall = !this.isLoading && this.#source.rows.length <= maxEagerGuests;
+    const isSmall = !this.isLoading && this.#sorted.source.rows.length <= maxEagerGuests;
     this.details.setClusters(
       isSmall || this.#needs('backupSummaries') ? all : visibleClusters,
       isSmall || this.#needs('addresses') ? all : visibleClusters,

@@ -5,7 +5,7 @@ import type { SearchResult, SearchSteps } from './search.ts';
 /** Runs a fleet search in small steps, so that it does not block the editor. */
 
 /** The number of records that are examined before the event loop gets a turn. */
-const recordsPerBatch = 2_000;
+const recordsPerBatch = 1_000;
 
 /** Runs one search at a time without blocking the editor. A search of a small fleet finishes synchronously. */
 export class SearchRunner implements Disposable {

@@ -1,38 +1,24 @@
-/** Sorts long lists of rows, and caches the order. */
+import { type SortKey, type Steps, sortPositions } from './sortPositions.ts';
 
-/** A value to sort by. `null` is unknown or not applicable, and comes last in both directions. */
-export type SortKey = string | number | null;
+/** Sorts long lists of rows, and caches the order. */
 
 /** Sorts a long list, and reuses the result until a row or a key changes. Equal rows keep their order. */
 export class SortedRows<Row> {
   #input: readonly Row[] = [];
   #keys: readonly SortKey[] = [];
   #isDescending = false;
-  #sorted = new Uint32Array();
+  #sorted: Uint32Array = new Uint32Array();
 
   /** Returns the positions of the rows in sorted order. */
-  sort(rows: readonly Row[], keyOf: (row: Row) => SortKey, isDescending: boolean): Uint32Array {
+  *sort(rows: readonly Row[], keyOf: (row: Row) => SortKey, isDescending: boolean): Steps<Uint32Array> {
     const keys = rows.map(keyOf);
     const isUnchanged =
       rows === this.#input &&
       isDescending === this.#isDescending &&
       keys.every((key, index) => key === this.#keys[index]);
     if (isUnchanged) return this.#sorted;
-    // Most columns have few distinct values, and only those need to be compared.
-    const groups = new Map<SortKey, number[]>();
-    keys.forEach((key, position) => {
-      const group = groups.get(key);
-      if (group === undefined) groups.set(key, [position]);
-      else group.push(position);
-    });
-    const direction = isDescending ? -1 : 1;
-    const order = [...groups.keys()]
-      .filter((key) => key !== null)
-      .sort((a, b) => (a < b ? -direction : direction));
-    const sorted = new Uint32Array(rows.length);
-    let next = 0;
-    for (const key of [...order, null])
-      for (const position of groups.get(key) ?? []) sorted[next++] = position;
+    yield;
+    const sorted = yield* sortPositions(keys, isDescending);
     this.#input = rows;
     this.#keys = keys;
     this.#isDescending = isDescending;
@@ -44,5 +30,10 @@ export class SortedRows<Row> {
 /** Returns a key that sorts "pve2" before "pve10" and ignores case and accents. A collator is too slow for long lists. */
 export function naturalKey(text: string): string {
   const plain = /^[ -~]*$/.test(text) ? text : text.normalize('NFKD').replace(/\p{M}/gu, '');
-  return plain.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(10, '0'));
+  // A number is prefixed with its length, which keeps the key shorter than padding would.
+  return plain
+    .toLowerCase()
+    .replace(/0*(\d+)/g, (_match, digits: string) =>
+      digits.length < 9 ? `${digits.length}${digits}` : `9${digits.padStart(20, '0')}`,
+    );
 }

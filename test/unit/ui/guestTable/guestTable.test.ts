@@ -269,6 +269,35 @@ describe('the guest table', () => {
     assert.deepEqual(requests, []);
   });
 
+  for (const [moment, waitMs] of [
+    ['while it loads', 0],
+    ['once it has loaded', 1_000],
+  ] as const)
+    it(`shows a large fleet in the last order that was chosen ${moment}, even under the pointer`, async () => {
+      const fixture = openModel({ c: buildGuestFleet('a', 3_500) });
+      const connection = onlyConnection(fixture);
+      const shown = new TableFixture(fixture);
+      assert.equal(shown.vmids[0], 100);
+      if (waitMs > 0) await shown.settle(waitMs);
+      await shown.send('freezeOrder', 'true');
+      const [busiest] = connection.store.recordsOf('a', 'guests').filter(({ vmid }) => vmid === 2_000);
+      assert.ok(busiest);
+      await shown.send('sort', 'name');
+      await shown.send('sort', 'cpu');
+      if (waitMs === 0) connection.change({ guests: [{ ...busiest, cpuRatio: 1 }] }, [], fixture.clock.now());
+      await shown.settle();
+      const usage = new Map(
+        connection.store.recordsOf('a', 'guests').map((each) => [each.vmid, each.cpuRatio]),
+      );
+      const shownUsage = shown.vmids.map((vmid) => usage.get(vmid) ?? 0);
+      assert.equal(shown.grid.rowCount, 3_500);
+      assert.equal(shownUsage[0], waitMs === 0 ? 1 : 0.99);
+      assert.deepEqual(
+        shownUsage,
+        shownUsage.toSorted((a, b) => b - a),
+      );
+    });
+
   it('restores the page with its cluster, preset, filter and order', async () => {
     const { model, clock } = await open();
     const services = { model, clock, run: async () => {}, copy: async () => {} };
