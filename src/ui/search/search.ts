@@ -89,8 +89,14 @@ export function* searchIncrementally(
     for (const kind of memberKinds) {
       for (const id of problems ?? index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;
+        const address = addresses.get(id);
+        const searchText =
+          address === undefined ? searchTextOf(model, id) : `${searchTextOf(model, id)}\n${address}`;
+        // Most records fail this check, which is much cheaper than building a candidate.
+        if (!words.every((word) => searchText.includes(word))) continue;
         const candidate = memberToCandidate(model, entry, kind, id, {
-          address: addresses.get(id),
+          address,
+          searchText,
           isDown: downGuestTones?.has(id) === true,
           mayBeDown: outages?.has(id) === true,
         });
@@ -200,16 +206,19 @@ function clusterToCandidate(model: FleetModel, entry: ClusterEntry, nowMs: numbe
   };
 }
 
+interface MemberFacts {
+  readonly address: string | undefined;
+  readonly searchText: string;
+  readonly isDown: boolean;
+  readonly mayBeDown: boolean;
+}
+
 function memberToCandidate(
   model: FleetModel,
   entry: ClusterEntry,
   kind: MemberKind,
   id: string,
-  {
-    address,
-    isDown,
-    mayBeDown,
-  }: { readonly address: string | undefined; readonly isDown: boolean; readonly mayBeDown: boolean },
+  { address, searchText, isDown, mayBeDown }: MemberFacts,
 ): Candidate | undefined {
   const recordState = model.health(id)?.state;
   if (recordState === undefined) return undefined;
@@ -239,7 +248,7 @@ function memberToCandidate(
     names: [record?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
-    searchText: address === undefined ? searchTextOf(model, id) : `${searchTextOf(model, id)}\n${address}`,
+    searchText,
     states: [
       base.label,
       recordState === base ? null : recordState.label,
