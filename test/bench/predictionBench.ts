@@ -34,9 +34,12 @@ export async function measurePredictions(): Promise<Figure[]> {
   };
   const timeAfterWarmUp = (act: () => unknown): number => {
     act();
-    const begin = performance.now();
-    act();
-    return performance.now() - begin;
+    const times = Array.from({ length: 7 }, () => {
+      const start = performance.now();
+      act();
+      return performance.now() - start;
+    });
+    return times.sort((a, b) => a - b)[3] ?? 0;
   };
   return [
     {
