@@ -31,6 +31,13 @@ describe('simulated backups', () => {
     assert.deepEqual([backup?.notes, backup?.protected, backup?.vmid], ['ci-runner-1 by hand', 1, 110]);
   });
 
+  it('survive the deletion of their guest and its unreferenced disks', async () => {
+    assert.equal(await pve.runTask('POST', '/nodes/pve1/vzdump', { vmid: 150, storage: 'nas' }), 'OK');
+    const params = { 'destroy-unreferenced-disks': 1 };
+    assert.equal(await pve.runTask('DELETE', '/nodes/pve1/qemu/150', params), 'OK');
+    assert.equal((await pve.rows('/nodes/pve1/storage/nas/content?content=backup')).length, 1);
+  });
+
   it('continue with the other guests if one fails', async () => {
     await pve.admin('/guests/250/lock', { lock: 'snapshot' });
     const upid = String(

@@ -105,6 +105,7 @@ function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string
   ]);
   const volumesToFree = volumes
     .listByGuest(guest.vmid)
+    .filter(({ content }) => content === 'images' || content === 'rootdir')
     .filter(({ volid }) => referenced.has(volid) || params['destroy-unreferenced-disks'] === '1');
   const base = volumesToFree.find((volume) => volumes.isBaseInUse(volume));
   if (base !== undefined)
