@@ -78,13 +78,14 @@ export async function startNetBox(
     serve(redis, ['--port', String(redisPort), '--bind', '127.0.0.1', '--save', '']);
     mkdirSync(path.join(home, 'conf'));
     writeFileSync(path.join(home, 'conf', 'configuration.py'), configuration(database, Number(redisPort)));
-    writeFileSync(path.join(home, 'skip_unused_filters.py'), skipUnusedFiltersModule);
+    writeFileSync(
+      path.join(home, 'test_app.py'),
+      applicationModule + (skipsUnusedFilters ? skipUnusedFiltersPatch : ''),
+    );
     const env = { ...process.env, NETBOX_ROOT: home };
     const netbox = (...args: readonly string[]) =>
       run(path.join(programs, 'netbox'), [...args], { cwd: home, env, maxBuffer: 2 ** 26 });
     await createTables(database, netbox, log);
-    const { stdout } = await netbox('shell', '-c', createTokenScript);
-    const token = /^token (\S+)$/m.exec(stdout)?.[1] ?? '';
     const server = serve(
       path.join(programs, 'gunicorn'),
       [
@@ -97,16 +98,19 @@ export async function startNetBox(
         '--timeout',
         '300',
         '--preload',
-        skipsUnusedFilters ? 'skip_unused_filters' : 'netbox.wsgi',
+        'test_app',
       ],
       { NETBOX_ROOT: home },
     );
     const url = `http://127.0.0.1:${port}`;
-    await waitUntil(
+    const token = await waitUntil(
       'NetBox to answer',
-      async () =>
-        (await fetch(`${url}/api/status/`, { headers: { authorization: `Bearer ${token}` } })).ok ||
-        server.output().includes('Error'),
+      async () => {
+        const token = /^token (\S+)$/m.exec(server.output())?.[1];
+        if (token === undefined) throw new Error(server.output());
+        const { ok } = await fetch(`${url}/api/status/`, { headers: { authorization: `Bearer ${token}` } });
+        return ok ? token : undefined;
+      },
       180_000,
     );
     const startWorker = (): void => {
@@ -157,10 +161,26 @@ gc.set_threshold(200_000, 50, 100)
 `;
 }
 
-/** For each request, NetBox builds hundreds of filters that the request does not use. This takes half of its CPU time. */
-const skipUnusedFiltersModule = `
-from functools import cache
+/** Loads NetBox and prints a new API token. A separate process for the token would have to load NetBox too. */
+const applicationModule = `
 from netbox.wsgi import application
+from django.contrib.auth import get_user_model
+from django.db import connections
+from django.urls import get_resolver
+from users.models import Token
+
+user, _ = get_user_model().objects.get_or_create(username='tests', defaults=dict(is_superuser=True, email='tests@example.net'))
+token = Token(user=user, description='tests')
+token.save()
+print('token nbt_' + token.key + '.' + token.token, flush=True)
+# Import the views before the workers are forked, and let each worker open its own connections.
+get_resolver().url_patterns
+connections.close_all()
+`;
+
+/** For each request, NetBox builds hundreds of filters that the request does not use. This takes half of its CPU time. */
+const skipUnusedFiltersPatch = `
+from functools import cache
 from django_filters.filterset import BaseFilterSet
 from netbox.filtersets import BaseFilterSet as NetBoxFilterSet
 
@@ -178,15 +198,6 @@ def get_form_class(self, original=BaseFilterSet.get_form_class):
 BaseFilterSet.__init__ = init
 BaseFilterSet.get_form_class = get_form_class
 NetBoxFilterSet.get_filters = classmethod(cache(NetBoxFilterSet.get_filters.__func__))
-`;
-
-const createTokenScript = `
-from django.contrib.auth import get_user_model
-from users.models import Token
-user, _ = get_user_model().objects.get_or_create(username='tests', defaults=dict(is_superuser=True, email='tests@example.net'))
-token = Token(user=user, description='tests')
-token.save()
-print('token nbt_' + token.key + '.' + token.token)
 `;
 
 async function freePorts(count: number): Promise<number[]> {
