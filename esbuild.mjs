@@ -303,13 +303,14 @@ function activationFiles(metafile) {
 }
 
 /**
- * Builds everything once.
+ * Builds everything once, or the one configuration that `options.only` names.
  * @returns {Promise<{missing: string[], activationBytes: number, files: {file: string, bytes: number}[]}>}
  */
 export async function build(options = {}) {
   const settings = { production: false, tests: false, strict: false, ...options };
   const outdir = path.resolve(rootDir, settings.outdir ?? 'dist');
-  const { list, missing } = configurations({ ...settings, outdir });
+  const { list: all, missing } = configurations({ ...settings, outdir });
+  const list = all.filter(({ name }) => settings.only === undefined || name === settings.only);
   if (settings.strict && missing.length > 0) {
     throw new Error(`Missing entries: ${missing.join(', ')}`);
   }
@@ -330,7 +331,7 @@ export async function build(options = {}) {
       );
     }
   }
-  removeStale(path.join(outdir, 'chunks'), written);
+  if (settings.only === undefined) removeStale(path.join(outdir, 'chunks'), written);
   if (settings.tests) {
     removeStale(path.join(outdir, 'test', 'host'), written);
     removeStale(path.join(outdir, 'test', 'host', 'chunks'), written);

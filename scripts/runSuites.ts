@@ -9,9 +9,11 @@ import { type Counts, runSuite } from './lib/runSuite.ts';
 import { slowComponents, suiteComponents, suitesDuringSetUp } from './lib/suites.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
-/** The suites that require the bundle, and those that require the VSIX. */
-const needsBundle = new Set(['store', 'released', 'service', 'smoke', 'host', 'oldest', 'e2e']);
+/** The suites that require the aggregator's bundle, all bundles, or the VSIX. */
+const needsAggregator = new Set(['store', 'released', 'service']);
+const needsAllBundles = new Set(['host', 'oldest']);
 const needsVsix = new Set(['smoke', 'e2e']);
+const needsBuild = new Set([...needsAggregator, ...needsAllBundles, ...needsVsix]);
 
 const separator = process.argv.indexOf('--', 2);
 const isQuick = process.argv[2] === '--quick';
@@ -25,11 +27,12 @@ const failures: string[] = [];
 /** Builds the bundle and the VSIX. Returns the error, which the suites that require them report. */
 async function prepare(): Promise<string | undefined> {
   try {
-    if (names.some((name) => needsBundle.has(name))) {
+    const buildsAll = names.some((name) => needsAllBundles.has(name));
+    if (buildsAll || names.some((name) => needsAggregator.has(name))) {
       const bundler: { build(options: object): Promise<{ missing: readonly string[] }> } = await import(
         new URL('../esbuild.mjs', import.meta.url).href
       );
-      const { missing } = await bundler.build({ tests: true });
+      const { missing } = await bundler.build(buildsAll ? { tests: true } : { only: 'aggregator' });
       for (const file of missing) {
         process.stdout.write(`bundle: ${file} does not exist yet\n`);
       }
@@ -92,7 +95,7 @@ async function runWhenReady(name: string): Promise<void> {
   let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
   if (!isSetUp && slowComponentsOf(name).length > 0) {
     print(`${name}: setup failed, see above`);
-  } else if (preparationProblem && needsBundle.has(name)) {
+  } else if (preparationProblem && needsBuild.has(name)) {
     print(`${name}: the bundle could not be built\n${preparationProblem}`);
   } else {
     counts = await runSuite(name, {

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cacheDir, rootDir, secondsSince, testV8Options } from './base.mjs';
 import type { CpuBudget } from './cpuBudget.ts';
+import { fastTempDir } from './fastTempDir.ts';
 import { startOwned } from './processes.ts';
 import { saveDurations, splitByDuration } from './testDurations.ts';
 
@@ -34,6 +35,8 @@ interface Suite {
   readonly deadlineMs: number;
   /** Prints each test as it passes. Used for long suites. */
   readonly isVerbose?: boolean;
+  /** Puts the suite's temporary files in memory if possible, because it would wait for the disk at every commit. */
+  readonly writesDatabases?: boolean;
   /** Time to clean up after an interruption, before the suite is killed. */
   readonly stopGraceMs?: number;
 }
@@ -66,6 +69,7 @@ const suites: Readonly<Record<string, Suite>> = {
   service: {
     run: { files: 'test/service', processes: 4 },
     cores: 0.5,
+    writesDatabases: true,
     deadlineMs: 20 * minuteMs,
     isVerbose: true,
   },
@@ -78,7 +82,12 @@ const suites: Readonly<Record<string, Suite>> = {
     deadlineMs: 15 * minuteMs,
   },
   smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 1, deadlineMs: 10 * minuteMs, isVerbose: true },
-  store: { run: { files: 'test/store', processes: 2 }, cores: 0.75, deadlineMs: 15 * minuteMs },
+  store: {
+    run: { files: 'test/store', processes: 2 },
+    cores: 0.75,
+    deadlineMs: 15 * minuteMs,
+    writesDatabases: true,
+  },
   simulator: { run: { files: 'test/simulator' }, cores: 1, deadlineMs: 15 * minuteMs },
   contract: { run: { files: 'test/contract' }, cores: 1, deadlineMs: 15 * minuteMs },
 };
@@ -289,6 +298,7 @@ async function runCommand(
       // Tests start many Node processes, which would each strip the types of the same files.
       NODE_COMPILE_CACHE: path.join(cacheDir, 'compile'),
       NODE_OPTIONS: undefined,
+      ...(suite.writesDatabases ? { TMPDIR: fastTempDir() } : {}),
       FORCE_COLOR: undefined,
     },
     onOutput: (text, stream) => output[stream].write(text),

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Frame, Locator, Page } from 'playwright-core';
-import { resultsDir, rootDir, savesScreenshots } from '../../../scripts/lib/base.mjs';
+import { resultsDir, savesScreenshots } from '../../../scripts/lib/base.mjs';
 import { launchBrowser, stopAnimations } from '../../../scripts/lib/browser.ts';
 import {
   type EditorServer,
@@ -34,8 +34,6 @@ export const themes = {
 export type ThemeName = keyof typeof themes;
 
 export interface WorkbenchOptions {
-  /** `vsix` (default) installs the packaged extension. `development` runs it from dist/. */
-  readonly extension?: 'vsix' | 'development';
   /** Settings of any scope, in addition to those that turn off distractions. */
   readonly settings?: Readonly<Record<string, unknown>>;
   /** Loads all built-in extensions, as a user's editor does. */
@@ -158,12 +156,10 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
   };
 
   try {
-    const isDevelopment = options.extension === 'development';
     const extensions = path.join(dataDir, 'extensions');
-    if (!isDevelopment && !existsSync(extensions)) symlinkSync(await installedExtensions(), extensions);
+    if (!existsSync(extensions)) symlinkSync(await installedExtensions(), extensions);
     server = await startEditorServer({
       dataDir,
-      smokeTestDriver: isDevelopment,
       isMinimal: options.hasAllBuiltIns !== true,
       env: options.env,
     });
@@ -173,16 +169,6 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
     await stopAnimations(context);
     const page = await context.newPage();
     const query = new URLSearchParams({ folder });
-    if (isDevelopment) {
-      const authority = `vscode-remote://${new URL(server.origin).host}`;
-      query.set(
-        'payload',
-        JSON.stringify([
-          ['extensionDevelopmentPath', `${authority}${rootDir}`],
-          ['skipWelcome', 'true'],
-        ]),
-      );
-    }
     const url = `${server.origin}/?${query}`;
     await page.goto(url);
 
