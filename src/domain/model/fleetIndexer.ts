@@ -9,6 +9,7 @@ import type { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, contextSignature } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
 import type { EvaluationErrors } from './evaluationErrors.ts';
+import { FleetIdMap } from './fleetIdMap.ts';
 import { parseFleetId, toFleetId } from './fleetIds.ts';
 import { GuestTransitionTracker } from './guestTransitions.ts';
 import type { MemberKind } from './health.ts';
@@ -46,7 +47,7 @@ export class FleetIndexer {
   readonly #results: BackgroundResults;
   readonly #clock: Clock;
   readonly #indexes = new Map<string, ClusterIndex>();
-  readonly #clusterOf = new Map<string, string>();
+  readonly #clusterOf = new FleetIdMap<string>();
   readonly #staleReason = new Map<string, StaleReason | null>();
   readonly #signatures = new Map<string, string>();
   /** The VMIDs of each cluster's unexpectedly stopped guests, as of its last update. */

@@ -8,6 +8,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { FleetSource } from '../store/fleetSource.ts';
+import { FleetIdMap } from './fleetIdMap.ts';
 import { parseFleetId, type RecordKind, toFleetId } from './fleetIds.ts';
 import { listNameByKind } from './indexedFields.ts';
 
@@ -48,7 +49,7 @@ export interface OpenConnection {
 export class FleetRecordLookup {
   protected readonly openConnections = new Map<string, OpenConnection>();
   /** A cache by fleet id, because parsing an id is several times slower than this lookup. */
-  protected readonly byId = new Map<string, FleetRecord>();
+  protected readonly byId = new FleetIdMap<FleetRecord>();
   #ids: readonly string[] | null = null;
   #order: readonly ClusterEntry[] | null = null;
 
