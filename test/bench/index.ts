@@ -4,61 +4,38 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { editorNodeOption } from '../../scripts/lib/editorServer.ts';
-import { measureActivation } from './activationBench.ts';
-import { measureAggregator } from './aggregatorBench.ts';
-import { measureAlarmAccuracy } from './alarmAccuracyBench.ts';
-import { measureAlarms } from './alarmBench.ts';
-import { measureConnections } from './connectionBench.ts';
-import { measureConsole } from './consoleBench.ts';
-import { measureDelivery } from './deliveryBench.ts';
-import { measureEventLoop } from './eventLoopBench.ts';
-import { measureFailover } from './failoverBench.ts';
 import { combineRuns, type Figure, formatFigure } from './figure.ts';
-import { measureFindings } from './findingsBench.ts';
-import { measureFleetAlarms } from './fleetAlarmsBench.ts';
-import { measureFleetSize } from './fleetSizeBench.ts';
-import { measureGuestTable } from './guestTableBench.ts';
-import { measureHaEngine } from './haBench.ts';
-import { measureIntent } from './intentBench.ts';
-import { measureLimits } from './limitsBench.ts';
-import { measureNetBox } from './netboxBench.ts';
-import { measureNotifications } from './notificationBench.ts';
-import { measureOperate } from './operateBench.ts';
-import { measureOverview } from './overviewBench.ts';
-import { measurePage } from './pageBench.ts';
-import { measurePredictions } from './predictionBench.ts';
-import { measureRestart } from './restartBench.ts';
-import { measureRollingUpdates } from './rollingBench.ts';
-import { measureSizes } from './sizeBench.ts';
-import { measureStorageRequestRate } from './storageRequestBench.ts';
 
+/** Loaded on demand, because the code of other benchmarks would enlarge the heap and lengthen garbage collections. */
 const benchmarks = {
-  sizes: measureSizes,
-  aggregator: measureAggregator,
-  failover: measureFailover,
-  connections: measureConnections,
-  intent: measureIntent,
-  operate: measureOperate,
-  rolling: measureRollingUpdates,
-  limits: measureLimits,
-  netbox: measureNetBox,
-  ha: measureHaEngine,
-  prediction: measurePredictions,
-  restart: measureRestart,
-  findings: measureFindings,
-  console: measureConsole,
-  alarms: measureAlarms,
-  notifications: measureNotifications,
-  delivery: measureDelivery,
-  quiet: measureAlarmAccuracy,
-  storage: measureStorageRequestRate,
-  page: measurePage,
-  guests: () => asExtensionHost('guests', measureGuestTable),
-  'event-loop': () => asExtensionHost('event-loop', measureEventLoop),
-  overview: measureOverview,
-  activation: measureActivation,
-  fleet: measureFleetSize,
-  'fleet-alarms': measureFleetAlarms,
+  sizes: async () => (await import('./sizeBench.ts')).measureSizes(),
+  aggregator: async () => (await import('./aggregatorBench.ts')).measureAggregator(),
+  failover: async () => (await import('./failoverBench.ts')).measureFailover(),
+  connections: async () => (await import('./connectionBench.ts')).measureConnections(),
+  intent: async () => (await import('./intentBench.ts')).measureIntent(),
+  operate: async () => (await import('./operateBench.ts')).measureOperate(),
+  rolling: async () => (await import('./rollingBench.ts')).measureRollingUpdates(),
+  limits: async () => (await import('./limitsBench.ts')).measureLimits(),
+  netbox: async () => (await import('./netboxBench.ts')).measureNetBox(),
+  ha: async () => (await import('./haBench.ts')).measureHaEngine(),
+  prediction: async () => (await import('./predictionBench.ts')).measurePredictions(),
+  restart: async () => (await import('./restartBench.ts')).measureRestart(),
+  findings: async () => (await import('./findingsBench.ts')).measureFindings(),
+  console: async () => (await import('./consoleBench.ts')).measureConsole(),
+  alarms: async () => (await import('./alarmBench.ts')).measureAlarms(),
+  notifications: async () => (await import('./notificationBench.ts')).measureNotifications(),
+  delivery: async () => (await import('./deliveryBench.ts')).measureDelivery(),
+  quiet: async () => (await import('./alarmAccuracyBench.ts')).measureAlarmAccuracy(),
+  storage: async () => (await import('./storageRequestBench.ts')).measureStorageRequestRate(),
+  page: async () => (await import('./pageBench.ts')).measurePage(),
+  guests: () =>
+    asExtensionHost('guests', async () => (await import('./guestTableBench.ts')).measureGuestTable()),
+  'event-loop': () =>
+    asExtensionHost('event-loop', async () => (await import('./eventLoopBench.ts')).measureEventLoop()),
+  overview: async () => (await import('./overviewBench.ts')).measureOverview(),
+  activation: async () => (await import('./activationBench.ts')).measureActivation(),
+  fleet: async () => (await import('./fleetSizeBench.ts')).measureFleetSize(),
+  'fleet-alarms': async () => (await import('./fleetAlarmsBench.ts')).measureFleetAlarms(),
 };
 /** Former names that a release has documented. */
 const aliases = new Map([['foresight', 'prediction']]);
