@@ -90,8 +90,7 @@ export class ClusterPoller<T> implements Disposable {
         this.#timer = clock.setTimeout(() => this.#run(), waitMs);
         return;
       }
-      // One request per server leaves sockets free for the user's operations. It also keeps several large responses
-      // out of one turn of the event loop, where they would block the editor during a major garbage collection.
+      // One request per server leaves sockets free for the user's operations.
       if (![...this.#running.values()].includes(cluster.connection.id)) void this.#read(cluster);
     }
   }

@@ -1,3 +1,4 @@
+import { KeyedQueue } from '../../base/keyedQueue.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
@@ -26,12 +27,16 @@ export class GuestDetails implements Disposable {
 
   constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
     this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
+    // Two responses in one turn of the event loop would block the editor during a major garbage collection.
+    const requests = new KeyedQueue();
     this.backupSummaries = new ClusterPoller({
       clock,
       onDidRead,
       read: async ({ id, connection, record }) =>
         toBackupSummaries(
-          await asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
+          await requests.run(connection.id, () =>
+            asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
+          ),
           explainHiddenData(model.cluster(id) ?? record, 'storages'),
           model.clockOffsetMs(connection.id),
         ),
@@ -43,7 +48,9 @@ export class GuestDetails implements Disposable {
       onDidRead,
       read: async ({ connection, record }) =>
         toAddressLists(
-          await asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),
+          await requests.run(connection.id, () =>
+            asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),
+          ),
         ),
       intervalMs: (value, previous, cluster) => this.#intervalMs(cluster, value.size, previous?.size ?? null),
     });

@@ -41,7 +41,7 @@ export function* sortPositions(keys: readonly SortKey[], isDescending: boolean):
   const ranges: Range[] = [{ positions: positions.subarray(0, first), offset: 0 }];
   let visitedCount = 0;
   for (let range = ranges.pop(); range !== undefined; range = ranges.pop()) {
-    sortRange(keys, range, isDescending ? -1 : 1, ranges);
+    yield* sortRange(keys, range, isDescending ? -1 : 1, ranges);
     visitedCount += range.positions.length;
     if (visitedCount < keysPerStep) continue;
     visitedCount = 0;
@@ -51,12 +51,12 @@ export function* sortPositions(keys: readonly SortKey[], isDescending: boolean):
 }
 
 /** Sorts a range in place by its next digit, and adds the parts that this leaves undecided to `remaining`. */
-function sortRange(
+function* sortRange(
   keys: readonly SortKey[],
   { positions, offset }: Range,
   direction: number,
   remaining: Range[],
-): void {
+): Steps<void> {
   const count = positions.length;
   const firstKey = keys[positions[0] ?? 0];
   let equalCount = 1;
@@ -76,7 +76,8 @@ function sortRange(
     return true;
   };
   const { length } = [asciiRadix, utf16Radix].find(readDigits) ?? utf16Radix;
-  const sortedDigits = sortByDigit(positions, digits);
+  if (count >= keysPerStep) yield;
+  const sortedDigits = yield* sortByDigit(positions, digits);
   if (typeof firstKey === 'number') return;
   for (let start = 0, end = 1; end <= count; end += 1) {
     if (end < count && sortedDigits[end] === sortedDigits[start]) continue;
@@ -87,16 +88,22 @@ function sortRange(
 }
 
 /** Reorders positions by their digits, and returns the digits in that order. */
-function sortByDigit(positions: Uint32Array, digits: Float64Array): Float64Array {
+function* sortByDigit(positions: Uint32Array, digits: Float64Array): Steps<Float64Array> {
   const sorted = digits.slice().sort();
   if (sorted[0] === sorted.at(-1)) return sorted;
   const unsorted = positions.slice();
   const placedCounts = new Uint32Array(digits.length);
-  for (let index = 0; index < digits.length; index += 1) {
-    const start = firstIndexOf(sorted, digits[index] ?? 0);
-    const placedCount = placedCounts[start] ?? 0;
-    placedCounts[start] = placedCount + 1;
-    positions[start + placedCount] = unsorted[index] ?? 0;
+  const place = (from: number, to: number): void => {
+    for (let index = from; index < to; index += 1) {
+      const start = firstIndexOf(sorted, digits[index] ?? 0);
+      const placedCount = placedCounts[start] ?? 0;
+      placedCounts[start] = placedCount + 1;
+      positions[start + placedCount] = unsorted[index] ?? 0;
+    }
+  };
+  for (let from = 0; from < digits.length; from += keysPerStep) {
+    if (digits.length > keysPerStep) yield;
+    place(from, Math.min(from + keysPerStep, digits.length));
   }
   return sorted;
 }

@@ -35,7 +35,7 @@ export class WindowedRows<Row extends { readonly id: string }> {
   /** Replaces the rows and scrolls to the top. Used when the filter or the sort order changes. */
   reset(rows: readonly Row[]): void {
     this.#first = 0;
-    this.#show(rows);
+    this.#replace(rows);
   }
 
   /** Applies new data. While the order is frozen, rows keep their positions and new ones are appended. */
@@ -83,8 +83,12 @@ export class WindowedRows<Row extends { readonly id: string }> {
   }
 
   #show(rows: readonly Row[]): void {
+    if (isSameList(rows, this.#rows)) this.#pending = null;
+    else this.#replace(rows);
+  }
+
+  #replace(rows: readonly Row[]): void {
     this.#pending = null;
-    if (isSameList(rows, this.#rows)) return;
     this.#rows = rows;
     this.#range = null;
     const selected = this.#selected;
