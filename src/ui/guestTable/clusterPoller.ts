@@ -8,6 +8,8 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
 export interface ClusterPollerOptions<T> {
   readonly clock: Clock;
+  /** The maximum number of concurrent requests per server. It leaves sockets free for the user's operations. */
+  readonly maxConcurrency: number;
   readonly read: (cluster: ClusterEntry) => Promise<T>;
   /** Returns the delay until a cluster is read again. `previous` is the previous result. */
   readonly intervalMs: (value: T, previous: T | null, cluster: ClusterEntry) => number;
@@ -73,7 +75,7 @@ export class ClusterPoller<T> implements Disposable {
   }
 
   #run(): void {
-    const { clock } = this.#options;
+    const { clock, maxConcurrency } = this.#options;
     const needsRead = ({ id }: ClusterEntry): boolean => !this.#dueAtMs.has(id);
     for (const { clusters, resolve } of this.#pendingLoads) if (!clusters.some(needsRead)) resolve();
     this.#pendingLoads = this.#pendingLoads.filter(({ clusters }) => clusters.some(needsRead));
@@ -90,8 +92,8 @@ export class ClusterPoller<T> implements Disposable {
         this.#timer = clock.setTimeout(() => this.#run(), waitMs);
         return;
       }
-      // One request per server leaves sockets free for the user's operations.
-      if (![...this.#running.values()].includes(cluster.connection.id)) void this.#read(cluster);
+      const running = [...this.#running.values()].filter((id) => id === cluster.connection.id);
+      if (running.length < maxConcurrency) void this.#read(cluster);
     }
   }
 

@@ -1,5 +1,6 @@
 import { KeyedQueue } from '../../base/keyedQueue.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -18,6 +19,9 @@ const idleIntervalMs = 60_000;
 /** Above this number of guests, both intervals grow proportionally. */
 const slowdownThresholdGuests = 10_000;
 
+/** How long a request waits for the previous one, which may be waiting for a slow cluster. */
+const maxStaggerMs = 200;
+
 /** Polls the backups, snapshots and addresses of guests, which are not part of the fleet records. */
 export class GuestDetails implements Disposable {
   readonly backupSummaries: ClusterPoller<ReadonlyMap<number, BackupSummary>>;
@@ -27,14 +31,23 @@ export class GuestDetails implements Disposable {
 
   constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
     this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
-    // Two responses in one turn of the event loop would block the editor during a major garbage collection.
-    const requests = new KeyedQueue();
+    const queue = new KeyedQueue();
+    // Several responses in one turn of the event loop would block the editor during a major garbage collection.
+    const staggered = <T>(connectionId: string, send: () => Promise<T>): Promise<T> =>
+      new Promise((resolve) => {
+        void queue.run(connectionId, () => {
+          const response = Promise.resolve().then(send);
+          resolve(response);
+          return waitWithTimeout(Promise.allSettled([response]), clock, maxStaggerMs);
+        });
+      });
     this.backupSummaries = new ClusterPoller({
       clock,
       onDidRead,
+      maxConcurrency: 2,
       read: async ({ id, connection, record }) =>
         toBackupSummaries(
-          await requests.run(connection.id, () =>
+          await staggered(connection.id, () =>
             asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
           ),
           explainHiddenData(model.cluster(id) ?? record, 'storages'),
@@ -46,9 +59,10 @@ export class GuestDetails implements Disposable {
     this.addresses = new ClusterPoller({
       clock,
       onDidRead,
+      maxConcurrency: 1,
       read: async ({ connection, record }) =>
         toAddressLists(
-          await requests.run(connection.id, () =>
+          await staggered(connection.id, () =>
             asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),
           ),
         ),

@@ -298,6 +298,20 @@ describe('the guest table', () => {
       );
     });
 
+  it("reads the other details while one cluster's backups do not arrive", async () => {
+    const fixture = openModel({ c: joinFleets(...['a', 'b', 'c'].map((key) => buildGuestFleet(key, 2))) });
+    const connection = onlyConnection(fixture);
+    const requests = serveGuestDetails(connection);
+    const read = connection.read.bind(connection);
+    connection.read = (route, params, query) =>
+      query?.cluster === 'a' ? new Promise(() => {}) : read(route, params, query);
+    await new TableFixture(fixture).settle();
+    assert.deepEqual(requests.sort(), [
+      ...['backups b', 'backups c'],
+      ...['guest-addresses a', 'guest-addresses b', 'guest-addresses c'],
+    ]);
+  });
+
   it('restores the page with its cluster, preset, filter and order', async () => {
     const { model, clock } = await open();
     const services = { model, clock, run: async () => {}, copy: async () => {} };
