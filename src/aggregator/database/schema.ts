@@ -406,6 +406,7 @@ export interface StoreSchema {
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
+  leases: LeasesTable;
   kernel_observations: {
     cluster: string;
     node: string;
@@ -438,3 +439,10 @@ export type TimelineLaneRow = Selectable<TimelineLanesTable>;
 export type TimelineEventRow = Selectable<TimelineEventsTable>;
 export type IntentRunItemRow = Selectable<IntentRunItemsTable>;
 export type RunEventRow = Selectable<IntentRunEventsTable>;
+
+/** A named lease. Releasing it deletes the row. */
+interface LeasesTable {
+  name: string;
+  lease_owner: string;
+  lease_expires_at_ms: number;
+}

@@ -3,7 +3,7 @@ import { type RawBuilder, type SqlBool, sql } from 'kysely';
 /** The SQL condition that detects expired leases. */
 
 /** Longer than any valid lease. */
-const maxLeaseMs = 5 * 60_000;
+export const maxLeaseMs = 5 * 60_000;
 
 /**
  * Returns the SQL condition for a row without a valid lease. A lease that ends impossibly late also counts as

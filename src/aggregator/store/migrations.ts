@@ -25,6 +25,7 @@ import { keyClusters } from './migrations/020KeyClusters.ts';
 import { placementInputTable } from './migrations/021PlacementInputs.ts';
 import { rollingUpdateTable } from './migrations/022RollingUpdates.ts';
 import { kernelObservationTable } from './migrations/023KernelObservations.ts';
+import { leaseTable } from './migrations/024Leases.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -54,6 +55,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '021PlacementInputs': { up: placementInputTable },
     '022RollingUpdates': { up: rollingUpdateTable },
     '023KernelObservations': { up: kernelObservationTable },
+    '024Leases': { up: leaseTable },
   };
 }
 

@@ -11,6 +11,7 @@ import { approvalRequestRepository } from './approvalRequestRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
 import { kernelRepository } from './kernelRepository.ts';
+import { leaseRepository } from './leaseRepository.ts';
 import { migrate } from './migrations.ts';
 import { outboxRepository } from './outboxRepository.ts';
 import { placementRepository } from './placementRepository.ts';
@@ -64,6 +65,7 @@ export async function openDatabase(
     placement: placementRepository(db),
     rolling: rollingRepository(db),
     kernels: kernelRepository(db),
+    leases: leaseRepository(db, clock),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),
     silences: silenceRepository(db),

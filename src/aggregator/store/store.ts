@@ -12,6 +12,7 @@ import type { PlacementRepository } from '../placement/placementRepository.ts';
 import type { KernelObservationStore } from '../updates/pinnedKernel.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
+import type { LeaseRepository } from './leaseRepository.ts';
 import type { PluginRepository } from './pluginRecord.ts';
 import type { RollingStore } from './rollingRepository.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
@@ -45,6 +46,7 @@ export interface Store extends IntentStore {
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
   readonly kernels: KernelObservationStore;
+  readonly leases: LeaseRepository;
   readonly rolling: RollingStore;
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;

@@ -7,6 +7,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
   for (const table of [
     'audit_open',
     'kernel_observations',
+    'leases',
     'plugin_endpoints',
     'acknowledgements',
     'silences',
