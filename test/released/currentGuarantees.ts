@@ -1,10 +1,12 @@
 // Lists the product's current public interface, one compatibility guarantee per line, from the running programs, the
 // manifest and the schemas. breakingChanges.ts compares two such lists.
+
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { rootDir } from '../../scripts/lib/base.mjs';
+import { subcommands } from '../../src/aggregator/cli/commands.ts';
 import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { FilledStore } from './fillStore.ts';
@@ -216,12 +218,13 @@ async function streamGuarantees(running: RunningStore, { keys }: FilledStore): P
   ];
 }
 
-/** Lists the options in the help texts. */
+/** Lists the options, actions and environment variables in the help texts. */
 async function optionGuarantees(): Promise<string[]> {
   const helpCommands = {
     'npm run aggregator': [aggregatorProgram],
-    'npm run aggregator keys': [aggregatorProgram, 'keys'],
-    'npm run aggregator sync': [aggregatorProgram, 'sync'],
+    ...Object.fromEntries(
+      [...subcommands.keys()].map((name) => [`npm run aggregator ${name}`, [aggregatorProgram, name]]),
+    ),
     'npm run simulator': ['src/simulator/cli.ts'],
     'npm start': ['scripts/start.mjs'],
     'npm test': ['scripts/test.mjs'],
@@ -230,11 +233,13 @@ async function optionGuarantees(): Promise<string[]> {
   const lines: string[] = [];
   for (const [program, args] of Object.entries(helpCommands)) {
     const { stdout } = await runNode([...args, '--help']);
-    const options = stdout.matchAll(/--[a-z][\w-]*/g);
-    const subcommands = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
+    const options = stdout.matchAll(/--[a-z][\w-]*|PROXBOX_[A-Z_]+/g);
+    const actions = /(keys|writes|rolling-update)$/.test(program)
+      ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm)
+      : [];
     lines.push(
       ...[...options].map(([option]) => `${program} has ${option}`),
-      ...[...subcommands].map(([, subcommand]) => `${program} has ${subcommand}`),
+      ...[...actions].map(([, action]) => `${program} has ${action}`),
     );
   }
   return lines;
@@ -244,14 +249,15 @@ async function optionGuarantees(): Promise<string[]> {
 function readyLineGuarantees(running: RunningStore): string[] {
   const { clusters, admin } = running.simulator;
   return [
-    ...fieldsOf(running.ready).map((field) => `The aggregator's first line has ${field}`),
-    ...fieldsOf({ ready: true, clusters, admin }).map((field) => `The simulator's first line has ${field}`),
+    ...fieldsOf(running.ready).map(([field]) => `The aggregator's first line has ${field}`),
+    ...fieldsOf({ ready: true, clusters, admin }).map(([field]) => `The simulator's first line has ${field}`),
   ];
 }
 
-function fieldsOf(value: unknown, parentPath = ''): string[] {
+/** Returns the path and value of each scalar. The first item of a list stands for all of them. */
+export function fieldsOf(value: unknown, parentPath = ''): [path: string, value: unknown][] {
   if (Array.isArray(value)) return value.slice(0, 1).flatMap((item) => fieldsOf(item, `${parentPath}[]`));
-  if (typeof value !== 'object' || value === null) return [parentPath];
+  if (typeof value !== 'object' || value === null) return [[parentPath, value]];
   return Object.entries(value).flatMap(([name, item]) =>
     fieldsOf(item, parentPath === '' ? name : `${parentPath}.${name}`),
   );

@@ -2,7 +2,7 @@
 // registrations.
 import { waitUntil } from '../support/processes.ts';
 import { registrations } from './registeredServers.ts';
-import { createCheckedClient, type HttpResult, type RunningStore } from './runningStore.ts';
+import { controlSimulator, createCheckedClient, type HttpResult, type RunningStore } from './runningStore.ts';
 
 const permissions =
   'view,operate_guests,operate_nodes,manage_ha,intent_update_vm,intent_update_lxc,authorize_deletion_request';
@@ -45,15 +45,13 @@ function createOperatorClient(running: RunningStore, keys: Record<string, string
     return request;
   };
   const end = (run: string) => waitForRun(run, ({ state }) => state === 'done');
-  const slowDown = async (task: object): Promise<void> => {
-    const { url, token } = running.simulator.admin;
-    const response = await fetch(`${url}/clusters/lab/tasks/fault`, {
-      method: 'POST',
-      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-      body: JSON.stringify({ kind: 'slow', factor: 5_000, times: 1, ...task }),
+  const slowDown = (task: object) =>
+    controlSimulator(running, '/clusters/lab/tasks/fault', {
+      kind: 'slow',
+      factor: 5_000,
+      times: 1,
+      ...task,
     });
-    if (!response.ok) throw new Error(`The simulator rejected the fault: ${await response.text()}`);
-  };
   return { call, runWhen: waitForRun, start, end, slowDown };
 }
 
@@ -146,7 +144,10 @@ export async function startUnfinishedDrain(
   running: RunningStore,
   keys: Record<string, string>,
 ): Promise<HttpResult['body']> {
-  const { runWhen: waitForRun, start, slowDown } = createOperatorClient(running, keys);
+  const { runWhen: waitForRun, start, end, slowDown } = createOperatorClient(running, keys);
+  // A snapshot on a local disk prevents a live migration.
+  await start('before-drain', [step('delete_snapshot', 110, { name: 'base' })]);
+  await end('before-drain');
   await slowDown({ type: 'qmigrate', vmid: 110 });
   await start(
     'killed-drain',

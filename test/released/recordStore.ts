@@ -1,6 +1,7 @@
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { type FilledOperations, fillOperations, startUnfinishedDrain } from './fillOperations.ts';
 import { type FilledStore, fillStore } from './fillStore.ts';
+import { startRegisteredServers } from './registeredServers.ts';
 import { readStore, type StoreLocation, startWithStore } from './runningStore.ts';
 
 /** The data that later versions must find in a recorded store. Release 0.1.0 had no operations. */
@@ -13,6 +14,7 @@ export interface Recording extends FilledStore {
 
 /** Fills a new store through the API, and kills its aggregator in the middle of a drain. */
 export async function recordStore(location: StoreLocation): Promise<Recording> {
+  const registered = await startRegisteredServers();
   const running = await startWithStore(location);
   try {
     const filled = await fillStore(running);
@@ -23,5 +25,6 @@ export async function recordStore(location: StoreLocation): Promise<Recording> {
     return { ...filled, operations, killedDrain, contents };
   } finally {
     await running.stop();
+    await registered.close();
   }
 }

@@ -4,9 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
-import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { type Simulator, type SimulatorOptions, startSimulator } from '../../src/simulator/simulator.ts';
 import { startProgram } from '../support/processes.ts';
-import { type RegisteredServers, startRegisteredServers } from './registeredServers.ts';
 
 /** The bundle starts faster, but only the test runner ensures that it is up to date. */
 export const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/aggregator/cli.ts';
@@ -24,7 +23,7 @@ export interface RunningStore {
   readonly url: string;
   readonly ready: unknown;
   readonly simulator: Simulator;
-  readonly registered: RegisteredServers;
+  readonly configFile: string;
   request(key: string, method: string, route: string, body?: unknown): Promise<HttpResult>;
   /** Runs `aggregator keys …` against the same store and returns its output. */
   keys(...args: readonly string[]): Promise<string>;
@@ -44,10 +43,18 @@ export function runNode(
   });
 }
 
-/** Starts the aggregator. `prepare` can modify the simulated cluster before it is first read. */
+interface StartOptions {
+  /** Modifies the simulated clusters before they are first read. */
+  readonly prepare?: ((simulator: Simulator) => void | Promise<void>) | undefined;
+  readonly simulation?: Partial<SimulatorOptions>;
+  /** Additional keys of the aggregator's configuration. */
+  readonly settings?: object;
+}
+
+/** Starts the simulator and the aggregator. */
 export async function startWithStore(
   store: StoreLocation,
-  prepare: (simulator: Simulator) => void = () => undefined,
+  { prepare, simulation, settings }: StartOptions = {},
 ): Promise<RunningStore> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
   const simulator = await startSimulator({
@@ -56,20 +63,20 @@ export async function startWithStore(
     http: true,
     speed: 50,
     seed: 1,
+    ...simulation,
   });
-  prepare(simulator);
-  const registered = await startRegisteredServers();
+  await prepare?.(simulator);
   const config = path.join(folder, 'config.json');
-  const endpoints = simulator.clusters.map(({ url, token }) => ({ url, token }));
   writeFileSync(
     config,
     JSON.stringify({
-      clusters: [{ name: 'lab', endpoints }],
+      clusters: simulator.clusters.map(({ name, url, token }) => ({ name, endpoints: [{ url, token }] })),
       store,
       history: { retentionDays: 3650, readAlways: true },
       netboxPlugin: { encryptionKey: 'invented-key-for-credentials-of-the-plugin' },
       pollIntervalMs: 500,
       rateLimitPerMinute: 100_000,
+      ...settings,
     }),
   );
   const program = await startProgram(aggregatorProgram, ['--config', config, '--port', '0'], {
@@ -80,7 +87,7 @@ export async function startWithStore(
     url,
     ready: program.ready,
     simulator,
-    registered,
+    configFile: config,
     async request(key, method, route, body) {
       const response = await fetch(`${url}${route}`, {
         method,
@@ -106,11 +113,25 @@ export async function startWithStore(
     },
     async stop() {
       await program.stop();
-      await registered.close();
       await simulator.close();
       rmSync(folder, { recursive: true, force: true });
     },
   };
+}
+
+/** Sends a request to the simulator's admin API, and throws unless it succeeds. */
+export async function controlSimulator(
+  { simulator }: RunningStore,
+  route: string,
+  body: object,
+): Promise<void> {
+  const { url, token } = simulator.admin;
+  const response = await fetch(`${url}${route}`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+  });
+  if (!response.ok) throw new Error(`The simulator rejected ${route}: ${await response.text()}`);
 }
 
 /** Returns a function that sends a request with one of `keys` and throws unless it succeeds. */
@@ -156,7 +177,12 @@ export async function readStore(running: RunningStore, keys: Record<string, stri
 
 type Row = Record<string, unknown>;
 
-function byId(rows: readonly Row[], id: string, omittedFields: readonly string[] = []): Record<string, Row> {
+/** Indexes rows by one of their fields. */
+export function byId(
+  rows: readonly Row[],
+  id: string,
+  omittedFields: readonly string[] = [],
+): Record<string, Row> {
   return Object.fromEntries(
     rows.map((row) => [
       String(row[id]),

@@ -1,5 +1,6 @@
 // `npm run promises`: records this version's interface and sample stores in a new folder named after the version. Run
 // it once per release. It requires pg_dump. An optional argument sets the parent folder.
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,8 +9,10 @@ import { DatabaseSync } from 'node:sqlite';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
 import { currentGuarantees } from './currentGuarantees.ts';
+import { monitoringGuarantees } from './monitoringGuarantees.ts';
+import { recordMonitoringStore, startMonitoring } from './monitoringStore.ts';
 import { recordStore } from './recordStore.ts';
-import { startWithStore } from './runningStore.ts';
+import { type RunningStore, type StoreLocation, startWithStore } from './runningStore.ts';
 
 const target = path.join(process.argv[2] ?? import.meta.dirname, productVersion);
 const shownTarget = path.relative(process.cwd(), target);
@@ -23,30 +26,43 @@ if (existsSync(target)) {
 const scratch = mkdtempSync(path.join(tmpdir(), 'proxbox-promises-'));
 // The folder is copied into place when it is complete, so that a failed run records nothing.
 const draft = path.join(scratch, productVersion);
-const save = (name: string, text: string): void => writeFileSync(path.join(draft, name), text);
-const saveJson = (name: string, value: unknown): void => save(name, `${JSON.stringify(value, null, 1)}\n`);
 
-async function recordSqliteAndInterface(): Promise<void> {
-  const sqlite = path.join(scratch, 'store.db');
-  const recording = await recordStore({ sqlite });
+/** A sample store, and the guarantees that are measured with it. */
+interface Sample<Recorded, Running extends RunningStore> {
+  readonly folder: string;
+  record(location: StoreLocation): Promise<Recorded>;
+  start(location: StoreLocation): Promise<Running>;
+  guarantees(running: Running, recording: Recorded): Promise<string[]>;
+}
+
+async function recordSample<Recorded, Running extends RunningStore>({
+  folder,
+  record,
+  start,
+  guarantees,
+}: Sample<Recorded, Running>): Promise<void> {
+  const save = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
+  const saveJson = (name: string, value: unknown): void => save(name, `${JSON.stringify(value, null, 1)}\n`);
+  mkdirSync(folder, { recursive: true });
+
+  const sqlite = path.join(scratch, `${path.basename(folder)}.db`);
+  const recording = await record({ sqlite });
   saveJson('sqlite.json', recording);
   const database = new DatabaseSync(sqlite);
-  database.prepare('vacuum into ?').run(path.join(draft, 'store.sqlite'));
+  database.prepare('vacuum into ?').run(path.join(folder, 'store.sqlite'));
   database.close();
 
-  const running = await startWithStore({ sqlite });
+  const running = await start({ sqlite });
   try {
-    save('promises.txt', `${(await currentGuarantees(running, recording)).join('\n')}\n`);
+    save('promises.txt', `${(await guarantees(running, recording)).join('\n')}\n`);
   } finally {
     await running.stop();
   }
-}
 
-async function recordPostgres(): Promise<void> {
   const server = await startPostgres();
   try {
     const postgres = await server.createDatabase();
-    saveJson('postgres.json', await recordStore({ postgres }));
+    saveJson('postgres.json', await record({ postgres }));
     const dump = execFileSync('pg_dump', ['--inserts', '--no-owner', '--no-privileges', postgres], {
       encoding: 'utf8',
       maxBuffer: 64 * 1024 * 1024,
@@ -59,9 +75,18 @@ async function recordPostgres(): Promise<void> {
 }
 
 try {
-  mkdirSync(draft);
-  await recordSqliteAndInterface();
-  await recordPostgres();
+  await recordSample({
+    folder: path.join(draft, 'monitoring'),
+    record: recordMonitoringStore,
+    start: startMonitoring,
+    guarantees: (running, { keys }) => monitoringGuarantees(running, keys.asker ?? ''),
+  });
+  await recordSample({
+    folder: draft,
+    record: recordStore,
+    start: startWithStore,
+    guarantees: currentGuarantees,
+  });
   cpSync(draft, target, { recursive: true });
 } finally {
   rmSync(scratch, { recursive: true, force: true });

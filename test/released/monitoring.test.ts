@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Simulator } from '../../src/simulator/simulator.ts';
+import { waitUntil } from '../support/processes.ts';
+import { monitoringGuarantees } from './monitoringGuarantees.ts';
+import {
+  type MonitoringRecording,
+  type MonitoringStore,
+  readMonitoringStore,
+  rollingRoute,
+  startMonitoring,
+  waitForMessage,
+} from './monitoringStore.ts';
+import {
+  assertPromisesKept,
+  executeRequest,
+  extendRequests,
+  restoreApprovedGuest,
+  useStoreCopies,
+  versions,
+} from './recordedRelease.ts';
+import { controlSimulator, createCheckedClient, findMissingValues } from './runningStore.ts';
+
+const deadlineMs = 150_000;
+
+interface DrainedGuest {
+  readonly vmid: number;
+  readonly kind: string;
+  readonly target: string;
+}
+
+/** Moves the guests of a new simulation to where the recorded rolling update left them. */
+async function repeatDrain({ clusters: [lab] }: Simulator, guests: readonly DrainedGuest[]): Promise<void> {
+  assert.ok(lab);
+  const headers = { authorization: `PVEAPIToken=${lab.token}` };
+  const migrate = async ({ vmid, kind, target }: DrainedGuest): Promise<void> => {
+    const urlOn = (node: string): string => `${lab.url}/api2/json/nodes/${node}/${kind}/${vmid}`;
+    const body = new URLSearchParams(
+      `target=${target}&${kind === 'lxc' ? 'restart=1' : 'online=1&with-local-disks=1'}`,
+    );
+    assert.ok((await fetch(`${urlOn('pve2')}/migrate`, { method: 'POST', headers, body })).ok);
+    const hasArrived = async () =>
+      (await (await fetch(`${urlOn(target)}/status/current`, { headers })).text()).includes(
+        '"status":"running"',
+      );
+    await waitUntil(`guest ${vmid} to run on ${target}`, hasArrived, deadlineMs);
+  };
+  await Promise.all(guests.map(migrate));
+}
+
+for (const version of versions) {
+  const folder = path.join(import.meta.dirname, version, 'monitoring');
+  if (!existsSync(folder)) continue;
+
+  describe(`compatibility with the monitoring of release ${version}`, function () {
+    this.timeout(2 * deadlineMs);
+
+    for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
+      describe(`its ${kind} store`, () => {
+        const { keys, finishedRestore, overwrite, unsent, contents }: MonitoringRecording = JSON.parse(
+          readFileSync(path.join(folder, `${kind}.json`), 'utf8'),
+        );
+        const drained: DrainedGuest[] = contents['rolling update'].nodes[0].guests;
+        const requestRoute = `/intent/deletion-requests/${overwrite.id}`;
+        let running: MonitoringStore;
+        let call: ReturnType<typeof createCheckedClient>;
+
+        before(async () => {
+          running = await startMonitoring(await locate(extendRequests), async (simulator) => {
+            restoreApprovedGuest(simulator, contents['deletion requests'][overwrite.id]);
+            simulator.world.cluster('lab').world.volumes.put(overwrite.backup);
+            await repeatDrain(simulator, drained);
+          });
+          call = createCheckedClient(running, keys);
+        });
+        after(() => running.stop());
+
+        it('opens with all its data', async () => {
+          assert.deepEqual(findMissingValues(contents, await readMonitoringStore(running, keys)), []);
+          const repeated = await call('asker', 'POST', '/operate', finishedRestore);
+          assert.deepEqual(findMissingValues(contents.runs[finishedRestore.run_uuid], repeated), []);
+        });
+
+        it('hides a cluster from a key for another cluster', async () => {
+          for (const route of [rollingRoute, requestRoute, '/fleet/clusters/lab/silences'])
+            assert.equal((await running.request(keys.tenant ?? '', 'GET', route)).status, 404, route);
+        });
+
+        it('sends and resolves the message in its outbox, and repeats no announced alarm', async () => {
+          await waitForMessage(running, 'resolved', unsent.alarm.id);
+          const [first, ...later] = running.webhook.bodies().filter(({ status }) => status === 'firing');
+          assert.deepEqual(findMissingValues(unsent, first), []);
+          const announced = ['nodeLost', 'approvalWaiting', 'rollingUpdatePaused'];
+          assert.deepEqual(
+            later.flatMap(({ alarms }) => alarms).filter((alarm) => announced.includes(alarm.kind)),
+            [],
+          );
+        });
+
+        it('executes the pending overwrite after a second key has approved it', async () => {
+          const own = await running.request(
+            keys.asker ?? '',
+            'POST',
+            `${requestRoute}/approve`,
+            overwrite.target,
+          );
+          assert.equal(own.status, 403);
+          await call('decider', 'POST', `${requestRoute}/approve`, overwrite.target);
+          assert.equal(
+            await executeRequest(running, keys.asker ?? '', overwrite.id, overwrite.target),
+            'succeeded',
+          );
+        });
+
+        it('finishes the paused rolling update and returns its guests', async () => {
+          const { guestNodes } = running.simulator.world.cluster('lab').world.store;
+          const returned = () => drained.filter(({ vmid }) => guestNodes.get(vmid) === 'pve2');
+          const waitFor = (field: string) =>
+            waitUntil(
+              field,
+              async () => (await call('asker', 'GET', rollingRoute))[field] ?? undefined,
+              deadlineMs,
+            );
+          assert.deepEqual(returned(), []);
+          await controlSimulator(running, '/clusters/lab/nodes/pve2/packages', { action: 'install' });
+          await call('asker', 'POST', `${rollingRoute}/resume`, {});
+          await waitFor('manual_step');
+          await call('asker', 'POST', `${rollingRoute}/confirm`, { node: 'pve2', step: 'update' });
+          await waitFor('ended_at');
+          assert.equal((await call('asker', 'GET', rollingRoute)).state, 'succeeded');
+          assert.equal(returned().length, 3);
+          assert.equal((await call('asker', 'GET', '/audit/verify')).intact, true);
+        });
+
+        if (kind === 'sqlite')
+          it('still has every released metric, alarm kind and notification field', async () => {
+            assertPromisesKept(folder, await monitoringGuarantees(running, keys.asker ?? ''));
+          });
+      });
+  });
+}

@@ -1,0 +1,104 @@
+// Opens the recorded stores of a release, and checks its promises.
+import assert from 'node:assert/strict';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import pg from 'pg';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
+import type { Simulator } from '../../src/simulator/simulator.ts';
+import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
+import { waitUntil } from '../support/processes.ts';
+import { breakingChanges } from './breakingChanges.ts';
+import type { RunningStore, StoreLocation } from './runningStore.ts';
+
+export const versions = readdirSync(import.meta.dirname).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
+const dayMs = 86_400_000;
+
+/** Requests expire after a year at most, so those in recorded stores are extended from today. */
+export const extendRequests = `update deletion_requests set expires_at_ms = ${Date.now() + 365 * dayMs}`;
+/** Every simulation gives its guests new identities. This restores the identity that a request was approved for. */
+export function restoreApprovedGuest(simulator: Simulator, request: unknown): void {
+  const { vmid, metadata_snapshot: approved, snapshot } = approvalRequestSchema.parse(request);
+  const guest = simulator.world.cluster('lab').world.guests.get(vmid);
+  assert.ok(guest);
+  const identity = Object.entries(approved?.config ?? {}).filter(([name]) =>
+    /^(smbios1|vmgenid|meta)$/.test(name),
+  );
+  for (const [name, value] of identity) guest.config.set(name, value);
+  const target = guest.snapshots.get(snapshot?.name ?? '');
+  if (target !== undefined && snapshot?.taken_at != null)
+    guest.snapshots.set(snapshot.name, {
+      ...target,
+      takenAtSeconds: snapshot.taken_at,
+      config: new Map([...target.config, ...identity]),
+    });
+}
+
+/** Returns, per database, a function that copies the store in `folder` and runs SQL updates on it. Call it in a suite. */
+export function useStoreCopies(folder: string): Record<string, (updates: string) => Promise<StoreLocation>> {
+  let temporary: string;
+  let server: PostgresServer;
+
+  before(async () => {
+    temporary = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
+    server = await startPostgres();
+  });
+  after(async () => {
+    await server.stop();
+    rmSync(temporary, { recursive: true, force: true });
+  });
+
+  return {
+    async sqlite(updates) {
+      const sqlite = path.join(temporary, 'store.db');
+      copyFileSync(path.join(folder, 'store.sqlite'), sqlite);
+      const database = new DatabaseSync(sqlite);
+      database.exec(updates);
+      database.close();
+      return { sqlite };
+    },
+    async postgres(updates) {
+      const postgres = await server.createDatabase();
+      const client = new pg.Client({ connectionString: postgres });
+      await client.connect();
+      await client.query(
+        `${readFileSync(path.join(folder, 'store.postgres.sql'), 'utf8')}\n;${updates.replaceAll('update ', 'update public.')}`,
+      );
+      await client.end();
+      return { postgres };
+    },
+  };
+}
+
+/** Executes an approved request and returns its final state. */
+export async function executeRequest(
+  running: RunningStore,
+  key: string,
+  id: number,
+  target: object,
+): Promise<string> {
+  const request = `/intent/deletion-requests/${id}`;
+  const { status, text } = await running.request(key, 'POST', `${request}/execute`, target);
+  assert.equal(status, 200, text);
+  return waitUntil(
+    'the request to end',
+    async () => {
+      const { state } = (await running.request(key, 'GET', request)).body;
+      return state === 'executing' ? undefined : state;
+    },
+    50_000,
+  );
+}
+
+/** Fails if a line of the folder's `promises.txt` no longer holds, unless `corrected.txt` lists the failure. */
+export function assertPromisesKept(folder: string, current: readonly string[]): void {
+  const linesOf = (name: string): string[] =>
+    readFileSync(path.join(folder, name), 'utf8').trim().split('\n');
+  const corrected = existsSync(path.join(folder, 'corrected.txt')) ? linesOf('corrected.txt') : [];
+  assert.deepEqual(
+    breakingChanges(linesOf('promises.txt'), current).filter((sentence) => !corrected.includes(sentence)),
+    [],
+    'These promises are broken. CONTRIBUTING.md, "Compatibility guarantees", says what to do.',
+  );
+}
