@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { machineVersionOf } from '../base/machineVersion.ts';
 import { parsePropertyString } from '../base/propertyString.ts';
 import { isJsonObject, type RawRow, readNumber, readText } from './values.ts';
 
@@ -32,6 +33,8 @@ export interface ConfiguredLocalResources {
   /** Sockets times cores of a VM. */
   readonly vcpus?: number;
   readonly cpuType?: string;
+  /** The machine version that a VM is pinned to. */
+  readonly machineVersion?: string;
   /** The storages that hold only unused volumes. */
   readonly unusedStorages?: string[];
   /** Keys that prevent a live migration but not a start on another node. */
@@ -76,7 +79,15 @@ export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): Conf
     if (add !== null && !add(resources, value, key)) return null;
   }
   const cpu = kind === 'qemu' ? parseCpu(config) : {};
-  return cpu === null ? null : { ...resources.sorted(), hasSnapshot: 'parent' in config, ...cpu };
+  if (cpu === null) return null;
+  // A hibernated VM resumes with the machine that it was running with.
+  const machineVersion = machineVersionOf(readText(config.runningmachine ?? config.machine));
+  return {
+    ...resources.sorted(),
+    hasSnapshot: 'parent' in config,
+    ...cpu,
+    ...(machineVersion === undefined ? {} : { machineVersion }),
+  };
 }
 
 function parseCpu(config: RawRow): Pick<ConfiguredLocalResources, 'vcpus' | 'cpuType'> | null {

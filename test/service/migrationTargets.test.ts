@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type DrainStep, drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
+import { installQemu } from '../../src/simulator/world/machineVersions.ts';
 import type { SimCluster } from '../../src/simulator/world/model.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
@@ -61,6 +62,31 @@ describe('migration targets', () => {
     const vmid = guestWith({ ide2: `local-zfs:vm-${nextVmid + 1}-cloudinit,media=cdrom` });
     assert.equal((await planned(vmid))?.action, 'migrate');
     assert.deepEqual(await migrate(vmid, 'pve2'), ['succeeded', 'pve2', 'running']);
+  });
+
+  it('a node whose QEMU is too old is excluded from the list, the drain, the migration and a plan', async () => {
+    installQemu(cluster, 'pve2', '8.1.5');
+    try {
+      const vmid = guestWith({});
+      assert.deepEqual(await allowed(vmid), ['pve3']);
+      assert.equal((await planned(vmid))?.target, 'pve3');
+      assert.deepEqual(await migrate(vmid, 'pve2'), ['failed', 'pve1', 'running']);
+      assert.deepEqual(await migrate(guestWith({ machine: 'pc-q35-8.1' }), 'pve2'), [
+        'succeeded',
+        'pve2',
+        'running',
+      ]);
+      cluster.guests.get(900)?.config.set('machine', 'pc-q35-9.0');
+      for (const node of ['pve2', 'pve3']) {
+        const diffs = [
+          { op: 'create', kind: 'qemu', payload: { vmid: 777, node, name: 'copy', template_vmid: 900 } },
+        ];
+        const { body } = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
+        assert.equal(JSON.stringify(body).includes('qemu_too_old'), node === 'pve2');
+      }
+    } finally {
+      installQemu(cluster, 'pve2', cluster.release.qemu);
+    }
   });
 
   it('a node without the bridge is excluded from the list, the drain and the migration', async () => {

@@ -18,6 +18,7 @@ import {
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { KnownNodeDisks } from '../model/recordInputs.ts';
 import { KeyedPoller } from './keyedPoller.ts';
+import { ReservedSpacePoller } from './reservedSpacePoller.ts';
 
 /** Polls the ZFS pools, thin pools and physical disks of a cluster's nodes. */
 
@@ -57,6 +58,7 @@ export class DiskHealthTracker {
   /** The metadata usage by `vg/lv`. */
   readonly #thinPools: KeyedPoller<ReadonlyMap<string, number>>;
   readonly #disks: KeyedPoller<NonNullable<DiskHealth['disks']>>;
+  readonly #reservedSpace: ReservedSpacePoller;
   #nodes: ReadonlyMap<string, ClusterNode> = new Map();
   #disksByNode: ReadonlyMap<string, KnownNodeDisks> | null = null;
 
@@ -77,6 +79,7 @@ export class DiskHealthTracker {
       const failedMembers = await get(path, poolDevicesTimeoutMs).then(readFailedZfsDevices, () => []);
       return failedMembers.length === 0 ? pool : { ...pool, failedMembers };
     };
+    this.#reservedSpace = new ReservedSpacePoller(get, common);
     this.#locations = new KeyedPoller({
       ...common,
       read: () => get('/storage').then(toStorageLocations),
@@ -135,6 +138,7 @@ export class DiskHealthTracker {
       this.#zfsCache.readDue(online),
       this.#thinPools.readDue(thinNodes),
       this.#disks.readDue(online),
+      this.#reservedSpace.readDue(records.storages, online),
     ]);
   }
 
@@ -147,7 +151,9 @@ export class DiskHealthTracker {
   invalidate(node?: string): void {
     for (const poller of [this.#zfsPools, this.#zfsCache, this.#thinPools, this.#disks])
       poller.invalidate(node);
-    if (node === undefined) this.#locations.invalidate();
+    if (node !== undefined) return;
+    this.#locations.invalidate();
+    this.#reservedSpace.invalidate();
   }
 
   /** Stores the latest node records, and returns the names of the online nodes. */
@@ -185,6 +191,7 @@ export class DiskHealthTracker {
       (locations?.zfs ?? []).filter(({ pool }) => pool === name).map(({ storage }) => storage);
     return {
       zfsCacheBytes: this.#zfsCache.value(node)?.bytes ?? null,
+      reservedBytes: this.#reservedSpace.readOn(node),
       metadataRatios: new Map(
         (locations?.thin ?? []).flatMap(({ storage, pool }) => {
           const ratio = ratios?.get(pool);

@@ -52,6 +52,8 @@ export interface KnownNodeDisks {
   readonly zfsCacheBytes: number | null;
   /** The metadata usage of thin pools from 0 to 1, by storage name. */
   readonly metadataRatios: ReadonlyMap<string, number>;
+  /** The unused space that is not available, by storage. A shared storage is read on only one of its nodes. */
+  readonly reservedBytes: ReadonlyMap<string, number>;
 }
 
 /** The inputs for building a cluster's records, in addition to its Proxmox lists. */

@@ -51,15 +51,19 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
   };
 }
 
-/** Adds the state of their ZFS pools and thin pools to local storages. */
+/** Adds their reserved space to storages, and the state of their ZFS pools and thin pools to local ones. */
 export function withPoolState(storages: ClusterStorage[], disks: RecordInputs['disks']): ClusterStorage[] {
   return storages.map((storage) => {
     const known = storage.node === null ? undefined : disks?.get(storage.node);
     const poolHealth =
       known?.health.zfsPools?.find((pool) => pool.storages.includes(storage.name))?.health ?? null;
     const metadataRatio = known?.metadataRatios.get(storage.name) ?? null;
+    const [reservedBytes] = storage.nodes.flatMap(
+      (node) => disks?.get(node)?.reservedBytes.get(storage.name) ?? [],
+    );
+    const measured = reservedBytes ? { ...storage, reservedBytes } : storage;
     return poolHealth === null && metadataRatio === null
-      ? storage
-      : { ...storage, poolHealth, metadataRatio };
+      ? measured
+      : { ...measured, poolHealth, metadataRatio };
   });
 }

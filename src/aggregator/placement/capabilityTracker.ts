@@ -4,13 +4,21 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { MappingKind, NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
-import { type GetRequest, readBridges, readCpu, readMappings, readStorageActive } from './nodeReads.ts';
+import {
+  type GetRequest,
+  readBridges,
+  readCpu,
+  readMappings,
+  readNewestMachineVersion,
+  readStorageStatus,
+} from './nodeReads.ts';
 
-/** Polls and caches the bridges, CPUs and device mappings of a cluster's nodes. */
+/** Polls and caches the bridges, CPUs, QEMU versions and device mappings of a cluster's nodes. */
 
 const intervalMs = 5 * 60_000;
 /** CPUs are polled rarely. They change only while a node is offline, and are reread when it comes back online. */
 const cpuIntervalMs = 60 * 60_000;
+const qemuIntervalMs = 15 * 60_000;
 /** The delay after the first failure. It doubles up to the interval. */
 const retryMs = 15_000;
 const maxConcurrency = 4;
@@ -28,6 +36,7 @@ export const unknownCapabilities: NodeCapabilities = {
   bridges: null,
   inactiveBridges: [],
   cpu: null,
+  newestMachineVersion: null,
   mappings: null,
 };
 
@@ -72,11 +81,13 @@ export class CapabilityTracker {
 
   /** Restores the values from before a restart, except those that have already been read again. */
   restore(node: string, stored: NodeCapabilities): void {
-    const { bridges, inactiveBridges, cpu, mappings } = this.#byNode.get(node) ?? unknownCapabilities;
+    const { bridges, inactiveBridges, cpu, newestMachineVersion, mappings } =
+      this.#byNode.get(node) ?? unknownCapabilities;
     this.#update(node, {
       ...stored,
       ...(bridges === null ? {} : { bridges, inactiveBridges }),
       cpu: cpu ?? stored.cpu,
+      newestMachineVersion: newestMachineVersion ?? stored.newestMachineVersion ?? null,
       mappings: mappings ?? stored.mappings,
     });
   }
@@ -139,6 +150,14 @@ export class CapabilityTracker {
           run: async () => this.#update(name, await readBridges(this.#get, name)),
         },
         {
+          key: `qemu ${name}`,
+          intervalMs: qemuIntervalMs,
+          run: async () => {
+            const newestMachineVersion = await readNewestMachineVersion(this.#get, name);
+            return newestMachineVersion !== null && this.#update(name, { newestMachineVersion });
+          },
+        },
+        {
           key: `cpu ${name}`,
           intervalMs: cpuIntervalMs,
           run: async () => {
@@ -178,7 +197,7 @@ export class CapabilityTracker {
         .map((node): ScheduledRead => {
           const key = `${node}/${name}`;
           const run = async (): Promise<boolean> => {
-            const isActive = await readStorageActive(this.#get, node, name);
+            const isActive = (await readStorageStatus(this.#get, node, name))?.active ?? null;
             this.#setInactive(key, isActive === false);
             return isActive !== null;
           };

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isOlderMachine, machineVersionOf } from '../../base/machineVersion.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import {
   comparedCpuFeatures,
@@ -10,10 +11,10 @@ import {
 import type { Replica } from '../../contract/model/replication.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { readReplicationStates } from '../../pve/clusterRecords.ts';
-import { parsePveRows, pveFlag, pveText } from '../../pve/values.ts';
+import { parsePveRows, pveFlag, pveNumber, pveText } from '../../pve/values.ts';
 
 /**
- * Reads the bridges, CPUs, storages and device mappings of nodes, for the background cache and for live checks. Each
+ * Reads the bridges, CPUs, QEMU versions, storages and device mappings of nodes, for the background cache and for live checks. Each
  * function resolves to `null` if the request fails or the response is malformed.
  */
 
@@ -24,7 +25,15 @@ export type NodeBridges = Pick<NodeCapabilities, 'inactiveBridges'> & { readonly
 
 const bridgeRow = z.object({ iface: z.string().min(1), active: pveFlag });
 const statusResponse = z.object({ cpuinfo: z.object({ vendor: pveText, model: pveText, flags: pveText }) });
-const storageRow = z.object({ storage: z.string(), active: pveFlag });
+const storageRow = z.object({
+  storage: z.string(),
+  active: pveFlag,
+  total: pveNumber,
+  used: pveNumber,
+  avail: pveNumber,
+});
+const machineRow = z.object({ id: z.string() });
+const runningResponse = z.object({ 'running-machine': pveText, 'running-qemu': pveText });
 const mappingRow = z.object({
   id: z.string().min(1),
   map: z.array(z.string()).default([]),
@@ -54,21 +63,40 @@ export async function readCpu(get: GetRequest, node: string): Promise<NodeCpu | 
   };
 }
 
+/** Reads the newest machine version that a node's QEMU supports. */
+export async function readNewestMachineVersion(get: GetRequest, node: string): Promise<string | null> {
+  const rows = await readRows(get, `${nodePath(node)}/capabilities/qemu/machines`, machineRow);
+  const versions = rows?.flatMap(({ id }) => machineVersionOf(id) ?? []) ?? [];
+  return versions.length === 0 ? null : versions.reduce((a, b) => (isOlderMachine(a, b) ? b : a));
+}
+
+/** Reads the machine and QEMU versions of a running VM. */
+export async function readRunningVersions(get: GetRequest, node: string, vmid: number) {
+  const { data } = runningResponse.safeParse(
+    await tryGet(get, `${nodePath(node)}/qemu/${vmid}/status/current`),
+  );
+  if (data === undefined) return null;
+  return {
+    machineVersion: machineVersionOf(data['running-machine']),
+    qemuVersion: machineVersionOf(data['running-qemu']),
+  };
+}
+
 /**
- * Reads whether a storage is active on a node. The resource list shows the same state for an unreachable storage as for
- * one that was not checked recently.
+ * Reads the state and the space of a storage on a node. The resource list lacks `avail`, and shows the same state for
+ * an unreachable storage as for one that was not checked recently.
  */
-export async function readStorageActive(
+export async function readStorageStatus(
   get: GetRequest,
   node: string,
   storage: string,
-): Promise<boolean | null> {
+): Promise<z.infer<typeof storageRow> | null> {
   const rows = await readRows(
     get,
     `${nodePath(node)}/storage?storage=${encodeURIComponent(storage)}`,
     storageRow,
   );
-  return rows?.find((row) => row.storage === storage)?.active ?? null;
+  return rows?.find((row) => row.storage === storage) ?? null;
 }
 
 /** Reads the replicas of the guests on a node, by VMID. */

@@ -37,6 +37,7 @@ const resourcesSchema: z.ZodType<ConfiguredLocalResources> = z.object({
   bridges: optionalNames,
   vcpus: z.number().exactOptional(),
   cpuType: z.string().exactOptional(),
+  machineVersion: z.string().exactOptional(),
   unusedStorages: optionalNames,
   unmigratableKeys: optionalNames,
 });

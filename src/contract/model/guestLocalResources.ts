@@ -71,6 +71,8 @@ export const guestLocalResourcesSchema = z.object({
   vcpus: z.number().optional().catch(undefined),
   /** The CPU type of a VM, such as `host`. */
   cpuType: z.string().optional().catch(undefined),
+  /** The QEMU machine version that a VM is pinned to, such as `9.2+pve1`. */
+  machineVersion: z.string().optional().catch(undefined),
   /** The storages that hold only unused volumes of the guest. A migration also moves those volumes. */
   unusedStorages: optionalNames,
   /** Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`. */

@@ -54,6 +54,8 @@ export const nodeCapabilitiesSchema = z.object({
   /** The bridges that are configured but not active, for example because the change has not been applied. */
   inactiveBridges: z.array(z.string()).catch([]),
   cpu: nodeCpuSchema.nullable().catch(null),
+  /** The newest machine version that its QEMU supports, such as `10.1`. Aggregators before 0.4.0 omit it. */
+  newestMachineVersion: z.string().nullable().optional().catch(null),
   /** The mappings that the token can see. */
   mappings: z.array(nodeMappingSchema).nullable().catch(null),
 });

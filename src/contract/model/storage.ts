@@ -28,9 +28,21 @@ export const clusterStorageSchema = z.object({
   usedRatio: lenientNumber,
   /** Rounded to three digits, so that it rarely changes. */
   maxBytes: lenientNumber,
+  /** Unused space that Proxmox does not count as available, such as ext4's reserve. Absent if none is known. */
+  reservedBytes: z.number().optional().catch(undefined),
   /** The state of the storage's ZFS pool, such as `DEGRADED`. `null` for other types, and if it is unknown. */
   poolHealth: lenientText,
   /** The metadata usage of an LVM thin pool from 0 to 1. `null` for other types, and if it is unknown. */
   metadataRatio: lenientNumber,
 });
 export type ClusterStorage = z.infer<typeof clusterStorageSchema>;
+
+/** The fields of a storage that determine its free space. */
+export type StorageSpace = Pick<ClusterStorage, 'usedRatio' | 'maxBytes' | 'reservedBytes'>;
+
+/** Returns the space that is available for new data, or `null` if the usage was not reported. */
+export function freeBytesOf({ usedRatio, maxBytes, reservedBytes = 0 }: StorageSpace): number | null {
+  return maxBytes === null || usedRatio === null
+    ? null
+    : Math.max(0, maxBytes * (1 - usedRatio) - reservedBytes);
+}

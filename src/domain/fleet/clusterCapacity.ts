@@ -1,5 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { type ClusterStorage, freeBytesOf } from '../../contract/model/storage.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
@@ -12,6 +13,8 @@ import type { FleetModel } from './fleetModel.ts';
 export interface Usage {
   readonly used: number;
   readonly max: number;
+  /** Present where not all of the unused amount is available. */
+  readonly free?: number;
 }
 
 /**
@@ -45,10 +48,20 @@ export function clusterCapacity(model: FleetModel, clusterId: string): ClusterCa
     memory: sumOverNodes(({ memoryBytes, maxMemoryBytes }) =>
       memoryBytes === null || maxMemoryBytes === null ? null : { used: memoryBytes, max: maxMemoryBytes },
     ),
-    storage: canSeeAllStorages
-      ? sum(storages.map(({ usedRatio, maxBytes }) => usageOf(usedRatio, maxBytes)))
-      : null,
+    storage: canSeeAllStorages ? sumStorages(storages) : null,
   };
+}
+
+function sumStorages(storages: readonly ClusterStorage[]): Usage | null {
+  const usage = sum(storages.map(({ usedRatio, maxBytes }) => usageOf(usedRatio, maxBytes)));
+  return (
+    usage && { ...usage, free: storages.reduce((total, storage) => total + (freeBytesOf(storage) ?? 0), 0) }
+  );
+}
+
+/** Returns the amount that is still available. */
+export function freeOf({ used, max, free }: Usage): number {
+  return free ?? max - used;
 }
 
 function usageOf(ratio: number | null, max: number | null): Usage | null {
@@ -79,7 +92,7 @@ export function freeCapacityText(usage: Usage | null): string | null {
   return usage === null
     ? null
     : storageStateMessages.freeSpace({
-        free: formatBytes(usage.max - usage.used),
+        free: formatBytes(freeOf(usage)),
         total: formatBytes(usage.max),
       });
 }

@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { type ClusterStorage, freeBytesOf, type StorageSpace } from '../../contract/model/storage.ts';
 import { isPreallocated, mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { usageLevel } from '../../contract/model/usageLevel.ts';
@@ -133,12 +133,10 @@ function fullExplanation(storage: ClusterStorage, isFull: boolean): string {
 }
 
 /** Formats the free space as "312 GiB free of 1.8 TiB". Returns `null` if the size was not reported. */
-export function formatFreeSpace({
-  usedRatio,
-  maxBytes,
-}: Pick<ClusterStorage, 'usedRatio' | 'maxBytes'>): string | null {
-  if (maxBytes === null) return null;
-  const total = formatBytes(maxBytes);
-  if (usedRatio === null) return messages.totalSpace({ total });
-  return messages.freeSpace({ free: formatBytes(maxBytes * (1 - usedRatio)), total });
+export function formatFreeSpace(storage: StorageSpace): string | null {
+  if (storage.maxBytes === null) return null;
+  const [total, freeBytes] = [formatBytes(storage.maxBytes), freeBytesOf(storage)];
+  return freeBytes === null
+    ? messages.totalSpace({ total })
+    : messages.freeSpace({ free: formatBytes(freeBytes), total });
 }

@@ -5,6 +5,7 @@ import { checkDiskCopy } from './checkDiskCopy.ts';
 import { checkHaRules } from './checkHaRules.ts';
 import { checkMemory } from './checkMemory.ts';
 import { checkNetworks } from './checkNetworks.ts';
+import { checkQemu } from './checkQemu.ts';
 import { checkReplicas } from './checkReplicas.ts';
 import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
@@ -19,6 +20,7 @@ const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkDiskCopy,
   checkNetworks,
   checkCpu,
+  checkQemu,
   checkHaRules,
   checkMemory,
 ];

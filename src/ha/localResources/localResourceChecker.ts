@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestLocalResources } from '../../contract/model/guestLocalResources.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { type ClusterStorage, freeBytesOf } from '../../contract/model/storage.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
@@ -121,7 +121,6 @@ function toPlacementNode(node: ClusterNode, usage: readonly ClusterStorage[]): P
 
 function stateOf(storage: ClusterStorage | undefined): Partial<PlacementStorage> {
   if (storage === undefined) return {};
-  const { maxBytes, usedRatio, poolHealth } = storage;
-  if (zfsPoolCondition(poolHealth) === 'failed') return { available: false };
-  return { freeBytes: maxBytes === null || usedRatio === null ? null : maxBytes * (1 - usedRatio) };
+  if (zfsPoolCondition(storage.poolHealth) === 'failed') return { available: false };
+  return { freeBytes: freeBytesOf(storage) };
 }

@@ -77,6 +77,12 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'It currently runs on an {source} CPU, and its CPU type ({type}) might not be supported by the {target} CPU in {node}.',
   otherCpuVendor:
     'Live migration to {node} may crash the guest because it uses CPU type {type} and the CPU vendor would change from {source} to {target}.',
+  qemuMissing: 'Cannot determine whether QEMU on {node} supports machine version {required}.',
+  pinnedMachineTooNew:
+    'It requires machine version {required}, but QEMU on {node} supports only up to {supported}. Update {node} first.',
+  runningMachineTooNew:
+    'It is running with machine version {required}, but QEMU on {node} supports only up to {supported}. Update {node}, or shut the guest down before you migrate it.',
+  olderQemu: 'Live migration to {node} may fail because that node has an older QEMU version ({supported}).',
   olderCpu:
     'Live migration to {node} may crash the guest because it uses CPU type {type} and the target CPU lacks {features}.',
 

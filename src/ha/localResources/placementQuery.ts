@@ -25,6 +25,8 @@ export interface PlacedGuest {
   readonly memoryBytes?: number | null;
   /** `null` if its configuration has not been loaded. */
   readonly requirements: GuestRequirements | null;
+  /** The versions that a running VM uses, where they are known. */
+  readonly running?: Readonly<Record<'machineVersion' | 'qemuVersion', string | undefined>> | null;
 }
 
 /** A storage of a node. An omitted property is not checked. */
@@ -93,6 +95,7 @@ export type PlacementTopic =
   | 'bridge'
   | 'vcpus'
   | 'cpu'
+  | 'qemu'
   | 'memory'
   | 'haRule'
   | 'haFailback'

@@ -42,7 +42,8 @@ export class DrainMigrations {
     const { sid } = outcome;
     const verdict = this.#checker.move(sid, to, this.#reserved);
     for (const { topic, text } of verdict.warnings)
-      if (topic === 'cpu') this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
+      if (topic === 'cpu' || topic === 'qemu')
+        this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
     const predicted = predictMigration(outcome, to, verdict, blockedOutcome);
     const hasProblem = verdict.isPossible !== true || verdict.warnings.length > 0;
     return !hasProblem || blockedOutcome === 'stays'

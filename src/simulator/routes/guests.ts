@@ -4,6 +4,7 @@ import type { ClusterView } from '../world/clusterView.ts';
 import { configRow, configValue } from '../world/guestConfig.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
+import { runningQemu } from '../world/machineVersions.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import { canSnapshot, snapshotConfig, snapshotRows } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
@@ -202,8 +203,9 @@ function guestStatus(guest: SimGuest, view: ClusterView): Row {
   if (guest.startedAtMs !== null) {
     row.diskread = guest.diskReadBytes;
     row.diskwrite = guest.diskWriteBytes;
-    row['running-machine'] = `pc-i440fx-${view.cluster.release.qemu.split('.').slice(0, 2).join('.')}+pve0`;
-    row['running-qemu'] = view.cluster.release.qemu;
+    const { machine, qemu } = runningQemu(view.cluster, guest);
+    row['running-machine'] = machine;
+    row['running-qemu'] = qemu;
     if (guest.config.has('agent')) row.agent = 1;
     const nics = [...guest.config.keys()].filter((key) => /^net\d+$/.test(key));
     row.nics = Object.fromEntries(

@@ -1,4 +1,5 @@
 import type { ClusterView } from '../world/clusterView.ts';
+import { supportedMachineVersions } from '../world/machineVersions.ts';
 import type { SimNode } from '../world/model.ts';
 import { managerVersion } from '../world/packages.ts';
 import { enumParameter, get, nodeFromPath, type Route, reply } from './route.ts';
@@ -42,6 +43,13 @@ export const nodeRoutes: readonly Route[] = [
     const { name, repoid } = context.view.cluster.release;
     return reply({ version: managerVersion(nodeFromPath(context).packages), release: name, repoid });
   }),
+  get('/nodes/{node}/capabilities/qemu/machines', null, (context) =>
+    reply(
+      supportedMachineVersions(context.view.cluster, nodeFromPath(context).name).flatMap((version) =>
+        ['i440fx', 'q35'].map((type) => ({ id: `pc-${type}-${version}`, type, version })),
+      ),
+    ),
+  ),
   get('/nodes/{node}/config', ['/', 'Sys.Audit'], (context) => {
     const { wakeOnLanMac } = nodeFromPath(context);
     return reply({

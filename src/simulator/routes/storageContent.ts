@@ -118,7 +118,7 @@ function statusRow(
     shared: storage.shared ? 1 : 0,
     total: storage.totalBytes,
     used,
-    avail: storage.totalBytes - used,
+    avail: Math.max(0, storage.totalBytes - used - (storage.reservedBytes ?? 0)),
   };
 }
 

@@ -1,7 +1,8 @@
 import { failAtFraction, failureStatus, type TaskFaults } from '../faults/taskFault.ts';
 import { applyPending } from './guestConfig.ts';
 import { clearGuestLoad, refreshGuest } from './load.ts';
-import { missingBridge } from './migration.ts';
+import { runningQemu } from './machineVersions.ts';
+import { startError } from './migration.ts';
 import { moveGuest, type SimCluster, type SimGuest } from './model.ts';
 import type { Random } from './random.ts';
 import { formatElapsed, logTimestamp, type Task } from './tasks.ts';
@@ -159,12 +160,12 @@ export class GuestJobs {
     job.onEnd?.(true, nowMs);
   }
 
-  /** Returns the task's error if the node that must run the guest lacks one of its bridges, otherwise `null`. */
+  /** Returns the task's error if the node that must run the guest cannot start it, otherwise `null`. */
   #startFailure({ kind, guest, node, target, task }: GuestJob): string | null {
-    const bridge =
-      kind === 'start' || kind === 'migrate' ? missingBridge(this.#cluster, guest, target ?? node) : null;
-    if (bridge === null) return null;
-    task.log.push(`bridge '${bridge}' does not exist`);
+    const cause =
+      kind === 'start' || kind === 'migrate' ? startError(this.#cluster, guest, target ?? node) : null;
+    if (cause === null) return null;
+    task.log.push(cause);
     return kind === 'migrate' ? 'migration problems' : startFailureStatus(guest);
   }
 
@@ -183,6 +184,7 @@ export class GuestJobs {
       `${logTimestamp(nowMs)} migration finished successfully (duration ${formatElapsed(job.task, nowMs)})`,
     );
     job.guest.lock = null;
+    if (job.kind === 'migrate') job.guest.keptMachine = runningQemu(this.#cluster, job.guest).machine;
     moveGuest(this.#cluster, job.guest, target.name);
     if (job.kind === 'migrate') respawnProcess(job.guest, nowMs, this.#random);
     return true;
@@ -191,6 +193,7 @@ export class GuestJobs {
 
 /** Resets the uptime of a live-migrated VM, which has a new process. */
 export function respawnProcess(guest: SimGuest, nowMs: number, random: Random): void {
+  guest.keptQemu = undefined;
   guest.startedAtMs = nowMs;
   guest.pid = random.between(1500, 3_900_000);
 }
@@ -214,6 +217,8 @@ export function startGuest(guest: SimGuest, nowMs: number, random: Random): void
 export function stopGuest(guest: SimGuest): void {
   guest.status = 'stopped';
   guest.startedAtMs = null;
+  guest.keptQemu = undefined;
+  guest.keptMachine = undefined;
   guest.pid = 0;
   clearGuestLoad(guest);
 }

@@ -164,6 +164,9 @@ export interface SimGuest {
   /** QEMU run state or container state. */
   status: string;
   startedAtMs: number | null;
+  /** The QEMU version and machine type of a running VM, if they may differ from those of a new start. */
+  keptQemu?: string | undefined;
+  keptMachine?: string | undefined;
   pid: number;
   cpu: number;
   usedMemoryBytes: number;

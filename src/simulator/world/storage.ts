@@ -7,6 +7,8 @@ export interface SimStorage {
   /** The nodes on which the storage is available; null for all nodes. */
   readonly nodes: readonly string[] | null;
   readonly totalBytes: number;
+  /** Unused space that the file system does not report as available. */
+  reservedBytes?: number;
   /** Used space by node name. A shared storage has one entry, whose key is the empty string. */
   readonly usedBytes: Map<string, number>;
   /** Further keys of the storage configuration (path, pool, server …). */

@@ -5,13 +5,14 @@ import { isCloudInit } from '../world/guestDisks.ts';
 import { respawnProcess, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
+import { runningQemu } from '../world/machineVersions.ts';
 import {
   type LocalVolume,
   localDevices,
   localVolumes,
   mappedDevices,
-  missingBridge,
   missingStorages,
+  startError,
 } from '../world/migration.ts';
 import { moveGuest, type SimCluster, type SimGuest } from '../world/model.ts';
 import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
@@ -162,9 +163,9 @@ function startMigration(context: WriteContext, migration: Migration): string {
     const command = `/usr/bin/ssh -e none -o 'BatchMode=yes' -o 'HostKeyAlias=${target}' root@${ip} pct start ${guest.vmid}`;
     log(task, nowMs, 'start container on target node');
     log(task, nowMs, `# ${command}`);
-    const bridge = missingBridge(view.cluster, guest, target);
-    if (bridge !== null) {
-      task.log.push(`bridge '${bridge}' does not exist`);
+    const cause = startError(view.cluster, guest, target);
+    if (cause !== null) {
+      task.log.push(cause);
       finishWithProblems(task, nowMs, `command '${command}' failed: exit code 255`);
     }
     startGuest(guest, nowMs, random);
@@ -230,10 +231,11 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 }
                 guest.lock = 'migrate';
                 if (!isLive) return;
+                guest.keptMachine = runningQemu(view.cluster, guest).machine;
                 log(task, nowMs, `starting ${name} on remote node '${target}'`);
-                const bridge = missingBridge(view.cluster, guest, target);
-                if (bridge !== null) {
-                  log(task, nowMs, `[${target}] bridge '${bridge}' does not exist`);
+                const cause = startError(view.cluster, guest, target);
+                if (cause !== null) {
+                  log(task, nowMs, `[${target}] ${cause}`);
                   finishWithProblems(
                     task,
                     nowMs,

@@ -5,7 +5,7 @@ import { startFailureStatus, startGuest, stopGuest } from '../world/guestJobs.ts
 import { hasAgent } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
-import { missingBridge } from '../world/migration.ts';
+import { startError } from '../world/migration.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
@@ -172,9 +172,9 @@ function start(context: WriteContext, guest: SimGuest, user: string): string {
           fraction: 1,
           run(task, nowMs) {
             if (isOnOtherNode(context, guest, node)) return;
-            const bridge = missingBridge(view.cluster, guest, node);
-            if (bridge !== null) {
-              task.log.push(`bridge '${bridge}' does not exist`);
+            const cause = startError(view.cluster, guest, node);
+            if (cause !== null) {
+              task.log.push(cause);
               throw new Error(startFailureStatus(guest));
             }
             if (guest.lock === 'suspended') {

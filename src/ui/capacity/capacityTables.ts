@@ -1,4 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
+import { freeBytesOf } from '../../contract/model/storage.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -6,6 +7,7 @@ import {
   clusterCapacity,
   cpuText,
   freeCapacityText,
+  freeOf,
   ratioOf,
   type Usage,
 } from '../../domain/fleet/clusterCapacity.ts';
@@ -104,7 +106,7 @@ function freeCell(usage: Usage | null): Cell {
   const text = freeCapacityText(usage);
   return usage === null || text === null
     ? unknownCell(capacityMessages.valueNotReported())
-    : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.max - usage.used };
+    : { text: formatBytes(freeOf(usage)), hint: text, sort: freeOf(usage) };
 }
 
 function usageCell(usage: Usage | null, levels: UsageLevels | null, hint: string | null): Cell {
@@ -183,10 +185,7 @@ function storageRow(
   const isReported =
     storage.nodes.length === 0 || storage.nodes.some((nodeName) => !model.isOffline(clusterId, nodeName));
   const free = isReported ? formatFreeSpace(storage) : null;
-  const freeBytes =
-    storage.maxBytes === null || storage.usedRatio === null
-      ? null
-      : storage.maxBytes * (1 - storage.usedRatio);
+  const freeBytes = freeBytesOf(storage);
   return {
     id,
     tone: state.tone,

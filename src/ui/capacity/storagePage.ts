@@ -132,6 +132,7 @@ class StoragePage extends BasePage implements PageController {
     const storage = this.#services.model.storage(this.pageKey) ?? detail?.storage ?? undefined;
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
+    const reserved = storage?.reservedBytes ?? 0;
     const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.notReported();
     return [
       {
@@ -142,12 +143,17 @@ class StoragePage extends BasePage implements PageController {
             : capacityMessages.usedAndFree({
                 used: formatBytes(used),
                 total: formatBytes(total),
-                free: formatBytes(total - used),
+                free: formatBytes(Math.max(0, total - used - reserved)),
               }),
       },
       ...(detail === null
         ? []
-        : [{ label: capacityMessages.growth(), value: growthText(detail.growth, used, total) }]),
+        : [
+            {
+              label: capacityMessages.growth(),
+              value: growthText(detail.growth, used, total && total - reserved),
+            },
+          ]),
       { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.notReported()) },
       {
         label: commonMessages.content(),

@@ -132,7 +132,7 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
 
 function usageTile(
   label: string,
-  usages: readonly (Usage | null)[],
+  usages: readonly (Omit<Usage, 'free'> | null)[],
   describe: (max: number) => string,
 ): Tile {
   return totalTile(label, usages, (sum) => {

@@ -84,8 +84,8 @@ async function checkNode(
   isOnline: boolean,
 ): Promise<Candidate> {
   const { node } = target;
-  const facts = await probe.facts();
   const content = request.kind === 'qemu' ? 'images' : 'rootdir';
+  const facts = await probe.factsWithFreeSpace(node, (row) => row.content.includes(content));
   const storages = facts.storages.filter(
     (row) => row.node === node && row.available && row.content.includes(content),
   );

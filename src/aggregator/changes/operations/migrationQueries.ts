@@ -44,7 +44,7 @@ export async function readMigrationQueries(
   const nodes = await Promise.all(
     facts.nodes.map((node) =>
       node.online !== false && (node.name === guest.node || targets.includes(node.name))
-        ? readNode(probe, facts, node, requirements, node.name !== guest.node)
+        ? readNode(probe, facts, node, requirements, guest)
         : withState(toPlacementNode(facts, node.name), node),
     ),
   ).then((found) => found.map((node) => withMappings(node, guest, requirements, check)));
@@ -56,6 +56,8 @@ export async function readMigrationQueries(
       kind: guest.kind,
       isTemplate: template,
       requirements,
+      running:
+        guest.kind === 'qemu' && !isStopped ? await probe.runningVersions(guest.node, guest.vmid) : null,
       memoryBytes: isStopped
         ? 0
         : expectedMemoryBytes({ ...guest, memoryBytes: memoryUsedBytes, maxMemoryBytes: memoryBytes }),
@@ -91,29 +93,37 @@ async function readNode(
   facts: ClusterFacts,
   node: NodeFacts,
   guestRequirements: GuestRequirements | null,
-  isTarget: boolean,
+  guest: MigratingGuest,
 ): Promise<PlacementNode> {
   const { name } = node;
+  const isTarget = name !== guest.node;
   const requiredStorages = facts.storages.filter(
     (row) =>
       isTarget && row.node === name && guestRequirements?.storages?.some((used) => used.name === row.storage),
   );
-  const [bridges, cpu, cacheBytes, inactiveStorages] = await Promise.all([
-    guestRequirements?.bridges === undefined ? null : probe.bridges(name),
-    guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
-    isTarget ? probe.zfsCacheBytes(name) : null,
-    Promise.all(
-      requiredStorages.map(async ({ storage, available, zfsPool }) => {
-        if (!available && (await probe.isStorageActive(name, storage)) === false) return storage;
-        return zfsPool !== null && (await probe.hasPoolFailed(name, zfsPool)) ? storage : null;
-      }),
-    ),
-  ]);
-  const live = toPlacementNode(facts, name, cacheBytes);
+  const [bridges, cpu, newestMachineVersion, measuredFacts, cacheBytes, inactiveStorages] = await Promise.all(
+    [
+      guestRequirements?.bridges === undefined ? null : probe.bridges(name),
+      guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
+      guest.kind === 'qemu' ? probe.newestMachineVersion(name) : null,
+      probe.factsWithFreeSpace(name, (row) => !row.shared && requiredStorages.includes(row)),
+      isTarget ? probe.zfsCacheBytes(name) : null,
+      Promise.all(
+        requiredStorages.map(async ({ storage, available, zfsPool }) => {
+          if (!available && (await probe.isStorageActive(name, storage)) === false) return storage;
+          return zfsPool !== null && (await probe.hasPoolFailed(name, zfsPool)) ? storage : null;
+        }),
+      ),
+    ],
+  );
+  const live = toPlacementNode(measuredFacts, name, cacheBytes);
   const storages = live.storages?.map((storage) =>
     inactiveStorages.includes(storage.name) ? { ...storage, available: false } : storage,
   );
-  return withState({ ...live, storages: storages ?? null, bridges: null, ...bridges, cpu }, node);
+  return withState(
+    { ...live, storages: storages ?? null, bridges: null, ...bridges, cpu, newestMachineVersion },
+    node,
+  );
 }
 
 function withState(node: PlacementNode, { online, maintenance }: NodeFacts): PlacementNode {

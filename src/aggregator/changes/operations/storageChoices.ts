@@ -24,7 +24,9 @@ export async function listStorages(
   content: keyof typeof noStorageMessages,
   neededBytes: number | null = null,
 ): Promise<OptionChoices> {
-  const { storages } = await new ClusterProbe(api).facts();
+  const { storages } = await new ClusterProbe(api).factsWithFreeSpace(node, (row) =>
+    row.content.includes(content),
+  );
   const eligible = storages.filter(
     (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
   );

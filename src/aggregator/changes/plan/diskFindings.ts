@@ -51,11 +51,11 @@ export async function newDiskFindings(
       if (source.sizeGib === null)
         return [blocked('disk_without_size', planFindingMessages.diskSizeMissing({ disk: disk.key }), field)];
       return [
-        ...storage.add(facts, payload.node, source.storage, content, source.sizeGib, field),
+        ...(await storage.add(probe, payload.node, source.storage, content, source.sizeGib, field)),
         ...backupFindings(disk),
       ];
     case 'cloudinit':
-      return storage.add(facts, payload.node, source.storage, 'images', null, field);
+      return storage.add(probe, payload.node, source.storage, 'images', null, field);
     case 'image':
       return fileFindings(probe, facts, payload.node, source.volid, 'iso', field);
     case 'empty':

@@ -16,6 +16,7 @@ import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.t
 import type { GuestSize, PreparedCall } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
 import { blocked } from '../preflight/findings.ts';
+import { machineFindings } from '../preflight/machineFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
@@ -170,14 +171,14 @@ export async function prepareClone(
     const volume = /cloudinit/.test(value) ? parsePropertyString(value).head : null;
     if (volume !== null)
       findings.push(
-        ...budgets.storage.add(
-          facts,
+        ...(await budgets.storage.add(
+          probe,
           payload.node,
           (payload.full_clone === false ? undefined : payload.storage) ?? volume.split(':', 1)[0] ?? '',
           'images',
           cloudInitGib,
           'storage',
-        ),
+        )),
       );
   }
   const volumes = Object.entries(config.values).filter(([key, value]) => isVolume(kind, key, value));
@@ -186,14 +187,14 @@ export async function prepareClone(
     const storage = head?.split(':', 1)[0] ?? '';
     if (payload.full_clone !== false)
       findings.push(
-        ...budgets.storage.add(
-          facts,
+        ...(await budgets.storage.add(
+          probe,
           payload.node,
           payload.storage ?? storage,
           kind === 'lxc' ? 'rootdir' : 'images',
           parseGib(pairs.get('size')),
           'storage',
-        ),
+        )),
       );
   }
   const base = guestPath(template.node, kind, templateVmid);
@@ -229,14 +230,14 @@ export async function prepareClone(
     // The copy was counted above, and one finding about its storage is enough.
     if (!findings.some(({ field }) => field === 'storage'))
       findings.push(
-        ...budgets.storage.add(
-          facts,
+        ...(await budgets.storage.add(
+          probe,
           payload.node,
           storage,
           kind === 'lxc' ? 'rootdir' : 'images',
           addedGib,
           'disks',
-        ),
+        )),
       );
   }
   const mergedConfig = { ...config.values, ...overrides };
@@ -244,6 +245,7 @@ export async function prepareClone(
     ...duplicateDeviceFindings(kind, mergedConfig),
     ...driveFindings(diff, mergedConfig),
     ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
+    ...(await machineFindings(probe, payload.node, config.values.machine)),
     ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
     ...existingSettingFindings(
       kind,

@@ -98,7 +98,7 @@ export async function prepareCreate(
     const size = root === null ? defaultRootGib : null;
     if (payload.storage !== undefined || root === null)
       findings.push(
-        ...budgets.storage.add(facts, node, payload.storage ?? 'local', 'rootdir', size, 'storage'),
+        ...(await budgets.storage.add(probe, node, payload.storage ?? 'local', 'rootdir', size, 'storage')),
       );
     if (payload.password !== undefined && warnPlaintextPassword)
       findings.push(

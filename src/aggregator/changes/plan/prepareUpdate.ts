@@ -146,7 +146,7 @@ export async function prepareUpdate(
     const addedGib = sizeGib - (parseGib(pairs.get('size')) ?? 0);
     const content = kind === 'lxc' ? 'rootdir' : 'images';
     findings.push(
-      ...budgets.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, addedGib, 'disks'),
+      ...(await budgets.storage.add(probe, node, head?.split(':', 1)[0] ?? '', content, addedGib, 'disks')),
     );
   }
   if (resized.size > 0 && guest.template)

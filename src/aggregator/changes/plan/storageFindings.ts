@@ -19,14 +19,15 @@ export class StorageBudget {
   readonly #reserved = new Reservations();
 
   /** Checks that a node has the storage, with the content type and enough space, and reserves that space. */
-  add(
-    facts: ClusterFacts,
+  async add(
+    probe: ClusterProbe,
     node: string,
     storage: string,
     content: 'images' | 'rootdir',
     sizeGib: number | null,
     field: string,
-  ): PlanFinding[] {
+  ): Promise<PlanFinding[]> {
+    const facts = await probe.factsWithFreeSpace(node, (row) => row.storage === storage);
     const target = toPlacementNode(facts, node);
     const found = storageOf(target, storage);
     const isTooLarge = sizeGib !== null && sizeGib > maxDiskGib;

@@ -16,6 +16,7 @@ export const preflightMessages = defineMessages('preflight', {
     "The cluster's API token lacks {privileges} on {path}, which is required for {purposes}. Grant the privilege in Proxmox, then try again.",
   forPrivilegedContainer: 'a privileged container',
   forCloning: 'cloning',
+  vmCannotStart: 'The VM will not start on {node}. {reason}',
   forNewGuest: 'a new guest',
   forOperation: 'this operation',
 });

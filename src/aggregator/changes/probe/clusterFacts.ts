@@ -49,7 +49,10 @@ export interface StorageFacts {
   readonly storage: string;
   readonly node: string;
   readonly available: boolean;
-  /** `null` when the size is not reported or is 0. */
+  /**
+   * `null` when the size is not reported or is 0. It includes the space that a file system reserves, unless it comes
+   * from `ClusterProbe.factsWithFreeSpace`.
+   */
   readonly freeBytes: number | null;
   /** Storage type, such as `lvmthin`; `null` when not reported. */
   readonly type: string | null;

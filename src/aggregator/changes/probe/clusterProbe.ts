@@ -13,12 +13,14 @@ import {
   type NodeBridges,
   readBridges,
   readCpu,
+  readNewestMachineVersion,
   readReplicaStates,
-  readStorageActive,
+  readRunningVersions,
+  readStorageStatus,
 } from '../../placement/nodeReads.ts';
 import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
-import { type ClusterFacts, isZfsStorage, toClusterFacts } from './clusterFacts.ts';
+import { type ClusterFacts, isZfsStorage, type StorageFacts, toClusterFacts } from './clusterFacts.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { type GuestState, readGuestState, readGuestStatus, supportsFeature } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
@@ -188,11 +190,45 @@ export class ClusterProbe {
     return this.#memoize(`cpu ${node}`, () => readCpu((path) => this.#get(path), node));
   }
 
-  /** Returns whether a storage is active on a node; `null` when that cannot be read. */
-  isStorageActive(node: string, storage: string): Promise<boolean | null> {
-    return this.#memoize(`active ${node} ${storage}`, () =>
-      readStorageActive((path) => this.#get(path), node, storage),
+  /** Returns the newest machine version that a node's QEMU supports; `null` when it cannot be read. */
+  newestMachineVersion(node: string): Promise<string | null> {
+    return this.#memoize(`qemu ${node}`, () => readNewestMachineVersion((path) => this.#get(path), node));
+  }
+
+  /** Returns the machine and QEMU versions of a running VM; `null` when they cannot be read. */
+  runningVersions(node: string, vmid: number): ReturnType<typeof readRunningVersions> {
+    return this.#memoize(`running ${node} ${vmid}`, () =>
+      readRunningVersions((path) => this.#get(path), node, vmid),
     );
+  }
+
+  /** Returns whether a storage is active on a node; `null` when that cannot be read. */
+  async isStorageActive(node: string, storage: string): Promise<boolean | null> {
+    return (await this.#storageStatus(node, storage))?.active ?? null;
+  }
+
+  /**
+   * Like {@link facts}, but with Proxmox's `avail` as the free space of the selected storages of a node. They are read
+   * separately, because one unreachable storage delays the node's whole list. A storage that cannot be read keeps its
+   * upper bound, which still rules out what cannot fit.
+   */
+  async factsWithFreeSpace(
+    node: string,
+    isSelected: (storage: StorageFacts) => boolean,
+  ): Promise<ClusterFacts> {
+    const facts = await this.facts();
+    if (facts.nodes.find(({ name }) => name === node)?.online !== true) return facts;
+    const selected = facts.storages.filter((row) => row.node === node && row.available && isSelected(row));
+    const measured = new Map<StorageFacts, StorageFacts>();
+    await Promise.all(
+      selected.map(async (row) => {
+        const status = await this.#storageStatus(node, row.storage);
+        if (status?.total && status.avail !== null) measured.set(row, { ...row, freeBytes: status.avail });
+      }),
+    );
+    return measured.size === 0
+      ? facts
+      : { ...facts, storages: facts.storages.map((row) => measured.get(row) ?? row) };
   }
 
   /** Returns the size of a node's ZFS cache; `null` when it is not reported. */
@@ -251,6 +287,12 @@ export class ClusterProbe {
         sizeBytes: row.size,
       }));
     });
+  }
+
+  #storageStatus(node: string, storage: string): ReturnType<typeof readStorageStatus> {
+    return this.#memoize(`storage ${node} ${storage}`, () =>
+      readStorageStatus((path) => this.#get(path), node, storage),
+    );
   }
 
   #get(path: string): Promise<unknown> {

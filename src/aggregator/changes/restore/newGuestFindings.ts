@@ -8,6 +8,7 @@ import {
   haStateOf,
   isPrivileged,
   type RestoreCheck,
+  readRestoreFacts,
   restorePrivilegeFindings,
   settingFindings,
   spaceFindings,
@@ -24,7 +25,7 @@ export async function newGuestFindings(
   const { listEntry, config } = backup;
   const allocateRequirement = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
   const [facts, isFree, ...checkResults] = await Promise.all([
-    probe.facts(),
+    readRestoreFacts(probe, target.node),
     probe.isVmidFree(vmid),
     missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
     restorePrivilegeFindings(check, newGuestCall(backup, target, options), isPrivileged(backup)),

@@ -7,6 +7,7 @@ import { restoreCall } from './restoreCall.ts';
 import {
   isPrivileged,
   type RestoreCheck,
+  readRestoreFacts,
   restorePrivilegeFindings,
   settingFindings,
   spaceFindings,
@@ -54,7 +55,7 @@ export async function overwriteFindings(
     freedBytes.set(storageOf(volume), (freedBytes.get(storageOf(volume)) ?? 0) + sizeBytes);
   }
   const [facts, ...checkResults] = await Promise.all([
-    probe.facts(),
+    readRestoreFacts(probe, target.node),
     restorePrivilegeFindings(
       check,
       restoreCall(backup, target),

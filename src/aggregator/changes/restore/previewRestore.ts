@@ -13,7 +13,7 @@ import { backupStorageOf, type InspectedBackup, inspectBackup } from './inspectB
 import { newGuestFindings } from './newGuestFindings.ts';
 import { overwriteFindings } from './overwriteFindings.ts';
 import { targetStorageOf } from './restoreCall.ts';
-import { diskStorages, disksByStorage, spaceFindings } from './restoreFindings.ts';
+import { diskStorages, disksByStorage, readRestoreFacts, spaceFindings } from './restoreFindings.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
 /** Suggests a node, VMID and storage for a restore, and checks the result. */
@@ -52,11 +52,12 @@ export async function previewRestore(
   if ('code' in backup) throw new ChangeRejectedError(409, backup.code, backup.message);
 
   const { listEntry, config } = backup;
+  const measuredFacts = await readRestoreFacts(probe, node);
   const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
     name: config.values.name ?? config.values.hostname ?? null,
     ...{ vmid, node, storage, findings },
     nodes: listEntry.node === null ? nodesWithAccess : [node],
-    storages: diskStorages(facts, node, listEntry.kind).map((row) => ({
+    storages: diskStorages(measuredFacts, node, listEntry.kind).map((row) => ({
       name: row.storage,
       free_bytes: row.freeBytes,
     })),
@@ -74,7 +75,7 @@ export async function previewRestore(
     location && (await readLocationBackups(api, location)).map((other) => other.vmid),
   );
   const vmid = request.vmid ?? (await suggestVmid(probe, listEntry.vmid, vmidsWithBackups));
-  const storage = request.storage ?? suggestStorage(backup, facts, { vmid, node });
+  const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   if (vmid !== listEntry.vmid && vmidsWithBackups.has(vmid) && !facts.guests.has(vmid))
     findings.push(

@@ -5,6 +5,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { isThinType } from '../../../ha/localResources/checkStorages.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import { machineFindings } from '../preflight/machineFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import {
   bridgeRequirements,
@@ -31,6 +32,14 @@ export interface RestoreCheck {
 
 /** A thin storage with less free space than this counts as full, unless the backup is smaller. */
 const minFreeBytes = 1024 ** 3;
+
+/** Reads the cluster state, with the usable space of a node's storages for guest disks. Rejects with `HttpFailure`. */
+export function readRestoreFacts(probe: ClusterProbe, node: string): Promise<ClusterFacts> {
+  return probe.factsWithFreeSpace(
+    node,
+    ({ content }) => content.includes('images') || content.includes('rootdir'),
+  );
+}
 
 /** Returns the available storages of a node that can hold a guest's disks, those with the most free space first. */
 export function diskStorages({ storages }: ClusterFacts, node: string, kind: 'qemu' | 'lxc'): StorageFacts[] {
@@ -111,6 +120,10 @@ export async function settingFindings({
     ...(config.hasRawOptions && !isRoot
       ? [warning('raw_options_skipped', restoreMessages.rawOptionsSkipped())]
       : []),
+    // The data can be restored regardless, and the VM migrated afterward.
+    ...(await machineFindings(probe, target.node, config.values.machine)).map(({ code, message }) =>
+      warning(code, message, 'node'),
+    ),
     ...[...missingBridges].map((bridge) =>
       warning('bridge_missing', restoreMessages.bridgeMissing({ bridge, node: target.node }), 'node'),
     ),

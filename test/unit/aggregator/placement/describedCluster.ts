@@ -14,6 +14,8 @@ export interface NodeDescription {
   readonly name: string;
   readonly cpus?: number;
   readonly vendor?: 'GenuineIntel' | 'AuthenticAMD';
+  /** The newest machine version. Default: 10.1. */
+  readonly qemu?: string;
   readonly usedGib?: number;
   readonly cacheGib?: number;
   readonly bridges?: readonly string[];
@@ -36,6 +38,8 @@ export interface GuestDescription {
   readonly isHa?: boolean;
   /** Default: true. */
   readonly hasFailback?: boolean;
+  /** The machine and QEMU version that a VM is running with. */
+  readonly running?: readonly [machine: string, qemu: string];
   readonly memoryGib?: number;
   readonly config: Readonly<Record<string, string | number>>;
   /** The age of the replica in seconds by target, or `null` if it never completed. */
@@ -64,6 +68,9 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
   return {
     [`/nodes/${name}/network?type=any_bridge`]: bridges.map((iface) => ({ iface, active: 1 })),
     [`/nodes/${name}/disks/zfs`]: [{ name: 'data', health: node.poolHealth ?? 'ONLINE' }],
+    [`/nodes/${name}/capabilities/qemu/machines`]: ['8.2', node.qemu ?? '10.1', '9.0'].map((version) => ({
+      id: `pc-q35-${version}`,
+    })),
     [`/nodes/${name}/status`]: { cpuinfo: { vendor, flags: 'fpu aes avx' } },
     [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowSeconds, arcsize: cacheGib * gib }],
     ...Object.fromEntries(
@@ -190,6 +197,11 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
     const path = `/nodes/${guest.node ?? node}/${guest.kind ?? 'qemu'}/${guest.vmid}`;
     responses[`${path}/config`] = { digest: 'd', ...guest.config };
     responses[`${path}/config?current=1`] = responses[`${path}/config`];
+    responses[`${path}/status/current`] = {
+      status: 'running',
+      'running-machine': guest.running?.[0],
+      'running-qemu': guest.running?.[1],
+    };
     responses[`${path}/migrate`] = migrationCheck(guest, cluster);
   }
   return new FakeProxmox(responses as FakeProxmox['lists']);

@@ -58,6 +58,53 @@ describe('the placement check on a cluster', () => {
     assert.deepEqual([step?.action, step?.possible_target], ['undecided', 'n2']);
   });
 
+  describe('with different QEMU versions', () => {
+    const mixed = [{}, { qemu: '9.2+pve1' }, { usedGib: 40 }];
+    const allOlder = (qemu: string) => [{}, { qemu }, { qemu }];
+
+    for (const machine of ['pc-q35-10.1', 'type=pc-i440fx-10.0+pve1,viommu=virtio', 'pc-q35-9.2+pve2.pxe'])
+      it(`excludes the older node for a VM that is pinned to ${machine}`, async () => {
+        const { summary, move } = await outcomesOf({ config: { ...onNas, machine } }, mixed);
+        assert.deepEqual([summary[0], move?.outcome, summary[2]], ['recovers n3', 'stuck', 'migrate n3']);
+      });
+
+    it('restarts an unpinned VM on an older node, but does not migrate it there', async () => {
+      const guest = {
+        config: { ...onNas, machine: 'q35' },
+        running: ['pc-q35-10.1+pve0', '10.1.2'],
+      } as const;
+      const { summary, readiness } = await outcomesOf(guest, allOlder('10.0'));
+      assert.deepEqual([summary[0], summary[2]], ['recovers n2', 'shutdown null']);
+      assert.match(readiness.reasons.join(), messagePattern(messages.olderQemu, { node: 'n2' }));
+    });
+
+    it('treats an older node that supports the machine version as a risk', async () => {
+      const guest = {
+        config: { ...onNas, machine: 'pc-q35-9.0' },
+        running: ['pc-q35-9.0+pve0', '10.1.2'],
+      } as const;
+      const { summary, step } = await outcomesOf(guest, allOlder('10.0'));
+      assert.deepEqual([summary[0], step?.action, step?.possible_target], ['recovers n2', 'undecided', 'n2']);
+    });
+
+    it('migrates a VM that has been running since before a minor update of its node', async () => {
+      const { step } = await outcomesOf(
+        { config: onNas, running: ['pc-q35-10.0+pve0', '10.0.3'] },
+        allOlder('10.0'),
+      );
+      assert.deepEqual([step?.action, step?.reason], ['migrate', null]);
+    });
+
+    it('promises no restart of a pinned VM on a node whose version cannot be read', async () => {
+      const forbidden = ['/nodes/n2/capabilities/qemu/machines'];
+      const { recovery, step } = await outcomesOf({ config: { ...onNas, machine: 'pc-q35-10.1' } }, mixed, {
+        forbidden,
+      });
+      assert.match(recovery?.reason ?? '', messagePattern(messages.qemuMissing, { node: 'n2' }));
+      assert.equal(step?.target, 'n3');
+    });
+  });
+
   it('states how much data a recovery from a replica loses', async () => {
     const { recovery } = await outcomesOf({ config: onTank, replicas: { n2: 2 * 86_400, n3: 60 } });
     assert.equal(recovery?.dataLossSeconds, 2 * 86_400);
