@@ -37,6 +37,7 @@ import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
+import { SyncLocks } from './netbox/syncLocks.ts';
 import { createFleetPolling } from './notifications/fleetPolling.ts';
 import { NotificationService } from './notifications/notificationService.ts';
 import { transientOutboxStore } from './notifications/outboxStore.ts';
@@ -193,9 +194,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
+  const syncLocks = new SyncLocks(store?.leases ?? null, clock);
   const openSyncService = ({ config: netboxConfig, error }: RegisteredNetBox): NetBoxSyncService =>
     new NetBoxSyncService({
       config: netboxConfig,
+      locks: syncLocks,
       collector,
       openFleet: (onProgress) => createFleetAccess(collector, readers, onProgress),
       openClient: () => {
@@ -216,6 +219,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
           clusters,
           collector,
           netbox,
+          syncLocks,
           clock,
           logger,
           onSecret: (secret) => {
@@ -331,7 +335,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       // Stop the cleaner first. Closing the channels clears their alarms, and it would then delete their
       // acknowledgements.
       cleaner?.dispose();
-      await Promise.all([notifications.dispose(), aggregator.dispose()]);
+      await Promise.all([notifications.dispose(), aggregator.dispose(), syncLocks.dispose()]);
       await rolling?.dispose();
       await writeServices?.intent.dispose();
       writeServices?.keyRing.dispose();

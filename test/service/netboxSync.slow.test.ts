@@ -9,7 +9,7 @@ import { readSyncArguments, type SyncArguments } from '../../src/aggregator/cli/
 import { exitCodes, SyncError } from '../../src/aggregator/cli/syncCommand.ts';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
-import { tryAcquireSyncLock } from '../../src/aggregator/netbox/syncLock.ts';
+import { tryAcquireLockFile } from '../../src/aggregator/netbox/syncLockFile.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
@@ -145,7 +145,7 @@ describe('the sync command', () => {
   });
 
   it('fails or waits until its timeout while another sync is running', async () => {
-    const lock = tryAcquireSyncLock(`${netbox.url}/`, systemClock);
+    const lock = tryAcquireLockFile(`${netbox.url}/`, systemClock);
     assert.ok(lock);
     const failsWith = (exitCode: number) => (error: unknown) =>
       error instanceof SyncError && error.exitCode === exitCode;

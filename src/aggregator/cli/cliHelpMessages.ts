@@ -48,7 +48,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
     'mark guests that no longer exist in Proxmox as decommissioning; CODE is printed by a dry run and applies only to the guests listed there',
   delete: 'with --sweep, delete the guests that were already marked',
   branch: 'write to this netbox-branching branch, creating it if necessary',
-  wait: 'if another sync to this NetBox instance is running on this machine, wait for it',
+  wait: 'if another sync to this NetBox instance is running, wait for it',
   timeout: 'stop after this time (default: {seconds}); the next run continues from there',
   json: 'print the result as one JSON document',
   jsonLines: 'print one JSON document per line',

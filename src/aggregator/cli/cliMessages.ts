@@ -53,8 +53,7 @@ export const cliMessages = defineMessages('cli', {
   unknownCluster: '{file} has no cluster named {cluster}.',
   syncTimedOut:
     'The sync timed out after {seconds}s. Completed changes are kept, and the next run will continue from there.',
-  syncBusy:
-    'Another sync to this NetBox instance is running on this machine. Use --wait to wait until it finishes.',
+  syncBusy: 'Another sync to this NetBox instance is running. Use --wait to wait until it finishes.',
   progressWaiting: 'Waiting for another sync',
   progressClusters: 'Reading clusters',
   progressGuests: 'Reading guests',

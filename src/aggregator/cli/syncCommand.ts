@@ -21,7 +21,7 @@ import {
 import { openNetBox } from '../netbox/openNetBox.ts';
 import { reportLines } from '../netbox/reportLines.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
-import { tryAcquireSyncLock } from '../netbox/syncLock.ts';
+import { type SyncLock, SyncLocks } from '../netbox/syncLocks.ts';
 import { CredentialVault } from '../plugin/credentialVault.ts';
 import { RegistrationError } from '../plugin/registrationError.ts';
 import { withRegisteredEndpoints } from '../plugin/withRegisteredEndpoints.ts';
@@ -105,11 +105,27 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
   for (const name of args.clusters)
     if (!config.clusters.some((cluster) => cluster.name === name))
       throw new UsageError(cliMessages.unknownCluster({ file: args.config, cluster: plainText(name, 80) }));
+  if (config.store === null || args.isDryRun)
+    return syncWithDeadline(args, netbox, new SyncLocks(null, clock), options);
+  return withStore(
+    config,
+    ({ leases }) => syncWithDeadline(args, netbox, new SyncLocks(leases, clock), options),
+    'error',
+  );
+}
+
+async function syncWithDeadline(
+  args: SyncArguments,
+  netbox: ResolvedNetBox,
+  locks: SyncLocks,
+  options: SyncCommandOptions,
+): Promise<NetBoxReport> {
   // On a timeout, closing the connections cancels the remaining work.
   const disposables = new DisposableStore();
-  const deadline = startDeadline(clock, args.timeoutMs);
+  const deadline = startDeadline(options.clock, args.timeoutMs);
+  disposables.add(releaseOnSignal(locks));
   try {
-    return await Promise.race([syncOnce(args, netbox, options, disposables), deadline.expired]);
+    return await Promise.race([syncOnce(args, netbox, locks, options, disposables), deadline.expired]);
   } catch (error) {
     if (error instanceof SweepRejectedError) throw new SyncError(error.message, exitCodes.usage);
     // The NetBox client could not be created, because its CA file is invalid.
@@ -118,7 +134,17 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
   } finally {
     deadline.dispose();
     disposables.dispose();
+    await locks.dispose();
   }
+}
+
+/** Releases the lock before a signal ends the process, so that the next sync need not wait for the lease to expire. */
+function releaseOnSignal(locks: SyncLocks): Disposable {
+  const onSignal = (signal: NodeJS.Signals): void => {
+    void locks.dispose().then(() => process.kill(process.pid, signal));
+  };
+  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
+  return { dispose: () => process.off('SIGINT', onSignal).off('SIGTERM', onSignal) };
 }
 
 function startDeadline(clock: Clock, timeoutMs: number): Disposable & { readonly expired: Promise<never> } {
@@ -136,13 +162,16 @@ function startDeadline(clock: Clock, timeoutMs: number): Disposable & { readonly
 async function syncOnce(
   args: SyncArguments,
   netbox: ResolvedNetBox,
+  locks: SyncLocks,
   options: SyncCommandOptions,
   disposables: DisposableStore,
 ): Promise<NetBoxReport> {
   const { clock, onProgress } = options;
-  if (!args.isDryRun) await acquireLock(netbox.url, args.shouldWait, options, disposables);
+  const client = disposables.add(openNetBox(netbox, (path) => readFileSync(path)));
+  if (!args.isDryRun)
+    client.useLock(await acquireLock(locks, netbox.url, args.shouldWait, options, disposables));
   return runNetBoxSync({
-    client: disposables.add(openNetBox(netbox, (path) => readFileSync(path))),
+    client,
     config: args.branch === null ? netbox : { ...netbox, branch: args.branch },
     fleet: openFleet(args.clusters, options, disposables),
     request: {
@@ -161,18 +190,16 @@ async function syncOnce(
 const lockRetryMs = 1_000;
 
 async function acquireLock(
+  locks: SyncLocks,
   url: string,
   shouldWait: boolean,
   { clock, onProgress }: SyncCommandOptions,
   disposables: DisposableStore,
-): Promise<void> {
-  while (!disposables.isDisposed) {
-    const lock = tryAcquireSyncLock(url, clock);
-    if (lock !== null) {
-      disposables.add(lock);
-      return;
-    }
-    if (!shouldWait) throw new SyncError(cliMessages.syncBusy(), exitCodes.busy);
+): Promise<SyncLock> {
+  for (;;) {
+    const lock = await locks.tryAcquire(url);
+    if (lock !== null) return lock;
+    if (!shouldWait || disposables.isDisposed) throw new SyncError(cliMessages.syncBusy(), exitCodes.busy);
     onProgress({ step: 'waiting', done: 0, total: null });
     await delay(clock, lockRetryMs);
   }

@@ -24,7 +24,7 @@ export interface ChangeSyncTriggerOptions {
    *
    * @param isSnapshotFresh true if the clusters do not need to be polled again
    */
-  readonly startSync: (request: TriggeredRequest, isSnapshotFresh: boolean) => boolean;
+  readonly startSync: (request: TriggeredRequest, isSnapshotFresh: boolean) => Promise<boolean>;
 }
 
 /** If more guests and nodes change at once, a full sync is run instead. */
@@ -109,30 +109,37 @@ export class ChangeSyncTrigger implements Disposable {
     if (this.#syncTimer !== null || this.#disposed) return;
     this.#syncTimer = this.#options.clock.setTimeout(() => {
       this.#syncTimer = null;
-      // Changes during a running sync are left for the next one.
-      if (!this.#startSync()) this.#scheduleSync();
+      void this.#startSync();
     }, this.#throttle.waitMs);
   }
 
-  #startSync(): boolean {
+  async #startSync(): Promise<void> {
     const { config, collector, startSync } = this.#options;
     const changed = [...new Set([...this.#changed, ...this.#changedByAggregator])];
-    const isIncremental = !this.#isFullSyncDue && changed.length <= maxIncrementalChanges;
+    const ownChanges = [...this.#changedByAggregator];
+    const wasFullSyncDue = this.#isFullSyncDue;
+    const isIncremental = !wasFullSyncDue && changed.length <= maxIncrementalChanges;
     const isPolled = collector
       .snapshot()
       .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);
-    const hasStarted = config.followChanges
+    const starting = config.followChanges
       ? startSync(
           { ...(isIncremental ? { changed } : {}), startedBy: netboxSyncMessages.startedByProxmoxChange() },
-          isPolled && this.#changedByAggregator.size === 0,
+          isPolled && ownChanges.length === 0,
         )
       : startSync({ subjects: changed, startedBy: netboxSyncMessages.startedByOwnChange() }, false);
-    if (!hasStarted) return false;
     this.#changed.clear();
     this.#changedByAggregator.clear();
     this.#isFullSyncDue = false;
-    if (config.followChanges && isIncremental) this.#scheduleFullSync();
-    return true;
+    if (await starting) {
+      if (config.followChanges && isIncremental && !this.#disposed) this.#scheduleFullSync();
+      return;
+    }
+    // Changes during a running sync are left for the next one.
+    for (const subject of changed) this.#changed.add(subject);
+    for (const subject of ownChanges) this.#changedByAggregator.add(subject);
+    this.#isFullSyncDue ||= wasFullSyncDue;
+    this.#scheduleSync();
   }
 
   #scheduleFullSync(): void {

@@ -8,6 +8,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import type { TlsTrust } from '../../http/tlsConnect.ts';
 import { formatRejection } from './formatRejection.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
+import type { SyncLock } from './syncLocks.ts';
 
 /** The client for NetBox's REST API. */
 
@@ -61,6 +62,7 @@ export class NetBoxClient implements Disposable {
   /** Resolves when the next write may begin. */
   #nextWriteSlot: Promise<unknown> = Promise.resolve();
   #branch: string | null = null;
+  #lock: SyncLock | null = null;
   #apiVersion: string | null = null;
   /** The number of read and write requests sent so far. */
   readonly requestCounts = { reads: 0, writes: 0 };
@@ -96,6 +98,11 @@ export class NetBoxClient implements Disposable {
   /** Sends all further requests to the branch with this schema ID. */
   useBranch(schemaId: string): void {
     this.#branch = schemaId;
+  }
+
+  /** Makes all further writes fail once this lock is lost. */
+  useLock(lock: SyncLock): void {
+    this.#lock = lock;
   }
 
   get(path: string): Promise<unknown> {
@@ -152,6 +159,7 @@ export class NetBoxClient implements Disposable {
     if (method === 'GET') this.requestCounts.reads += 1;
     else this.requestCounts.writes += 1;
     try {
+      if (method !== 'GET') await this.#lock?.confirm();
       const reply = await this.#http.request({
         method,
         path: `${this.#base}${path}`,

@@ -10,6 +10,10 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   startedByOwnChange: 'a change by this server',
   startedBySchedule: 'the schedule',
   busy: 'Another sync to this NetBox instance is running.',
+  leaseLost:
+    "The sync stopped because it could not renew its lease, so another sync may be running. Check the aggregator's store.",
+  lockUnavailable:
+    "The sync did not start because it could not check whether another sync is running. Check the aggregator's store and log.",
   lockTimeout: 'Timed out waiting for another sync to this NetBox instance to finish.',
   sweepCodeOutdated:
     'The list of orphaned VMs has changed since this code was issued. Review the list again.',

@@ -19,7 +19,7 @@ import {
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { tryAcquireSyncLock } from './syncLock.ts';
+import type { SyncLock, SyncLocks } from './syncLocks.ts';
 
 /** Syncs NetBox while the aggregator runs: on a schedule, after changes, and on request. */
 
@@ -30,6 +30,7 @@ export interface NetBoxSyncServiceOptions {
   readonly openFleet: (onProgress: (progress: SyncProgress) => void) => SyncFleetAccess;
   /** Creates the client for one run. */
   readonly openClient: () => NetBoxClient;
+  readonly locks: SyncLocks;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -99,15 +100,17 @@ export class NetBoxSyncService implements Disposable {
   }
 
   /**
-   * Starts a sync, whose progress and result appear in {@link state}. Resolves when it has finished, even if it
-   * failed.
+   * Starts a sync, whose progress and result appear in {@link state}. `finished` resolves even if the sync fails.
    *
    * @param isSnapshotFresh true if the clusters are polled continuously and need no extra poll
-   * @throws NetBoxBusyError synchronously, if a sync is already running
+   * @throws NetBoxBusyError if a sync is already running, or the store's error
    */
-  update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
-    const { clock, config, logger } = this.#options;
-    const lock = this.#progress === null ? tryAcquireSyncLock(config.url, clock) : null;
+  async update(
+    request: Omit<RunRequest, 'isDryRun'>,
+    isSnapshotFresh = false,
+  ): Promise<{ readonly finished: Promise<void> }> {
+    const { clock, config, locks, logger } = this.#options;
+    const lock = this.#progress === null ? await locks.tryAcquire(config.url) : null;
     if (lock === null) throw new NetBoxBusyError(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
     let comparisonEndMs: number | null = null;
@@ -116,7 +119,8 @@ export class NetBoxSyncService implements Disposable {
       this.#progress = progress;
       if (progress.step === 'writing') comparisonEndMs ??= clock.monotonicMs();
     };
-    return this.#run({ ...request, isDryRun: false }, onProgress, isSnapshotFresh)
+    const finished = this.#run({ ...request, isDryRun: false }, onProgress, lock, isSnapshotFresh)
+      .finally(() => lock.release())
       .then(
         (report) => {
           this.#lastUpdate = report;
@@ -136,8 +140,8 @@ export class NetBoxSyncService implements Disposable {
       .finally(() => {
         this.#progress = null;
         this.#changeTrigger.recordComparison((comparisonEndMs ?? clock.monotonicMs()) - startedMs);
-        lock.dispose();
       });
+    return { finished };
   }
 
   /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed, if the configuration enables that. */
@@ -152,9 +156,10 @@ export class NetBoxSyncService implements Disposable {
     this.#changeTrigger.dispose();
   }
 
-  #run(
+  async #run(
     request: RunRequest,
     onProgress: (progress: SyncProgress) => void,
+    lock: SyncLock | null = null,
     isSnapshotFresh = false,
   ): Promise<NetBoxReport> {
     const { config, clock, openFleet, collector } = this.#options;
@@ -162,7 +167,10 @@ export class NetBoxSyncService implements Disposable {
     const fleet = isSnapshotFresh
       ? { ...fleetAccess, refresh: async () => collector.snapshot() }
       : fleetAccess;
-    return this.#withClient((client) => runNetBoxSync({ client, config, fleet, request, clock, onProgress }));
+    return this.#withClient((client) => {
+      if (lock !== null) client.useLock(lock);
+      return runNetBoxSync({ client, config, fleet, request, clock, onProgress });
+    });
   }
 
   #readObjects(): Promise<readonly NetBoxObject[]> {
@@ -195,18 +203,21 @@ export class NetBoxSyncService implements Disposable {
     const intervalMs = config.everyMinutes * 60_000;
     this.#nextUpdateAtMs = clock.now() + intervalMs;
     this.#scheduleTimer = clock.setTimeout(() => {
-      this.#trySync({ startedBy: netboxSyncMessages.startedBySchedule() });
+      void this.#trySync({ startedBy: netboxSyncMessages.startedBySchedule() });
       this.#schedule();
     }, intervalMs);
   }
 
   /** Starts a sync unless one is running, and returns whether it started. */
-  #trySync(request: TriggeredRequest, isSnapshotFresh = false): boolean {
+  async #trySync(request: TriggeredRequest, isSnapshotFresh = false): Promise<boolean> {
     try {
-      void this.update({ ...fullSync, ...request }, isSnapshotFresh);
+      await this.update({ ...fullSync, ...request }, isSnapshotFresh);
       return true;
     } catch (error) {
-      if (!(error instanceof NetBoxBusyError)) throw error;
+      if (error instanceof NetBoxBusyError) return false;
+      const message = netboxSyncMessages.lockUnavailable();
+      if (this.#lastError !== message) this.#options.logger.warn('NetBox sync did not start', { error });
+      this.#lastError = message;
       return false;
     }
   }

@@ -10,6 +10,7 @@ import type { FleetCollector } from '../collector.ts';
 import { NetBoxRunError, withNetBoxError } from '../netbox/netboxRun.ts';
 import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
+import type { SyncLocks } from '../netbox/syncLocks.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
 import { GuestResolver } from './changes/guestResolver.ts';
@@ -34,6 +35,7 @@ export interface PluginOptions {
   readonly collector: FleetCollector;
   /** The configured NetBox, if any. */
   readonly netbox: ResolvedNetBox | null;
+  readonly syncLocks: SyncLocks;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onSecret: (secret: string) => void;
@@ -96,6 +98,7 @@ export class Plugin implements Disposable {
       clusterOf: (target, netboxId) => this.changes.clusterOfDeletion(target, netboxId),
     });
     this.stages = new StageRunner({
+      locks: options.syncLocks,
       clock,
       openClient: (config) => openNetBox(config, readFileSync),
       openFleet: (keys, onProgress) =>

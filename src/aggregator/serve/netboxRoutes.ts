@@ -46,7 +46,7 @@ export function registerNetBoxRoutes(
     const { adopt = [], subjects = null, sweep } = body;
     const service = await requireService();
     try {
-      void service.update({
+      await service.update({
         adopt,
         subjects,
         sweep: sweep === undefined ? null : { code: sweep.code, shouldDelete: sweep.delete },

@@ -3,7 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
-import { tryAcquireSyncLock } from '../../netbox/syncLock.ts';
+import type { SyncLock, SyncLocks } from '../../netbox/syncLocks.ts';
 
 /** Holds the NetBox sync lock across the stages of one plugin job. */
 
@@ -17,6 +17,7 @@ const lockRetryMs = 500;
 export interface JobLockOptions<State> {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
   readonly createState: () => State;
+  readonly locks: SyncLocks;
   readonly clock: Clock;
 }
 
@@ -32,7 +33,7 @@ export interface JobSession<State> {
  */
 export class JobLock<State> implements Disposable {
   readonly #options: JobLockOptions<State>;
-  #session: (JobSession<State> & { readonly sessionKey: string; readonly lock: Disposable }) | null = null;
+  #session: (JobSession<State> & { readonly sessionKey: string; readonly lock: SyncLock }) | null = null;
   #isInUse = false;
   #isOutdated = false;
   #expiryTimer: Disposable | null = null;
@@ -56,12 +57,8 @@ export class JobLock<State> implements Disposable {
     const { clock } = this.#options;
     const deadlineMs = clock.monotonicMs() + lockWaitMs;
     for (;;) {
-      const session = this.#isInUse ? null : this.#tryAcquire(netbox, branch);
-      if (session !== null) {
-        this.#isInUse = true;
-        this.#expiryTimer?.dispose();
-        return session;
-      }
+      const session = this.#isInUse ? null : await this.#tryAcquire(netbox, branch);
+      if (session !== null) return session;
       if (clock.monotonicMs() > deadlineMs) throw new Error(netboxSyncMessages.lockTimeout());
       onWaiting();
       await delay(clock, lockRetryMs);
@@ -70,11 +67,11 @@ export class JobLock<State> implements Disposable {
   }
 
   /** Ends a stage. NetBox stays locked briefly if another stage may follow. */
-  release(keepLock: boolean): void {
-    this.#isInUse = false;
+  async release(keepLock: boolean): Promise<void> {
     if (keepLock && this.#session !== null)
       this.#expiryTimer = this.#options.clock.setTimeout(() => this.dispose(), nextStageTimeoutMs);
-    else this.dispose();
+    else await this.#endSession();
+    this.#isInUse = false;
   }
 
   get isHeld(): boolean {
@@ -87,26 +84,37 @@ export class JobLock<State> implements Disposable {
   }
 
   dispose(): void {
-    this.#expiryTimer?.dispose();
-    this.#session?.client.dispose();
-    this.#session?.lock.dispose();
-    this.#session = null;
+    void this.#endSession();
   }
 
-  #tryAcquire(netbox: ResolvedNetBox, branch: string | null): JobSession<State> | null {
-    const { clock, openClient, createState } = this.#options;
+  async #endSession(): Promise<void> {
+    const session = this.#session;
+    this.#session = null;
+    this.#expiryTimer?.dispose();
+    session?.client.dispose();
+    await session?.lock.release();
+  }
+
+  async #tryAcquire(netbox: ResolvedNetBox, branch: string | null): Promise<JobSession<State> | null> {
+    const { locks, openClient, createState } = this.#options;
+    this.#isInUse = true;
+    this.#expiryTimer?.dispose();
     const sessionKey = JSON.stringify([netbox.url, netbox.token, netbox.verifyTls, branch]);
     if (this.#session?.sessionKey === sessionKey && !this.#isOutdated) return this.#session;
-    this.dispose();
+    await this.#endSession();
     this.#isOutdated = false;
-    const client = openClient(netbox);
-    const lock = tryAcquireSyncLock(netbox.url, clock);
-    if (lock === null) {
-      client.dispose();
-      return null;
+    let client: NetBoxClient | undefined;
+    try {
+      client = openClient(netbox);
+      const lock = await locks.tryAcquire(netbox.url);
+      if (lock === null) return null;
+      client.useLock(lock);
+      if (branch !== null) client.useBranch(branch);
+      this.#session = { sessionKey, lock, client, state: createState() };
+      return this.#session;
+    } finally {
+      this.#isInUse = this.isHeld;
+      if (!this.isHeld) client?.dispose();
     }
-    if (branch !== null) client.useBranch(branch);
-    this.#session = { sessionKey, lock, client, state: createState() };
-    return this.#session;
   }
 }

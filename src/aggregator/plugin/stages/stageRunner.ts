@@ -12,6 +12,7 @@ import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
+import type { SyncLocks } from '../../netbox/syncLocks.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
@@ -35,6 +36,7 @@ export interface StageRunnerOptions {
     clusters: readonly string[],
     onProgress: (progress: SyncProgress) => void,
   ) => SyncFleetAccess;
+  readonly locks: SyncLocks;
   readonly clock: Clock;
 }
 
@@ -159,7 +161,7 @@ export class StageRunner implements Disposable {
       throw error;
     } finally {
       signal.removeEventListener('abort', stop);
-      this.#jobLock.release(keepLock && !signal.aborted);
+      await this.#jobLock.release(keepLock && !signal.aborted);
     }
   }
 
@@ -180,7 +182,7 @@ export class StageRunner implements Disposable {
       };
     } finally {
       signal.removeEventListener('abort', stop);
-      this.#jobLock.release(false);
+      await this.#jobLock.release(false);
     }
   }
 

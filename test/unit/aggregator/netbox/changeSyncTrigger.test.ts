@@ -19,7 +19,7 @@ function startTrigger() {
   const records = { ...emptyRecords(), clusters: [buildCluster('prod')], guests };
   const updates: (readonly string[] | null)[] = [];
   let isBusy = false;
-  const update: ChangeSyncTriggerOptions['startSync'] = ({ changed }) => {
+  const update: ChangeSyncTriggerOptions['startSync'] = async ({ changed }) => {
     if (isBusy) return false;
     updates.push(changed ?? null);
     return true;

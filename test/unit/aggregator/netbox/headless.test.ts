@@ -5,7 +5,8 @@ import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/syncLock.ts';
+import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/syncLockFile.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -25,6 +26,7 @@ describe('scheduled NetBox syncs', () => {
     const config = { ...netboxConfigSchema.parse({ url, token, everyMinutes: 30 }), token };
     const source = fleetOf({ guests: { 101: { name: 'web' } } });
     syncService = new NetBoxSyncService({
+      locks: new SyncLocks(null, clock),
       config,
       // Only the change trigger uses the collector.
       collector: {} as FleetCollector,
@@ -64,7 +66,7 @@ describe('scheduled NetBox syncs', () => {
   });
 
   it('are skipped while another sync is running', async () => {
-    const other = tryAcquireSyncLock(netbox.url, clock) ?? assert.fail();
+    const other = tryAcquireLockFile(netbox.url, clock) ?? assert.fail();
     await pass(everyMs);
     other.dispose();
     assert.equal(netbox.standIn?.requests.length, 0);

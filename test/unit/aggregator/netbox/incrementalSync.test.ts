@@ -4,6 +4,7 @@ import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import { createFleetAccess } from '../../../../src/aggregator/netbox/fleetAccess.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -48,6 +49,7 @@ describe('a guest that a user stops in Proxmox', () => {
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, followChanges: true }), token };
     const syncService = new NetBoxSyncService({
+      locks: new SyncLocks(null, clock),
       config,
       collector,
       openFleet: (onProgress) =>
@@ -66,7 +68,13 @@ describe('a guest that a user stops in Proxmox', () => {
     const statusInNetBox = async (): Promise<unknown> =>
       ((await netbox.getByName(vms, 'web')).status as { value: unknown }).value;
     try {
-      await syncService.update({ adopt: [], subjects: null, sweep: null, startedBy: 'a test' });
+      const { finished } = await syncService.update({
+        adopt: [],
+        subjects: null,
+        sweep: null,
+        startedBy: 'a test',
+      });
+      await finished;
       assert.equal(await statusInNetBox(), 'active');
       syncService.start();
       await pass(9_000);

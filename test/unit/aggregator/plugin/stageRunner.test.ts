@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireSyncLock } from '../../../../src/aggregator/netbox/syncLock.ts';
+import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/syncLockFile.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
 import { nextStageTimeoutMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
 import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
@@ -33,6 +34,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     clock = new FakeClock();
     fleets = { east: fleetAt('east', 101), west: fleetAt('west', 102) };
     runner = new StageRunner({
+      locks: new SyncLocks(null, clock),
       clock,
       openClient: (target) => openNetBox(target, () => new Uint8Array()),
       openFleet: ([cluster = '']) => {
@@ -83,7 +85,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     return requests.slice(before).map(({ method, path }) => `${method} ${path}`);
   };
   const isFree = (): boolean => {
-    const lock = tryAcquireSyncLock(netbox.url, clock);
+    const lock = tryAcquireLockFile(netbox.url, clock);
     lock?.dispose();
     return lock !== null;
   };

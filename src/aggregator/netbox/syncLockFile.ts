@@ -11,11 +11,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 const heartbeatMs = 10_000;
 const staleAfterMs = 60_000;
 
-/**
- * Acquires a machine-wide lock for syncing a NetBox, or returns `null` if another process holds it. NetBox does not
- * enforce unique MAC addresses, so concurrent syncs would create duplicates.
- */
-export function tryAcquireSyncLock(netboxUrl: string, clock: Clock): Disposable | null {
+/** Creates the lock file for a NetBox, or returns `null` if another process holds it. */
+export function tryAcquireLockFile(netboxUrl: string, clock: Clock): Disposable | null {
   const { host, pathname } = new URL(netboxUrl);
   const address = `${host}${pathname.replace(/\/+$/, '')}`;
   const name = createHash('sha256').update(address).digest('hex').slice(0, 16);
