@@ -1,4 +1,4 @@
-import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, textOf } from './actual.ts';
+import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, isRecord, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
 import { type DesiredObject, type DesiredObjects, ownedUntilEditedField } from './desired.ts';
 import { isBetween, parseNetwork } from './ipNetworks.ts';
@@ -107,11 +107,17 @@ export class AddressMatching {
     const [duplicate] = duplicates;
     if (duplicate === undefined && assignedTo === undefined) return null;
     const assignee = duplicate === undefined ? null : assigneeOf(duplicate);
-    const ownerName = assignedTo ?? assignee?.name;
+    const assignedNic = duplicate?.row.assigned_object;
+    const owner =
+      assignedTo ??
+      (assignee && isRecord(assignedNic) ? `${assignee.name} ${assignedNic.name ?? ''}`.trim() : undefined);
     const reason =
-      ownerName === undefined
+      owner === undefined
         ? netboxFindingMessages.addressAssignedElsewhere.message()
-        : netboxFindingMessages.addressAssigned.message({ owner: ownerName });
+        : netboxFindingMessages.addressAssigned.message({
+            owner,
+            nic: this.#desired.get(address.parent ?? '')?.label ?? address.label,
+          });
     const nic = this.#matching.objectOf(address.parent);
     const isOnSameOwner =
       assignee !== null &&

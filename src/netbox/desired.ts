@@ -75,6 +75,10 @@ export interface DesiredObject {
   /** Keys of the required tags. Other tags are left unchanged. */
   readonly tags: readonly string[];
   readonly tagUpdatePolicy: UpdatePolicy;
+  /** For a VM: true if the configuration does not copy its tags from Proxmox. */
+  readonly omitsProxmoxTags?: boolean;
+  /** For a shared object: proxbox-api's name for it, if that differs. */
+  readonly inheritedName?: string | undefined;
   /** Only on clusters, devices and virtual machines. */
   readonly sourceInfo: SourceInfo | null;
   /** `null` if the object's identifiers are unknown. */

@@ -63,6 +63,7 @@ export function addGuest(
     label: name,
     tags: [syncTag, ...new Set(proxmoxTags.map((tag) => shared.tag(tag).ref))],
     tagUpdatePolicy: overwrite.vm_tags ? 'always' : 'once',
+    omitsProxmoxTags: !overwrite.vm_proxmox_tags,
     sourceInfo: { id, name: configuredName ?? '' },
     identity:
       loadedParts === null
@@ -191,6 +192,7 @@ function addParts(
       name,
       netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),
     );
+  reportOtherAddresses(guestWithParts, objects);
   const addresses = parts.nics.flatMap((nic) => {
     const owner = addNic(nic, guestWithParts, objects, overwrite.vm_interface_tags);
     return (nic.addresses ?? [])
@@ -213,6 +215,23 @@ function addParts(
     return first === undefined ? {} : { [field]: { ...fillIfEmptyField(first), fallbacks } };
   };
   return { ...primary('primary_ip4', false), ...primary('primary_ip6', true) };
+}
+
+/** Reports the addresses that have no interface in NetBox, such as those of VRRP interfaces and tunnels. */
+function reportOtherAddresses({ guest, name, parts }: GuestWithParts, objects: DesiredObjects): void {
+  const synced = new Set(identityOf(parts.nics).hosts);
+  const owners = (parts.otherInterfaces ?? []).flatMap((nic) =>
+    nic.addresses
+      .filter((address) => !objects.isExcluded(address) && !synced.has(hostOf(address)))
+      .map(() => nic.name),
+  );
+  if (owners.length === 0) return;
+  const interfaces = plainText([...new Set(owners)].join(', '), 80);
+  objects.addNote(
+    guest.cluster,
+    name,
+    netboxFindingMessages.addressesWithoutNic.message({ count: owners.length, interfaces }),
+  );
 }
 
 function descriptionOf({ storage, format }: GuestDisk): string {

@@ -57,7 +57,7 @@ export const kindDefinitions = {
   },
   role: { path: '/dcim/device-roles/', displayName: 'role', readFields: ['name', 'slug'] },
   site: { path: '/dcim/sites/', displayName: 'site', readFields: ['name', 'slug', 'region', 'group'] },
-  platform: { path: '/dcim/platforms/', displayName: 'platform', readFields: ['name', 'slug'] },
+  platform: { path: '/dcim/platforms/', displayName: 'platform', readFields: ['name', 'slug', 'tags'] },
   clusterType: {
     path: '/virtualization/cluster-types/',
     displayName: 'cluster type',

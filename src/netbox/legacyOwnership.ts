@@ -52,8 +52,11 @@ function inferSyncedValues(object: ActualObject, dnsNames: ReadonlySet<unknown>)
       };
     }
     case 'disk':
+      // proxbox-api also writes CD-ROM and cloud-init drives as disks.
       return ownedField('description', (text) =>
-        /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text),
+        /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+|CD-ROM drive(?: \| ISO: (?:\S+|\S+:iso\/.+\.(?:iso|img)))?)$/.test(
+          text,
+        ),
       );
     case 'vmInterface': {
       const mac = object.row.primary_mac_address;

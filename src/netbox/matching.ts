@@ -1,4 +1,4 @@
-import { type ActualObject, type ActualObjects, fieldOf, isRecord, textOf } from './actual.ts';
+import { type ActualObject, type ActualObjects, fieldOf, hasSyncTag, isRecord, textOf } from './actual.ts';
 import { AddressMatching } from './addressMatching.ts';
 import { deferUndecidedSites } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';
@@ -12,6 +12,7 @@ import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
 import { sourceInfoField } from './sharedObjects.ts';
+import { slugOf } from './slug.ts';
 import { userDataOf } from './userData.ts';
 
 export type { AdoptionPredicate } from './match.ts';
@@ -27,7 +28,7 @@ export class Matching implements MatchResults {
   /** Keys of the desired objects, by the kind and ID of their match. */
   readonly #claimedKeys = new Map<string, string>();
   readonly #awaitingAdoption = new Set<ActualObject>();
-  readonly #records = new Map<NetBoxKind, ReadonlyMap<string, ActualObject>>();
+  readonly #records = new Map<string, ReadonlyMap<string, ActualObject>>();
   /** Objects by kind and field, then by the field's lower-case value. */
   readonly #textIndexes = new Map<string, ReadonlyMap<string, readonly ActualObject[]>>();
   readonly #dnsNames: ReadonlySet<unknown>;
@@ -126,6 +127,8 @@ export class Matching implements MatchResults {
         return this.#matchCustomField(object);
       case 'guestInterface':
         return this.#matchGuestInterface(object);
+      case 'replication':
+        return this.#matchReplication(object);
       default: {
         const { keyFields }: KindDefinition = kindDefinitions[object.kind];
         return keyFields === undefined ? this.#matchBySlug(object) : this.#matchRecord(object, keyFields);
@@ -139,14 +142,17 @@ export class Matching implements MatchResults {
     return field?.state === 'blocked' ? field : null;
   }
 
-  /** Matches by slug, then by name. Both are unique within a kind. */
+  /** Matches by slug, then by name, which are both unique within a kind, and then the object that proxbox-api created. */
   #matchBySlug(desired: DesiredObject): Match {
     const field = desired.kind === 'deviceType' ? 'model' : 'name';
     const slug = String(desired.fields.slug?.value);
     const name = desired.fields[field]?.value;
     const match = toMatch(
       this.#findByText(desired.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
-        (typeof name === 'string' ? this.#findByText(desired.kind, field, name)[0] : undefined),
+        (typeof name === 'string' ? this.#findByText(desired.kind, field, name)[0] : undefined) ??
+        (desired.inheritedName === undefined
+          ? undefined
+          : this.#findByText(desired.kind, 'slug', slugOf(desired.inheritedName)).find(hasSyncTag)),
     );
     // Sites are read only when an object is created in one.
     return match.state === 'missing' && desired.mustExist && this.#actual.wasRequested(desired.kind)
@@ -196,15 +202,23 @@ export class Matching implements MatchResults {
     return currentNicId === null || (isRef(nic) && currentNicId === this.idOf(nic.ref)) ? match : missing;
   }
 
+  /** proxbox-api can file a replication job under another cluster's endpoint, so the job is also found by its VM. */
+  #matchReplication(desired: DesiredObject): Match {
+    const candidates = [kindDefinitions.replication.keyFields, ['virtual_machine', 'replication_id']].map(
+      (keyFields) => this.#matchRecord(desired, keyFields),
+    );
+    return candidates.find((match) => match.state === 'found' && !this.isClaimed(match.object)) ?? missing;
+  }
+
   #recordsOf(kind: NetBoxKind, keyFields: readonly string[]): ReadonlyMap<string, ActualObject> {
-    const cached = this.#records.get(kind);
+    const cached = this.#records.get(`${kind} ${keyFields}`);
     if (cached !== undefined) return cached;
     const records = new Map(
       this.#actual
         .all(kind)
         .map((object) => [JSON.stringify(keyFields.map((field) => fieldOf(object, field))), object] as const),
     );
-    this.#records.set(kind, records);
+    this.#records.set(`${kind} ${keyFields}`, records);
     return records;
   }
 

@@ -38,6 +38,12 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   manualValuesPreserved:
     'The object was entered manually, so its values were kept ({differences}). To sync them, use --adopt {name}.',
   valueDifference: '{field} is {netboxValue} in NetBox and {proxmoxValue} in Proxmox',
+  keptAtTakeover:
+    'These values differ from Proxmox, so they are treated as manual edits and kept: {values}. Remove any outdated ones in NetBox.',
+  keptTag: 'tag {tag}',
+  keptVlan: 'VLAN {vid}',
+  addressesWithoutNic:
+    '{count} {count:address was|addresses were} not synced, because no network device in Proxmox has the MAC address of these interfaces: {interfaces}. To hide this note, add the addresses to netbox.excludePrefixes.',
   tagRestricted: 'The tag {tag} was not added because NetBox restricts it to other object types.',
   diskNotInProxmox: "This disk does not exist in Proxmox, but NetBox includes it in the VM's disk size.",
   diskMayExist:
@@ -45,7 +51,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   preservedForUserData:
     'The object no longer exists in Proxmox. It was kept because it has manually entered data ({userData}).',
   sharedAddress: 'This address is marked as shared in NetBox, so it was not changed.',
-  addressAssigned: 'The address was not added because it is already assigned to {owner} in NetBox.',
+  addressAssigned: 'The address was not added to {nic} because it is already assigned to {owner} in NetBox.',
   addressAssignedElsewhere:
     'The address was not added because it is already assigned to another object in NetBox.',
   addressInPopulatedRange:

@@ -25,6 +25,7 @@ import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { Change, FieldChange, ValueToWrite } from './plan.ts';
 import { customFieldNames, orphanTag, ownershipField, sourceInfoField, syncTag } from './sharedObjects.ts';
+import { takeOver } from './takeover.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
 
@@ -86,7 +87,13 @@ export class ObjectDiff {
 
   /** Returns the fields of an existing object that differ and may be written. */
   forUpdate(object: DesiredObject, actual: ActualObject, isAdopted: boolean): FieldChange[] {
-    const before = this.#matching.ownership(actual);
+    const { ownership: before, mustSave, kept } = takeOver(object.key, actual, this.#desired, this.#matching);
+    if (kept.length > 0)
+      this.notes.push({
+        cluster: object.cluster,
+        label: object.label,
+        ...netboxFindingMessages.keptAtTakeover.message({ values: kept.join(', ') }),
+      });
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
     const differing = this.#writableFields(object).filter(([name, field]) =>
       this.#differs(field, fieldOf(actual, name)),
@@ -111,9 +118,10 @@ export class ObjectDiff {
       ...tags.changes,
     ];
     const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
-    // The ownership record is written by itself only for a new origin, UUID or attempted address. Other differences
-    // are saved with the next change, so that an upgrade causes no writes.
+    // The ownership record is written by itself only for a takeover, or a new origin, UUID or attempted address. Other
+    // differences are saved with the next change, so that an upgrade causes no writes.
     const needsSeparateWrite =
+      mustSave ||
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
       record.attempted?.some((host) => before.attempted?.includes(host) !== true) === true;
@@ -212,7 +220,8 @@ export class ObjectDiff {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
       const value = this.#toComparable(name, field.value);
-      if (isBlank(value)) delete fields[name];
+      // An empty text of an adopted object is filled again only if the sync still owns it.
+      if (isBlank(value) && !(value === '' && before.origin === 'adopted')) delete fields[name];
       else if (needsFingerprint(before.origin, name, field)) fields[name] = fingerprintOf(value);
     }
     const slugs = tags

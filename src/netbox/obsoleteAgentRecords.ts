@@ -7,6 +7,7 @@ import { isRenumbering } from './renumbering.ts';
 
 /** Finds outdated guest agent data in the NetBox plugin's records, so that the sync can delete it. */
 
+type AgentRecordKind = 'guestInterface' | 'guestAddress';
 type Owner = Pick<Change, 'cluster' | 'subject'>;
 
 /**
@@ -26,24 +27,24 @@ export function findObsoleteAgentRecords(
   const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
     (kind) => !actual.readErrors.has(kind),
   );
-  const ownerIfFullyReported = (nic: ActualObject | undefined): Owner | undefined => {
+  const ownerIfFullyReported = (kind: AgentRecordKind, nic: ActualObject | undefined): Owner | undefined => {
     const key = nic === undefined ? null : matching.keyOf('vm', Number(fieldOf(nic, 'virtual_machine')));
     const vm = desired.get(key ?? '');
-    const isComplete =
-      desired.get(`vmState:${vm?.sourceInfo?.id}`)?.completeKinds.includes('guestInterface') === true;
+    const isComplete = desired.get(`vmState:${vm?.sourceInfo?.id}`)?.completeKinds.includes(kind) === true;
     return isComparable && isComplete && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
   };
-  const findUnmatched = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
+  const findUnmatched = (kind: AgentRecordKind): ActualObject[] =>
     actual.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
   const released = releasedAddresses(actual, changes);
   return [
     ...findUnmatched('guestAddress').flatMap((link) => {
       const owner =
-        released.get(fieldOf(link, 'ip_address')) ?? ownerIfFullyReported(guestInterfaceOf(link, actual));
+        released.get(fieldOf(link, 'ip_address')) ??
+        ownerIfFullyReported('guestAddress', guestInterfaceOf(link, actual));
       return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
     ...findUnmatched('guestInterface').flatMap((nic) => {
-      const owner = ownerIfFullyReported(nic);
+      const owner = ownerIfFullyReported('guestInterface', nic);
       return owner === undefined ? [] : [removalOf(nic, owner, netboxChangeMessages.notReported())];
     }),
   ];

@@ -26,7 +26,24 @@ const platforms: Readonly<Record<string, string>> = {
   ubuntu: 'Ubuntu',
 };
 
-/** Returns the NetBox platform name for a Proxmox `ostype`, or `null` if there is none. */
-export function platformOf(osType: string | null): string | null {
-  return osType === null ? null : (platforms[osType] ?? null);
+/** The names that proxbox-api uses instead. */
+const inheritedNames: Readonly<Record<string, string>> = {
+  l24: 'Linux (kernel 2.4)',
+  l26: 'Linux (kernel 2.6 or newer)',
+  win7: 'Windows 7',
+  win8: 'Windows 8',
+  win10: 'Windows 10',
+  win11: 'Windows 11',
+};
+
+/** A platform's name, and proxbox-api's name for it if that differs. */
+export interface Platform {
+  readonly name: string;
+  readonly inheritedName: string | undefined;
+}
+
+/** Returns the NetBox platform for a Proxmox `ostype`, or `null` if there is none. */
+export function platformOf(osType: string | null): Platform | null {
+  const name = platforms[osType ?? ''];
+  return name === undefined ? null : { name, inheritedName: inheritedNames[osType ?? ''] };
 }

@@ -136,6 +136,8 @@ export class PluginRecords {
       [
         ...(parts?.snapshots == null ? [] : ['snapshot' as const]),
         ...(parts?.agentInterfaces == null ? [] : ['guestInterface' as const]),
+        // A stopped guest has no addresses, and their records would prevent deleting its VM.
+        ...(parts?.agentInterfaces != null || status === 'stopped' ? ['guestAddress' as const] : []),
       ],
     );
     if (parts === null) return;

@@ -1,5 +1,6 @@
 import { createOnlyField, type DesiredObjects, type Ref } from './desired.ts';
 import { objectTypes } from './kinds.ts';
+import type { Platform } from './platforms.ts';
 import { slugOf } from './slug.ts';
 
 /** Builds the NetBox types, roles and tags that all clusters share. */
@@ -190,8 +191,8 @@ export class SharedObjects {
       : this.#addNamed('role', 'container-lxc', 'Container (LXC)', { color: '7fffd4' });
   }
 
-  platform(name: string): Ref {
-    return this.#addNamed('platform', slugOf(name), name);
+  platform({ name, inheritedName }: Platform): Ref {
+    return this.#addNamed('platform', slugOf(name), name, {}, inheritedName);
   }
 
   /**
@@ -223,10 +224,12 @@ export class SharedObjects {
     slug: string,
     name: string,
     extraFields: Readonly<Record<string, string | boolean>> = {},
+    inheritedName?: string,
   ): Ref {
     return this.#objects.add({
       kind,
       key: `${kind}:${slug}`,
+      inheritedName,
       label: name,
       isCreatedOnDemand: true,
       tags: [syncTag],

@@ -63,6 +63,8 @@ export interface GuestParts {
   readonly nics: readonly GuestNic[];
   /** The interfaces that a VM's agent reports, or `null` if it did not respond. */
   readonly agentInterfaces: readonly AgentInterface[] | null;
+  /** The reported interfaces that have addresses but belong to no NIC, except those of container runtimes. */
+  readonly otherInterfaces?: readonly AgentInterface[];
   readonly cloudInit: CloudInit | null;
   readonly searchDomain: string | null;
   /** The guest's host name, or `null` if it was not reported. */

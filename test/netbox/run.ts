@@ -18,6 +18,8 @@ const files = [
   'guestRecords',
   'vlans',
   'ownership',
+  'takeover',
+  'skippedAddresses',
 ].map((name) => `test/unit/aggregator/netbox/${name}.test.ts`);
 
 async function main(): Promise<number | null> {

@@ -78,17 +78,21 @@ const internalInterface =
   /^(?:docker|br-[0-9a-f]{12}|veth(?!ernet)|cali|cni|flannel|cilium|lxc|lxd|incusbr|podman|virbr|kube-|nodelocaldns|weave|hassio|lo$|loopback|vethernet \((?:nat|wsl|default switch))/i;
 
 /**
- * Returns a guest's network devices, followed by its other interfaces that have an address, such as a bridge or bond
- * with a MAC address of its own, or a tunnel.
+ * Returns the interfaces that have an address but are not a network device, such as a bridge or bond with a MAC address
+ * of its own, or a tunnel.
  */
-export function allInterfaces({ nics, reportedInterfaces }: GuestRuntimeInfo): GuestNic[] {
-  const others = (reportedInterfaces ?? []).filter(
+export function otherInterfaces({ nics, reportedInterfaces }: GuestRuntimeInfo): ReportedInterface[] {
+  return (reportedInterfaces ?? []).filter(
     ({ name, mac, addresses }) =>
       addresses.length > 0 &&
       !internalInterface.test(name) &&
       !nics.some((nic) => mac !== null && nic.mac === mac),
   );
-  return [...nics, ...others].map(({ name, mac, addresses }) => ({
+}
+
+/** Returns a guest's network devices, followed by its {@link otherInterfaces}. */
+export function allInterfaces(info: GuestRuntimeInfo): GuestNic[] {
+  return [...info.nics, ...otherInterfaces(info)].map(({ name, mac, addresses }) => ({
     name,
     mac: mac === '00:00:00:00:00:00' ? null : mac,
     addresses: addresses === null ? null : [...addresses],

@@ -14,7 +14,7 @@ import type {
 import { type GuestHardware, nodeInterfaces, parseGuestHardware } from '../../pve/guestHardware.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { readGuestRuntimeInfo, readHostName } from '../details/guestRuntimeInfo.ts';
+import { otherInterfaces, readGuestRuntimeInfo, readHostName } from '../details/guestRuntimeInfo.ts';
 import { type LiveGuests, readLiveGuests, withLiveValues } from './liveGuests.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
@@ -119,6 +119,7 @@ async function readGuest(
     hostName: await readHostName(path, hardware, agentData, get),
     nics: agentData.nics,
     agentInterfaces: kind === 'qemu' ? agentData.reportedInterfaces : null,
+    otherInterfaces: otherInterfaces(agentData),
     snapshots: withSnapshots ? await readGuestSnapshots(path, get) : null,
   };
 }

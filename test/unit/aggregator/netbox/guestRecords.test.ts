@@ -147,6 +147,15 @@ for (const [target, start] of netboxTargetsWithPlugin())
       );
     });
 
+    it('do not prevent deleting the VM of a stopped guest', async () => {
+      await settle(web(reporting({ ens18: buildNic(0, '10.0.0.5/24') })));
+      const parts = { nics: [{ ...buildNic(0), addresses: null }] };
+      await settle(registeredFleet({ 101: { name: 'web', status: 'stopped', parts } }));
+      assert.deepEqual([await agentInterfaces(), await addresses()], [{ ens18: ['net0'] }, ['10.0.0.5/24']]);
+      const vms = '/virtualization/virtual-machines/';
+      await netbox.remove(vms, Number((await netbox.getByName(vms, 'web')).id));
+    });
+
     it("follow the agent's interfaces, and are kept while it does not respond", async () => {
       const nics = [buildNic(0, '10.1.0.5/24', '10.2.0.5/24'), buildNic(1, '10.3.0.5/24')];
       await settle(
