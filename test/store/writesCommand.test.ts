@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { commandLineActor } from '../../src/aggregator/cli/withStore.ts';
@@ -55,6 +55,21 @@ describeOnEngines('the writes and keys commands', (stores) => {
       assert.equal(await run(line), 2, line);
     assert.equal((await settings.read()).netbox_to_proxmox_enabled, false);
     assert.deepEqual(await keys.list(), []);
+  });
+
+  it('warns about a cluster only if the NetBox plugin has not registered it', async () => {
+    const { plugin } = await stores.open(location);
+    await plugin.save(
+      { kind: 'proxmox', id: 1, cluster: 'north', isAdded: true, fields: {}, sealed: null },
+      commandLineActor(),
+    );
+    const file = path.join(folder, 'config.json');
+    const netboxPlugin = { encryptionKeyEnv: 'NOT_NEEDED_FOR_THE_STORE' };
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), netboxPlugin }));
+    const warningFor = async (name: string) =>
+      (await runCommand(['writes', 'enable', '--cluster', name, '--config', file])).stderr;
+    assert.equal(await warningFor('north'), '');
+    assert.match(await warningFor('south'), /south/);
   });
 
   it('does not report success for disabling writes in a store that does not exist', async () => {

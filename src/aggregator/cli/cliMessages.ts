@@ -51,6 +51,8 @@ export const cliMessages = defineMessages('cli', {
   invalidTimeout: '--timeout must be a number of seconds from 1 to 999999.',
   netboxMissing: '{file} has no netbox section.',
   unknownCluster: '{file} has no cluster named {cluster}.',
+  clusterNotRegistered:
+    'No cluster named {cluster} is configured or registered by the NetBox plugin yet. Check the name.',
   syncTimedOut:
     'The sync timed out after {seconds}s. Completed changes are kept, and the next run will continue from there.',
   syncBusy: 'Another sync to this NetBox instance is running. Use --wait to wait until it finishes.',

@@ -11,6 +11,7 @@ import {
   resolveConfig,
 } from '../config.ts';
 import { configFileMessages } from '../configFileMessages.ts';
+import type { Store } from '../store/store.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, warn } from './commandLine.ts';
 import { parseSecrets } from './secretsFile.ts';
@@ -40,14 +41,26 @@ export function loadStoreConfig(file: string): ResolvedConfig {
   return loadConfig(file, parseConfig({ clusters: [], store, approvals, ...secrets }));
 }
 
-/** Rejects the names of unknown clusters. It only warns if the NetBox plugin may have registered them. */
+/** Rejects the names of unknown clusters, unless the NetBox plugin can register clusters. */
 export function requireClusters(file: string, config: AggregatorConfig, names: readonly string[]): void {
-  for (const name of names) {
-    if (config.clusters.some((cluster) => cluster.name === name)) continue;
-    const problem = cliMessages.unknownCluster({ file, cluster: plainText(name, 80) });
-    if (config.netboxPlugin === undefined) throw new CommandError(problem);
-    warn(problem);
-  }
+  const [name] = config.netboxPlugin === undefined ? unconfigured(config, names) : [];
+  if (name !== undefined)
+    throw new CommandError(cliMessages.unknownCluster({ file, cluster: plainText(name, 80) }));
+}
+
+/** Warns about the clusters that are neither configured nor registered by the NetBox plugin. */
+export async function warnAboutUnknownClusters(
+  config: AggregatorConfig,
+  names: readonly string[],
+  store: Store,
+): Promise<void> {
+  const registered = (await store.plugin.list('proxmox')).map(({ cluster }) => cluster);
+  for (const name of unconfigured(config, names))
+    if (!registered.includes(name)) warn(cliMessages.clusterNotRegistered({ cluster: plainText(name, 80) }));
+}
+
+function unconfigured({ clusters }: AggregatorConfig, names: readonly string[]): string[] {
+  return names.filter((name) => !clusters.some((cluster) => cluster.name === name));
 }
 
 function readSecrets(configFile: string, { secretsFile }: AggregatorConfig): Record<string, string> {

@@ -10,7 +10,7 @@ import type { Store } from '../store/store.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
-import { loadStoreConfig, readConfigFile, requireClusters } from './configFile.ts';
+import { loadStoreConfig, readConfigFile, requireClusters, warnAboutUnknownClusters } from './configFile.ts';
 import { commandLineActor, withStore } from './withStore.ts';
 
 /** The `aggregator keys` command, which manages the API keys in the store. */
@@ -48,10 +48,14 @@ interface KeysOptions {
 export async function runKeysCommand(args: readonly string[]): Promise<number> {
   const command = readKeysCommand(args);
   if (command === null) return 0;
-  if (command.clusters !== null)
-    requireClusters(command.config, readConfigFile(command.config), command.clusters);
-  const config = loadStoreConfig(command.config);
-  process.stdout.write(await withStore(config, (store) => command.run(store, store.clock.now(), warn)));
+  const file = readConfigFile(command.config);
+  const clusters = command.clusters ?? [];
+  requireClusters(command.config, file, clusters);
+  const output = await withStore(loadStoreConfig(command.config), async (store) => {
+    await warnAboutUnknownClusters(file, clusters, store);
+    return command.run(store, store.clock.now(), warn);
+  });
+  process.stdout.write(output);
   return 0;
 }
 

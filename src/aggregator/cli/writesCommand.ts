@@ -3,7 +3,7 @@ import type { Settings } from '../store/settingsRepository.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, print, UsageError } from './commandLine.ts';
-import { loadStoreConfig, readConfigFile, requireClusters } from './configFile.ts';
+import { loadStoreConfig, readConfigFile, requireClusters, warnAboutUnknownClusters } from './configFile.ts';
 import { commandLineActor, withStore } from './withStore.ts';
 import { writesMessages } from './writesMessages.ts';
 
@@ -53,7 +53,9 @@ export async function runWritesCommand(args: readonly string[]): Promise<number>
   // With a mistyped path, a new store would report that writes are off while the real one still allows them.
   const store =
     config.store !== null && action !== 'enable' ? { ...config.store, mustExist: true } : config.store;
-  const result = await withStore({ ...config, store }, async ({ settings }) => {
+  const result = await withStore({ ...config, store }, async (opened) => {
+    await warnAboutUnknownClusters(file, clusterNames, opened);
+    const { settings } = opened;
     const current = await settings.read();
     if (action === 'show') return current;
     const patch = action === 'enable' ? enablingPatch(selected, current) : disablingPatch(selected);

@@ -14,7 +14,8 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
   tokenRequired: 'No token is stored for {url}. Enter the NetBox API token.',
   tokenUnreadable:
     'The token for {url} can no longer be decrypted. Save the NetBox endpoint in NetBox again.',
-  netboxNotRegistered: 'NetBox has not registered its address yet. Add a NetBox endpoint in the plugin.',
+  netboxNotRegistered:
+    'NetBox has not registered its address with this aggregator yet. Make sure that the plugin has a NetBox endpoint, and run Full Update. To preview the sync before that, add the clusters and a netbox section to the configuration.',
   tokenAccepted: 'The NetBox token is valid. Each sync creates any missing tags and custom fields.',
   noResponse: 'No response from {clusters}',
   endpointAmbiguous:
