@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { branchChangeMessages } from '../../src/aggregator/plugin/changes/branchChangeMessages.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { eventually } from './harness.ts';
@@ -128,6 +129,7 @@ describe('a NetBox branch that is applied to Proxmox', () => {
       .guests('lab')
       .get(101)
       ?.config.set('description', `${block(1)}\nold title\nsecond line`);
+    await world.sync();
     world.branch.update(vmsPath, web, { description: 'new title' });
     const diff = world.branch.diffOf('update', web) as { payload: Row };
     await world.apply({ ...diff, payload: { ...diff.payload, description: `new title\n\n${block(2)}` } });
@@ -141,7 +143,9 @@ describe('a NetBox branch that is applied to Proxmox', () => {
     world.branch.delete(vmsPath, await world.vm('old-wiki'));
     world.branch.delete(vmsPath, await world.vm('ci-runner-1'));
     world.guests('lab').delete(110);
-    assert.equal((await world.plan()).permitted, true);
+    const { permitted, verdicts } = await world.plan();
+    assert.equal(permitted, true);
+    assert.ok(verdicts[0]?.findings.some(({ code }) => code === 'netbox_data_deleted'));
     assert.deepEqual(await requests(), []);
     const lost = {
       op: 'delete',
@@ -151,10 +155,135 @@ describe('a NetBox branch that is applied to Proxmox', () => {
     world.branch.merge({ state: 'failed', per_vm_results: { 'old-wiki': lost, 'ci-runner-1': lost } });
     await eventually(requests, (filed) => filed.length > 0);
     assert.deepEqual(
-      (await requests()).map(({ cluster, vmid, state }) => [cluster, vmid, state]),
-      [['lab', 105, 'pending']],
+      (await requests()).map(({ cluster, vmid, state, requested_by: by }) => [cluster, vmid, state, by]),
+      [['lab', 105, 'pending', 'mira (via netbox)']],
     );
     assert.equal(world.guests('lab').has(105), true);
+  });
+
+  it('records an unknown requester if NetBox does not reveal who merged', async () => {
+    const wiki = await world.vm('old-wiki');
+    const diff = world.branch.diffOf('delete', wiki);
+    world.branch.merge({ user: 9 });
+    await world.apply({ ...diff, netbox_id: wiki });
+    assert.equal((await requests())[0]?.requested_by, 'unknown user (via netbox)');
+  });
+
+  it('journals the user who merged, not the one that the request names', async () => {
+    world.branch.update(vmsPath, web, { description: 'edited' });
+    world.branch.merge();
+    const run = (await world.send(world.branch.diffOf('update', web))).body as Row;
+    const { entries } = (await world.admin.call('GET', '/audit?action=intent_update_qemu')).body as {
+      entries: Row[];
+    };
+    assert.deepEqual([run.actor, entries[0]?.actor], ['mira (via netbox)', 'mira (via netbox)']);
+  });
+
+  for (const [when, forbiddenPath, tags] of [
+    ['the branch can be read', '', ['ci', 'do-not-stop']],
+    ["the branch's changes cannot be read", '/plugins/branching/changes/', ['billing', 'ci', 'do-not-stop']],
+    ['NetBox cannot be read', '/', ['archive', 'billing', 'ci', 'do-not-stop']],
+  ] as const)
+    it(`keeps tags and notes that were added in Proxmox if ${when}`, async () => {
+      const wiki = await world.vm('old-wiki');
+      const tagIds = (...slugs: string[]) =>
+        tables()
+          .all('/extras/tags/')
+          .filter(({ slug }) => slugs.includes(String(slug)))
+          .map(({ id }) => id);
+      await world.netbox.put('/extras/tags/', { name: 'billing', slug: 'billing' });
+      await world.netbox.change('/extras/tags/', Number(tagIds('archive')[0]), { name: 'Retired systems' });
+      await world.netbox.change(vmsPath, wiki, { tags: tagIds('proxbox', 'archive', 'billing') });
+      world.guests('lab').get(105)?.config.set('tags', 'archive;do-not-stop').set('description', 'Call Eva');
+      world.branch.update(vmsPath, wiki, { tags: tagIds('proxbox', 'billing', 'ci'), description: 'Wiki' });
+      world.branch.merge();
+      world.branch.forbidden.add(forbiddenPath);
+      const [result] = await world.apply(world.branch.diffOf('update', wiki));
+      const config = world.config('lab', 105);
+      assert.deepEqual(
+        [String(config.tags).split(';').sort(), String(config.description).trim()],
+        [tags, 'Wiki\nCall Eva'],
+      );
+      assert.ok(result?.message?.includes(branchChangeMessages.notesKept()));
+    });
+
+  it('warns before it replaces a value that was also changed in Proxmox', async () => {
+    world.branch.update(vmsPath, await world.vm('old-wiki'), { vcpus: 3 });
+    const hasWarning = async () =>
+      (await world.plan()).verdicts[0]?.findings.some(({ code }) => code === 'changed_in_proxmox');
+    assert.equal(await hasWarning(), false);
+    world.guests('lab').get(105)?.config.set('cores', '6');
+    assert.equal(await hasWarning(), true);
+  });
+
+  it('does not apply values that the branch received from the main schema', async () => {
+    world.branch.update(vmsPath, web, { tags: [], memory: 512 });
+    for (const change of world.branch.changes) change.current_data = change.modified_data;
+    assert.equal((await world.plan()).verdicts[0]?.no_change, true);
+  });
+
+  it('applies only the cloud-init fields that the branch changed', async () => {
+    const intent = { virtual_machine: web, cloud_init_user: 'ops', cloud_init_network: '{"ip":"dhcp"}' };
+    world.branch.intents.push({ ...intent, id: 1 });
+    world.branch.update(vmsPath, web, { comments: 'new user' });
+    world.branch.changes.push({
+      ...world.branch.changes[0],
+      object_type: 'netbox_proxbox.proxmoxvmintent',
+      original_data: { ...intent, cloud_init_user: 'root' },
+      modified_data: intent,
+    });
+    assert.deepEqual(
+      (await world.plan()).verdicts[0]?.changes.map(({ key }) => key),
+      ['ciuser'],
+    );
+  });
+
+  it('lets the disks, interfaces and notes of a created guest follow Proxmox', async () => {
+    const nicsPath = '/virtualization/interfaces/';
+    const id = addVm('app', { target_node: 'pve1', target_storage: 'nas' }, { description: 'App' });
+    const vlan = await world.netbox.put('/ipam/vlans/', { vid: 20, name: 'servers' });
+    const disk = world.branch.create(disksPath, { virtual_machine: id, name: 'scsi0', size: 20_000 });
+    const nic = world.branch.create(nicsPath, {
+      virtual_machine: id,
+      name: 'net0',
+      mode: 'access',
+      untagged_vlan: vlan,
+    });
+    world.branch.merge();
+    const [result] = await world.apply(world.branch.diffOf('create', id));
+    const { config } = world.guests('lab').get(result?.vmid ?? 0) ?? assert.fail();
+    config.set('net0', String(config.get('net0')).replace(',tag=20', '')).set('description', 'Shop');
+    await world.sync();
+    await world.plugin.stage(`${vmsPath}interfaces/create`);
+    assert.deepEqual(
+      [
+        tables().get(disksPath, disk)?.size,
+        tables().get(nicsPath, nic)?.untagged_vlan,
+        tables().get(vmsPath, id)?.description,
+      ],
+      [20_480, null, 'Shop'],
+    );
+  });
+
+  it('plans a container although the plan summary page sends it as a VM', async () => {
+    const type = await world.netbox.getByName('/virtualization/virtual-machine-types/', 'LXC Container');
+    const id = addVm(
+      'cache',
+      { target_node: 'pve1', target_storage: 'nas' },
+      { virtual_machine_type: type.id },
+    );
+    const diffs = [{ op: 'create', kind: 'qemu', netbox_id: id, name: 'cache' }];
+    const { body } = await world.plugin.call('POST', '/intent/plan', { branch_id: world.branch.id, diffs });
+    const [verdict] = (body as { verdicts: Row[] }).verdicts;
+    assert.deepEqual([verdict?.kind, verdict?.reason], ['lxc', 'ostemplate_missing']);
+  });
+
+  it('warns about a plaintext password in user data that is blocked', async () => {
+    addVm('app', { target_node: 'pve1', cloud_init_user_data: 'password: swordfish' });
+    const [verdict] = (await world.plan()).verdicts;
+    const finding =
+      verdict?.findings.find(({ code }) => code === 'plaintext_password_warning') ?? assert.fail();
+    assert.deepEqual([verdict?.verdict, verdict?.message?.includes(finding.message)], ['blocked', true]);
   });
 
   it("tags a guest while NetBox's deletion request is open, and rejects other tags", async () => {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import type { PluginClient, PluginReply } from '../support/plugin/pluginClient.ts';
+import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { BranchStandIn } from '../support/plugin/branchStandIn.ts';
+import { type PluginClient, type PluginReply, pushedNetBox } from '../support/plugin/pluginClient.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
 const guest = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -11,16 +13,19 @@ const tomsKey = 'the-key-of-tom-who-decides-on-deletions';
 describe('a deletion that was approved in NetBox', () => {
   let fixture: PluginFixture;
   let plugin: PluginClient;
+  let netbox: NetBoxUnderTest;
   let admin: PluginClient;
 
   beforeEach(async () => {
     fixture = await PluginFixture.start();
+    netbox = await startStandIn({ hasPlugin: true });
   });
-  afterEach(() => fixture.stop());
+  afterEach(() => fixture.stop().then(() => netbox.stop()));
 
   /** @param more permissions of the plugin's key in addition to requesting deletions */
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
     ({ plugin, admin } = await fixture.open(['lab', 'edge'], {
+      netbox: { url: netbox.url, token: netbox.token },
       apiKeys: [
         {
           key: pluginKey,
@@ -40,6 +45,13 @@ describe('a deletion that was approved in NetBox', () => {
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 2));
   };
+  /** Registers a NetBox in which mira, who has the ID 3, requested the deletion. */
+  const requestInNetBox = async (authorizer: number): Promise<void> => {
+    const branch = new BranchStandIn(netbox);
+    branch.merge();
+    branch.approvalRequests.push({ ...guest, id: 31, branch_id: branch.id, requested_by: 3, authorizer });
+    await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
+  };
   const execute = (): Promise<PluginReply> =>
     plugin.call('POST', '/intent/deletion-requests/31/execute', guest);
   const guestExists = (): boolean =>
@@ -47,6 +59,7 @@ describe('a deletion that was approved in NetBox', () => {
 
   it('becomes one approval request, even if NetBox repeats it', async () => {
     await open();
+    await requestInNetBox(4);
     const first = await execute();
     assert.equal(first.status, 409, JSON.stringify(first.body));
     const { detail, deletion_request_id: id } = first.body as Record<string, unknown>;
@@ -56,7 +69,7 @@ describe('a deletion that was approved in NetBox', () => {
     const { state, requested_by: by, reason } = body as Record<string, unknown>;
     assert.deepEqual(
       [state, by, reason],
-      ['pending', 'netbox', pluginBackendMessages.approvedInNetBox({ id: 31 })],
+      ['pending', 'mira (via netbox)', pluginBackendMessages.approvedInNetBox({ id: 31 })],
     );
     assert.equal(guestExists(), true);
 
@@ -79,6 +92,21 @@ describe('a deletion that was approved in NetBox', () => {
       entries.map(({ actor }) => actor),
       ['netbox - approved there'],
     );
+  });
+
+  it('waits for a second person if its requester approved it in NetBox', async () => {
+    await open('authorize_deletion_request');
+    await requestInNetBox(3);
+    assert.equal(((await execute()).body as Record<string, unknown>).reason, 'approval_needed');
+    assert.equal(guestExists(), true);
+  });
+
+  it('cannot be approved if NetBox does not reveal its requester', async () => {
+    await open();
+    await execute();
+    plugin.key = tomsKey;
+    const { body } = await plugin.call('POST', '/intent/deletion-requests/1/approve', guest);
+    assert.equal((body as Record<string, unknown>).reason, 'requester_unknown');
   });
 
   it('is rejected for an unknown guest and while writes are disabled', async () => {

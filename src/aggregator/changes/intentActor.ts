@@ -1,3 +1,5 @@
+import { formatDelegatedActor } from '../../contract/intent/delegatedActor.ts';
+
 /** The actor behind a request, identified only by its API key. */
 export interface IntentActor {
   /** Name of the person or service the key belongs to. */
@@ -13,6 +15,22 @@ export interface IntentActor {
    * expired.
    */
   refresh(): Promise<IntentActor | null>;
+}
+
+/**
+ * Returns an actor that has the key's permissions and is recorded together with the NetBox user for whom it acts.
+ *
+ * @param user `null` if the user could not be determined
+ */
+export function onBehalfOf(key: IntentActor, user: string | null): IntentActor {
+  return {
+    ...key,
+    actor: formatDelegatedActor({ user, keyActor: key.actor }),
+    refresh: async () => {
+      const current = await key.refresh();
+      return current && onBehalfOf(current, user);
+    },
+  };
 }
 
 /** Suffix of the issuer name that the `keys` command records after the operating system's user name. */

@@ -59,7 +59,7 @@ export function mbToGib(totalMb: number): number {
 }
 
 /** Converts a NetBox tag name, which may contain spaces and any letter, to a valid Proxmox tag. */
-function proxmoxTag(name: string): string {
+export function proxmoxTag(name: string): string {
   return name
     .normalize('NFKD')
     .replace(/\p{M}/gu, '')

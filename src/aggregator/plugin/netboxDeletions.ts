@@ -1,25 +1,27 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ConfirmedTarget, RequestExecution } from '../../contract/intent/approvalRequest.ts';
+import { keyActorOf } from '../../contract/intent/delegatedActor.ts';
 import { decidePermission } from '../changes/approvals/approvalRules.ts';
-import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
+import { isPersonalKey, isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
+import { netboxApproverName } from '../changes/approvals/requester.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../changes/clusterAccess.ts';
-import type { IntentActor } from '../changes/intentActor.ts';
+import { type IntentActor, onBehalfOf } from '../changes/intentActor.ts';
 import type { IntentService } from '../changes/intentService.ts';
+import type { ResolvedDeletion } from './changes/guestResolver.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
 /** Handles guest deletions that were approved in NetBox. */
 
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;
-  /** Finds the cluster of a NetBox deletion request. A `null` ID selects the guest's newest request. */
-  readonly clusterOf: (target: ConfirmedTarget, netboxId: number | null) => Promise<IntentCluster>;
+  /** Finds a NetBox deletion request and its cluster. A `null` ID selects the guest's newest request. */
+  readonly resolve: (target: ConfirmedTarget, netboxId: number | null) => Promise<ResolvedDeletion>;
 }
 
 /**
- * Handles deletions that were approved in NetBox. All NetBox users share the plugin's key and cannot be identified, so
- * each deletion becomes an ordinary approval request. If the key passes {@link isTrustedNetBox} and has permission to
+ * Handles deletions that were approved in NetBox. Each becomes an ordinary approval request in the name of the NetBox
+ * user who requested it. If the key passes {@link isTrustedNetBox} and has permission to
  * approve, the request is approved automatically on behalf of NetBox's approver.
  */
 export class NetBoxDeletions {
@@ -38,7 +40,8 @@ export class NetBoxDeletions {
    */
   async execute(netboxId: number, target: ConfirmedTarget, actor: IntentActor): Promise<RequestExecution> {
     const { approvals, executor, settings } = this.#options.intent;
-    const isTrusted = isTrustedNetBox(actor, await settings());
+    const rules = await settings();
+    const isTrusted = isTrustedNetBox(actor, rules);
     // The caller may be a user whose key also has the plugin's permission. If the action is not a deletion, which
     // NetBox never sends, or the key is not trusted and the ID matches an approved request, treat the ID as that of an
     // approval request.
@@ -49,18 +52,27 @@ export class NetBoxDeletions {
       const record = await executor.execute(netboxId, actor, target);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }
-    const id = await this.#findOrCreateRequest(netboxId, target, actor);
+    const deletion = await this.#options.resolve(target, netboxId);
+    const id = await this.#findOrCreateRequest(
+      deletion,
+      pluginBackendMessages.approvedInNetBox({ id: netboxId }),
+      target,
+      actor,
+    );
     const request = await approvals.find(id);
     // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
     if (request.state === 'pending') {
-      if (!isTrusted || !actor.has(decidePermission))
+      const lacksSecondPerson = deletion.request?.isSelfApproved === true && !rules.selfApprovalAllowed;
+      if (!isTrusted || !actor.has(decidePermission) || lacksSecondPerson)
         throw new ChangeRejectedError(
           409,
           'approval_needed',
           joinSentences(
             pluginBackendMessages.approvalNeeded({ id }),
-            actor.has(decidePermission) ? pluginBackendMessages.trustHint({ actor: actor.actor }) : null,
+            !isTrusted && actor.has(decidePermission)
+              ? pluginBackendMessages.trustHint({ actor: actor.actor })
+              : null,
           ),
           { deletion_request_id: id },
         );
@@ -87,8 +99,9 @@ export class NetBoxDeletions {
    * @returns the ID of the approval request
    * @throws ChangeRejectedError
    */
-  markPending(target: ConfirmedTarget, actor: IntentActor): Promise<number> {
-    return this.#findOrCreateRequest(null, target, actor);
+  async markPending(target: ConfirmedTarget, actor: IntentActor): Promise<number> {
+    const deletion = await this.#options.resolve(target, null);
+    return this.#findOrCreateRequest(deletion, pluginBackendMessages.requestedInNetBox(), target, actor);
   }
 
   /**
@@ -98,10 +111,11 @@ export class NetBoxDeletions {
    * @throws ChangeRejectedError
    */
   async withdraw(target: ConfirmedTarget, actor: IntentActor): Promise<number | null> {
-    const { intent, clusterOf } = this.#options;
-    const cluster = await clusterOf(target, null);
+    const { intent, resolve } = this.#options;
+    const { cluster } = await resolve(target, null);
     const open = await intent.store.approvalRequests.findOpen(cluster.key, target.vmid);
-    if (open === null || open.action !== 'destroy' || open.requested_by !== actor.actor) return null;
+    if (open === null || open.action !== 'destroy' || keyActorOf(open.requested_by) !== actor.actor)
+      return null;
     return (await intent.approvals.reject(open.id, actor, pluginBackendMessages.withdrawnInNetBox())).id;
   }
 
@@ -115,32 +129,27 @@ export class NetBoxDeletions {
 
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
   async #findOrCreateRequest(
-    netboxId: number | null,
+    { cluster, request }: ResolvedDeletion,
+    reason: string,
     target: ConfirmedTarget,
     actor: IntentActor,
   ): Promise<number> {
     const { approvals } = this.#options.intent;
-    const cluster = await this.#options.clusterOf(target, netboxId);
+    const requester =
+      request === null && isPersonalKey(actor) ? actor : onBehalfOf(actor, request?.requester ?? null);
     try {
-      const reason =
-        netboxId === null
-          ? pluginBackendMessages.requestedInNetBox()
-          : pluginBackendMessages.approvedInNetBox({ id: netboxId });
-      return (await approvals.request(cluster, actor, { ...target, reason, runUuid: null })).id;
+      return (await approvals.request(cluster, requester, { ...target, reason, runUuid: null })).id;
     } catch (error) {
       const existing = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
       if (!(error instanceof ChangeRejectedError) || typeof existing !== 'number') throw error;
       // Another user's request may be for a different action.
-      if ((await approvals.find(existing)).requested_by !== actor.actor) throw error;
+      if (keyActorOf((await approvals.find(existing)).requested_by) !== actor.actor) throw error;
       return existing;
     }
   }
 }
 
-/**
- * Returns the actor that represents NetBox's approver, as distinct from its requester. The stored suffix "approved
- * there" means "approved in NetBox".
- */
+/** Returns the actor that represents NetBox's approver, as distinct from its requester. */
 function approverOf(actor: IntentActor): IntentActor {
-  return { ...actor, actor: `${actor.actor} - approved there`, has: (permission) => actor.has(permission) };
+  return { ...actor, actor: netboxApproverName(actor.actor), has: (permission) => actor.has(permission) };
 }

@@ -95,7 +95,7 @@ export class Plugin implements Disposable {
     this.changes = new PluginChanges({ intent: options.intent, openResolver, clock, logger: options.logger });
     this.deletions = new NetBoxDeletions({
       intent: options.intent,
-      clusterOf: (target, netboxId) => this.changes.clusterOfDeletion(target, netboxId),
+      resolve: (target, netboxId) => this.changes.resolveDeletion(target, netboxId),
     });
     this.stages = new StageRunner({
       locks: options.syncLocks,

@@ -1,5 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest, ApprovalRequestState } from '../../contract/intent/approvalRequest.ts';
+import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
@@ -73,7 +74,7 @@ export class RequestNotifier {
     const decided = requests.filter((request) => {
       const previousState = previous.states.get(request.id);
       return (
-        request.requested_by === me.actor &&
+        (parseDelegatedActor(request.requested_by ?? '')?.user ?? request.requested_by) === me.actor &&
         (previousState === 'pending' || previousState === 'approved') &&
         previousState !== request.state &&
         (request.state === 'approved' || request.state === 'rejected') &&

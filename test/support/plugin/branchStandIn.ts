@@ -32,7 +32,12 @@ export class BranchStandIn {
     this.#standIn = netbox.standIn ?? assert.fail('a real NetBox has its own branches');
     const lists: Readonly<Record<string, () => Row[]>> = {
       '/plugins/branching/branches/': () => [
-        { id: this.id, schema_id: 'abcd1234', status: { value: this.#status } },
+        {
+          id: this.id,
+          schema_id: 'abcd1234',
+          status: { value: this.#status },
+          merged_by: this.#status === 'merged' ? { id: 3, username: 'mira' } : null,
+        },
       ],
       '/plugins/branching/changes/': () => this.changes,
       '/plugins/proxbox/apply-jobs/': () => this.applyJobs,
@@ -89,6 +94,7 @@ export class BranchStandIn {
       run_uuid: this.runUuid,
       branch_id: this.id,
       branch_name: 'resize',
+      user: 3,
       state: 'running',
       per_vm_results: {},
       ...job,
@@ -119,10 +125,16 @@ export class BranchStandIn {
     return { op, kind, payload };
   }
 
+  /** NetBox's change records list tags by name. */
+  #serialize(row: Row | null | undefined): Row | null {
+    if (!Array.isArray(row?.tags)) return row ?? null;
+    return { ...row, tags: row.tags.map((id) => this.#standIn.tables.get('/extras/tags/', id)?.name) };
+  }
+
   #record(path: string, id: number, action: string, before: Row | null): void {
     const known = this.changes.find((change) => change.object_id === id);
     if (known !== undefined && action === 'update') {
-      known.modified_data = this.#standIn.tables.get(path, id);
+      known.modified_data = this.#serialize(this.#standIn.tables.get(path, id));
       return;
     }
     this.changes.push({
@@ -131,8 +143,9 @@ export class BranchStandIn {
       object_type: objectTypes[path] ?? path,
       object_id: id,
       action: { value: action },
-      original_data: before,
-      modified_data: action === 'delete' ? null : this.#standIn.tables.get(path, id),
+      original_data: this.#serialize(before),
+      current_data: this.#serialize(before),
+      modified_data: action === 'delete' ? null : this.#serialize(this.#standIn.tables.get(path, id)),
     });
   }
 }

@@ -7,6 +7,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   notApproved: 'The request has not been approved.',
   cannotDecide: 'Approving or rejecting requests requires the {permission} permission.',
   cannotExecute: 'Executing this request requires the {permission} or {decidePermission} permission.',
+  requesterUnknown:
+    'The NetBox user who requested this deletion is unknown, so the approver could be the same person. Reject this request and request the deletion with your own key. To identify future requesters, allow the NetBox token to view branches, apply jobs, deletion requests and users.',
   ownRequest: 'You created this request, so another person must approve it.',
   keyIssuedByRequester:
     'Your key was issued by the requester. Ask another administrator to rotate it, or use a different key.',

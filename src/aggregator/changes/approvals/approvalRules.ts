@@ -1,11 +1,11 @@
 import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
-import { isSameActor } from '../../actorNames.ts';
 import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
+import { isRequester, isRequesterUnknown, type RequestOrigin } from './requester.ts';
 
 /** The rules for who may approve, reject and execute a request. */
 
@@ -26,16 +26,15 @@ export function canDecide(
 ): ActionPermission {
   if (!actor.has(decidePermission))
     return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
-  if (!settings.selfApprovalAllowed && isSameActor(actor.actor, record.requested_by))
+  if (!settings.selfApprovalAllowed && isRequester(actor.actor, record))
     return deny('self_approval_not_allowed', approvalRequestMessages.ownRequest());
+  if (!settings.selfApprovalAllowed && isRequesterUnknown(actor.actor, record))
+    return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
   // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.
-  if (
-    !settings.selfApprovalAllowed &&
-    actor.keyIssuers.some((issuerName) => isSameActor(issuerName, record.requested_by))
-  )
+  if (!settings.selfApprovalAllowed && actor.keyIssuers.some((issuerName) => isRequester(issuerName, record)))
     return deny(
       'key_made_by_requester',
-      actor.keyIssuer !== null && isSameActor(actor.keyIssuer, record.requested_by)
+      actor.keyIssuer !== null && isRequester(actor.keyIssuer, record)
         ? approvalRequestMessages.keyIssuedByRequester()
         : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyIssuer) }),
     );
@@ -57,7 +56,7 @@ export function canApprove(
 
 /** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
 export function canReject(record: ApprovalRequestRecord, actor: IntentActor): ActionPermission {
-  if (!actor.has(decidePermission) && !isSameActor(actor.actor, record.requested_by))
+  if (!actor.has(decidePermission) && !isRequester(actor.actor, record))
     return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
   if (record.state === 'executing' || record.state === 'succeeded')
     return deny('wrong_state', approvalRequestMessages.notRejectable({ state: record.state }));
@@ -83,11 +82,13 @@ export function canExecute(
 
 /** Returns whether an approval is still valid under the current settings. */
 export function hasApproval(
-  record: Pick<ApprovalRequestRecord, 'authorizer' | 'requested_by'>,
+  record: Pick<ApprovalRequestRecord, 'authorizer'> & RequestOrigin,
   settings: IntentSettings,
 ): ActionPermission {
   if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());
-  if (!settings.selfApprovalAllowed && isSameActor(record.authorizer, record.requested_by))
+  if (!settings.selfApprovalAllowed && isRequester(record.authorizer, record))
     return deny('self_approval_not_allowed', approvalRequestMessages.selfApprovalRevoked());
+  if (!settings.selfApprovalAllowed && isRequesterUnknown(record.authorizer, record))
+    return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
   return allowed;
 }

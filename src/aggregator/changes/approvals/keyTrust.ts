@@ -10,6 +10,11 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 /** Permissions that mark a key as a person's, whatever its name. */
 const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];
 
+/** Whether a key has a permission that only a person needs. */
+export function isPersonalKey(actor: IntentActor): boolean {
+  return personalPermissions.some((candidate) => actor.has(candidate));
+}
+
 /**
  * Returns whether a key belongs to a NetBox whose own two-person approval is accepted. The `netbox_plugin` permission
  * alone is not enough, because granting a colleague all permissions would then bypass the two-person rule. The actor
@@ -19,10 +24,7 @@ export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: Int
   if (!actor.has('netbox_plugin')) return false;
   if (trustedNetBoxActors !== undefined)
     return trustedNetBoxActors.some((name) => isSameActor(name, actor.actor));
-  return (
-    normalizeActorName(actor.actor).includes('netbox') &&
-    !personalPermissions.some((candidate) => actor.has(candidate))
-  );
+  return normalizeActorName(actor.actor).includes('netbox') && !isPersonalKey(actor);
 }
 
 /**

@@ -45,10 +45,7 @@ export function resolveNetBoxFields(
       });
   }
   const sockets = Number(live.sockets ?? 1);
-  const currentCpus =
-    diff.kind === 'lxc'
-      ? Number(live.cores ?? reportedCpus)
-      : Number(live.vcpus ?? sockets * Number(live.cores ?? 1));
+  const currentCpus = configuredCpus(diff.kind, live) ?? reportedCpus;
   if (cpus !== undefined && cpus !== currentCpus) {
     if (cpus % sockets === 0) payload.cores = cpus / sockets;
     else
@@ -71,4 +68,13 @@ export function resolveNetBoxFields(
     payload.tags = tags.filter((tag) => !isSyncTag(tag) || actual.includes(tag.toLowerCase()));
   }
   return { diff: { ...diff, payload }, findings };
+}
+
+/** Returns a guest's total vCPU count, or `null` for a container without a limit. */
+export function configuredCpus(
+  kind: ParsedDiff['kind'],
+  live: Readonly<Record<string, string>>,
+): number | null {
+  if (kind === 'lxc') return live.cores === undefined ? null : Number(live.cores);
+  return Number(live.vcpus ?? Number(live.sockets ?? 1) * Number(live.cores ?? 1));
 }

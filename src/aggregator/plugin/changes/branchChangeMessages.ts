@@ -58,6 +58,13 @@ export const branchChangeMessages = defineMessages('branchChange', {
   disksNotDeleted: 'Disks deleted in the branch will not be deleted in Proxmox.',
   interfacesNotApplied: 'Changes to network interfaces will not be applied.',
   statusNotApplied: 'The guest will not be started or stopped to match its status in NetBox.',
+  tagsNotRemoved: 'No tags will be removed, because the changes of the branch are unknown.',
+  notesKept:
+    "The notes in Proxmox do not start with NetBox's previous description. They are kept below the new description.",
+  valueOverwritten:
+    'Proxmox has {field} {actual}, but the branch started from {expected}. The value from the branch replaces it.',
+  netboxDataDeleted:
+    'The merge deletes the VM from NetBox before any approval. Data that only NetBox has, such as its tenant and comments, will not return if the request is rejected.',
   notMigrated: 'The guest will not be migrated.',
 
   guestInCluster: '{guest} in {cluster}',
@@ -66,6 +73,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
   changeSummary: 'Sets {changes}.',
   notes: 'the notes',
   setValue: '{key} to {value}',
+  replaceValue: '{key} from {before} to {value}',
   clearValue: '{key} to none',
   planSummary: '{created} to create, {updated} to update, {deleted} to delete after approval.',
   planBlocked: '{count} {count:change is|changes are} blocked.',
@@ -73,5 +81,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
     "The NetBox token cannot view the plugin's apply jobs. Request the deletions in the Proxbox extension after the merge.",
   vmidNotSaved:
     'VMID {vmid} could not be recorded in NetBox ({reason}). Adopt the virtual machine in the next sync.',
+  partsNotAdopted:
+    'The disks and interfaces of guest {vmid} could not be adopted in NetBox ({reason}). Adopt them in the next sync.',
   deletedByMerge: 'Deleted in NetBox by merging the branch {branch}',
 });

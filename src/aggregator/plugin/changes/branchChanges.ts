@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { listRows, nullIfUnavailable, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { userReference } from './netboxUsers.ts';
 
 /** Reads the changes and apply jobs of a netbox-branching branch. */
 
@@ -15,6 +16,8 @@ const changeSchema = z.object({
   action: choice,
   original_data: snapshot,
   modified_data: snapshot,
+  /** The object in the main schema. It is not updated by or after the merge. */
+  current_data: snapshot,
 });
 type ChangeRow = z.infer<typeof changeSchema>;
 
@@ -23,6 +26,7 @@ const applyJobSchema = z.object({
   run_uuid: z.string(),
   branch_id: optionalNumber,
   branch_name: optionalText,
+  user: userReference,
   state: choice,
   per_vm_results: z.record(z.string(), z.unknown()).catch({}),
 });
@@ -62,15 +66,26 @@ export class BranchChanges {
 
   /** Returns the name that a VM had before the branch. */
   previousName(vmId: number): string | null {
-    const name = this.#find(objectTypes.vm, vmId)?.original_data?.name;
+    const name = this.vmVersions(vmId).before.name;
     return typeof name === 'string' ? name : null;
+  }
+
+  /** Returns a VM's fields before the branch, in it, and in the main schema. All are empty if it was not edited. */
+  vmVersions(vmId: number): Readonly<Record<'before' | 'after' | 'main', Readonly<Record<string, unknown>>>> {
+    const row = this.#find(objectTypes.vm, vmId);
+    const before = row?.original_data ?? {};
+    return { before, after: row?.modified_data ?? {}, main: row?.current_data ?? before };
   }
 
   /** Whether the branch gives a field of an object a new value. Creating the object counts, unless the field is empty. */
   isChanged(kind: ObjectKind, id: number, field: string): boolean {
     const row = this.#find(objectTypes[kind], id);
     if (row === undefined || row.modified_data === null) return false;
-    return !deepEqual(row.original_data?.[field] ?? '', row.modified_data[field] ?? '');
+    const value = row.modified_data[field] ?? '';
+    // Syncing a branch copies the main schema's values into it.
+    return [row.original_data, row.current_data ?? row.original_data].every(
+      (data) => !deepEqual(data?.[field] ?? '', value),
+    );
   }
 
   /** Returns the changed objects of one kind that belong to a VM. */

@@ -32,7 +32,7 @@ export function rejectedVerdict(diff: IntentDiff, index: number, finding: PlanFi
 export function verdictForPlugin(
   planned: PlanVerdict,
   cluster: string,
-  warnings: readonly string[],
+  warnings: readonly PlanFinding[],
 ): PlanVerdict {
   const label = `${planned.kind === 'lxc' ? 'CT' : 'VM'} ${planned.vmid}${planned.name === null ? '' : ` (${planned.name})`}`;
   const guest = branchChangeMessages.guestInCluster({ guest: label, cluster });
@@ -46,12 +46,18 @@ export function verdictForPlugin(
       no_change: true,
     };
   }
-  const findings = [...planned.findings, ...warnings.map((message) => warning('not_applied', message))];
+  const findings = [...planned.findings, ...warnings];
   const worst = mostSevere(findings);
   const changes = planned.changes
     .filter(({ key, before, after }) => planned.op !== 'delete' && key !== 'vmid' && Boolean(before || after))
-    .map(({ key, after }) => {
+    .map(({ key, before, after }) => {
       if (key === 'description') return branchChangeMessages.notes();
+      if (before && after)
+        return branchChangeMessages.replaceValue({
+          key,
+          before: plainText(before, 60),
+          value: plainText(after, 60),
+        });
       return after
         ? branchChangeMessages.setValue({ key, value: plainText(after, 60) })
         : branchChangeMessages.clearValue({ key });
@@ -61,9 +67,12 @@ export function verdictForPlugin(
     : changes.length > 0
       ? branchChangeMessages.changeSummary({ changes: changes.join(', ') })
       : [];
+  // A plaintext password is already stored in NetBox, so it matters even if the change is blocked.
   const sentences =
     worst?.verdict === 'blocked'
-      ? findings.filter(({ verdict }) => verdict === 'blocked').map(({ message }) => message)
+      ? findings
+          .filter(({ verdict, code }) => verdict === 'blocked' || code === 'plaintext_password_warning')
+          .map(({ message }) => message)
       : [effect, findings.map(({ message }) => message)].flat();
   return {
     ...planned,

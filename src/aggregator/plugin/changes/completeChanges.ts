@@ -1,6 +1,10 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { splitNotes } from '../../../netbox/notes.ts';
+import { fingerprintOf } from '../../../netbox/valueFingerprint.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { normalizeNetBoxDiff } from '../../changes/normalizeNetBoxDiff.ts';
+import { warning } from '../../changes/preflight/findings.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
@@ -11,7 +15,10 @@ import {
   type GuestResolver,
   type ResolvedChange,
 } from './guestResolver.ts';
-import { kindOf, vmidOf } from './netboxVms.ts';
+import { getDiffVmid } from './matchVm.ts';
+import { type DescriptionChange, mergeNotes } from './mergeNotes.ts';
+import { mergeTags, readTagChanges, type TagChanges, tagNamesSchema } from './mergeTags.ts';
+import { kindOf, ownershipOfVm, vmidOf } from './netboxVms.ts';
 import { reserveVmid } from './newVmids.ts';
 import { payloadFor, withoutUnset } from './pluginPayload.ts';
 import { readVmParts, type VmParts } from './vmParts.ts';
@@ -21,8 +28,8 @@ import { readVmParts, type VmParts } from './vmParts.ts';
 /** A change in the form that the planner expects. */
 export interface CompletedChange {
   readonly diff: IntentDiff;
-  /** Warnings about values in NetBox that will not be applied. */
-  readonly warnings: readonly string[];
+  /** Warnings about values that will be lost, overwritten or not applied. */
+  readonly warnings: readonly PlanFinding[];
 }
 
 /**
@@ -59,18 +66,16 @@ async function complete(
   loadVmParts: (source: ChangeSource) => Promise<VmParts>,
   reserved: Set<number>,
 ): Promise<CompletedChange> {
-  if ('readError' in source)
-    return {
-      diff: normalizeNetBoxDiff(diff),
-      warnings:
-        diff.op === 'delete' || diff.payload?.disk_gb != null
-          ? []
-          : [branchChangeMessages.disksNotCompared({ cause: source.readError })],
-    };
+  if ('readError' in source) return completeWithoutNetBox({ diff, cluster }, source.readError, resolver);
   const { vm, changes } = source;
-  const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
+  // The plan summary page sends no payload, and sends `qemu` for a container that exists only in the branch.
+  const kind = diff.kind === 'lxc' || (diff.kind === 'qemu' && diff.payload != null) ? diff.kind : kindOf(vm);
   const baseDiff = { ...diff, kind, netbox_id: vm.id, name: null };
-  if (diff.op === 'delete') return { diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } }, warnings: [] };
+  if (diff.op === 'delete')
+    return {
+      diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } },
+      warnings: [warning('netbox_data_deleted', branchChangeMessages.netboxDataDeleted())],
+    };
   const parts = await loadVmParts(source);
   // The plugin builds every update payload in the QEMU format, even for a container.
   const provided = withoutUnset(
@@ -83,16 +88,69 @@ async function complete(
       diff.desired_vmid ??
       vm.state?.proxmox_vm_id ??
       (await reserveVmid(cluster, reserved, await resolver.netbox()));
-    return { diff: normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset(payload) }), warnings };
+    return {
+      diff: normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset(payload) }),
+      warnings: warnings.map((text) => warning('not_applied', text)),
+    };
   }
   const vmid = vmidOf(vm) ?? 0;
   const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
-  const { payload, notes, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
+  const { payload, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
   const normalized = normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset({ ...payload, vmid }) });
+  const tags = await readTagChanges(source, provided.tags);
+  return withTagsAndNotes(
+    { diff: normalized, warnings },
+    tags,
+    descriptionChange(provided.description, source),
+    live,
+  );
+}
+
+/** If a registered NetBox cannot show what an update changed, the update removes no tags and no notes. */
+async function completeWithoutNetBox(
+  { diff, cluster }: Omit<ResolvedChange, 'source'>,
+  cause: string,
+  resolver: GuestResolver,
+): Promise<CompletedChange> {
+  const { tags, description, disk_gb: diskSize } = diff.payload ?? {};
+  const change = {
+    diff: normalizeNetBoxDiff(diff),
+    warnings:
+      diff.op === 'delete' || diskSize != null
+        ? []
+        : [warning('not_applied', branchChangeMessages.disksNotCompared({ cause }))],
+  };
+  if (diff.op !== 'update' || !resolver.hasNetBox) return change;
+  const live = (await resolver.liveGuest(cluster, getDiffVmid(diff) ?? 0))?.values ?? {};
+  const added = tagNamesSchema.parse(tags).map((name) => ({ name }));
+  if (tags != null) change.warnings.push(warning('not_applied', branchChangeMessages.tagsNotRemoved()));
+  return withTagsAndNotes(change, { added, removed: [] }, descriptionChange(description, null), live);
+}
+
+function descriptionChange(provided: unknown, source: ChangeSource | null): DescriptionChange {
+  const { text, metadata } = splitNotes(typeof provided === 'string' ? provided : null);
+  if (source === null) return { text, metadata, previous: null };
+  const { vm, changes } = source;
+  if (changes === null) return { text, metadata, previous: ownershipOfVm(vm)?.fields.description ?? null };
   return {
-    diff:
-      notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },
-    warnings,
+    text: changes.isChanged('vm', vm.id, 'description') ? text : '',
+    metadata,
+    previous: fingerprintOf(changes.vmVersions(vm.id).before.description),
+  };
+}
+
+/** Replaces NetBox's complete tag list and description with edits of the guest's own tags and notes. */
+function withTagsAndNotes(
+  { diff, warnings }: CompletedChange,
+  tags: TagChanges,
+  description: DescriptionChange,
+  live: Readonly<Record<string, string>>,
+): CompletedChange {
+  const { netbox_tags: _tags, notes_title: _title, ...payload } = diff.payload ?? {};
+  const notes = mergeNotes(description, live.description ?? '');
+  return {
+    diff: { ...diff, payload: { ...payload, ...mergeTags(tags, live.tags ?? ''), ...notes.fields } },
+    warnings: [...notes.warnings, ...warnings],
   };
 }
 

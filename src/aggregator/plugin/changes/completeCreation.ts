@@ -11,7 +11,7 @@ import type { NetBoxDisk, NetBoxInterface, VmParts } from './vmParts.ts';
 /** Completes the NetBox plugin's request to create a guest with its node, disks and interfaces. */
 
 /** A payload completed from NetBox, with warnings about values that will not be applied. */
-export interface CompletedPayload {
+interface CompletedPayload {
   readonly payload: Payload;
   readonly warnings: readonly string[];
 }
@@ -81,12 +81,12 @@ function buildDiskFields(
   if (invalidDiskNames.length > 0)
     warnings.push(branchChangeMessages.renameDisks({ disks: invalidDiskNames.join(', ') }));
   if (isClone && invalidDiskNames.length > 0) return { disk_gb: first.size };
-  const keys = assignConfigKeys(disks, 'scsi', (name) => isDiskKey(kind, name));
+  const keys = diskKeys(disks);
   return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: mbToGib(size) })) };
 }
 
 function buildNics(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {
-  const keys = assignConfigKeys(nics, 'net', isNicKey);
+  const keys = nicKeys(nics);
   return nics.map(({ name, enabled, bridge, untagged_vlan: vlan, primary_mac_address: mac }, index) => ({
     key: keys[index],
     ...(kind === 'lxc' ? { name } : {}),
@@ -95,6 +95,16 @@ function buildNics(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[]
     ...(mac === null ? {} : { [kind === 'lxc' ? 'hwaddr' : 'macaddr']: mac.mac_address }),
     ...(enabled ? {} : { link_down: true }),
   }));
+}
+
+/** Returns the configuration keys that the disks of a new VM get. */
+export function diskKeys(disks: readonly NetBoxDisk[]): string[] {
+  return assignConfigKeys(disks, 'scsi', (name) => isDiskKey('qemu', name));
+}
+
+/** Returns the configuration keys that the interfaces of a new guest get. */
+export function nicKeys(nics: readonly NetBoxInterface[]): string[] {
+  return assignConfigKeys(nics, 'net', isNicKey);
 }
 
 /** Keeps the names that are Proxmox keys, and gives the others the lowest free keys with this prefix. */

@@ -1,14 +1,16 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/notes.ts';
+import { isRecord } from '../../../netbox/actual.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { parseGib } from '../../changes/guest/devices.ts';
+import { configuredCpus } from '../../changes/guest/netBoxFields.ts';
 import { mbToGib } from '../../changes/normalizeNetBoxDiff.ts';
+import { warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
-import type { CompletedPayload } from './completeCreation.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, VmParts } from './vmParts.ts';
@@ -30,8 +32,6 @@ const payloadFields = {
   name: 'name',
   vcpus: 'cores',
   memory: 'memory',
-  tags: 'tags',
-  description: 'description',
   disk: 'disk_gb',
 };
 
@@ -39,32 +39,55 @@ const payloadFields = {
  * Limits an update to what the branch changed and adds the disks from NetBox. The plugin repeats every value, which
  * would undo whatever was changed in Proxmox since the last sync.
  *
- * @returns the payload, the warnings and, if the guest's notes contain a metadata block, the complete new notes
  * @throws ChangeRejectedError when a changed disk cannot be matched
  */
 export function completeUpdate(
   provided: Readonly<Payload>,
   context: UpdateContext,
-): CompletedPayload & { readonly notes: string | null } {
-  const { vm, parts, changes, live } = context;
+): { readonly payload: Payload; readonly warnings: readonly PlanFinding[] } {
+  const { vm, parts, changes } = context;
   // The target node is where the guest was created. It may have migrated since.
   const { node: _node, ...payload }: Payload = provided;
-  const providedNotes = splitNotes(typeof provided.description === 'string' ? provided.description : null);
   if (changes !== null) {
     for (const [field, name] of Object.entries(payloadFields))
       if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
-    if (changes.listByVm('intent', vm.id).length === 0) delete payload.cloud_init;
+    payload.cloud_init = changedCloudInit(payload.cloud_init, vm, changes);
     if (parts.disks.length === 0 && changes.isChanged('vm', vm.id, 'disk')) payload.disk_gb = vm.disk;
   }
   const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
   if (disks.length > 0) Object.assign(payload, { disks, disk_gb: null });
-  const hasBlock = (providedNotes.metadata ?? splitNotes(live.description ?? null).metadata) !== null;
-  const title = payload.description === undefined ? '' : providedNotes.text;
+  if (changes === null) return { payload, warnings: [] };
   return {
-    payload: hasBlock ? { ...payload, description: null } : payload,
-    notes: hasBlock ? buildNotes(live.description ?? null, title, providedNotes.metadata) : null,
-    warnings: changes === null ? [] : unappliedChanges(context, changes),
+    payload,
+    warnings: [
+      ...overwrittenValues(context, changes),
+      ...unappliedChanges(context, changes).map((text) => warning('not_applied', text)),
+    ],
   };
+}
+
+function changedCloudInit(settings: unknown, vm: NetBoxVm, changes: BranchChanges): Payload | null {
+  const intents = changes.listByVm('intent', vm.id);
+  const changed = Object.entries(isRecord(settings) ? settings : {}).filter(([name]) =>
+    intents.some(({ id }) => changes.isChanged('intent', id, `cloud_init_${name}`)),
+  );
+  return changed.length === 0 ? null : Object.fromEntries(changed);
+}
+
+/** Warns about each value that both the branch and a user in Proxmox have changed. */
+function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchChanges): PlanFinding[] {
+  const { before, after } = changes.vmVersions(vm.id);
+  const liveValues = {
+    vcpus: configuredCpus(kind, live),
+    // A VM's memory can be a property string, such as `current=2048`.
+    memory: Number(/\d+/.exec(live.memory ?? '')?.[0]) || null,
+  };
+  return Object.entries(liveValues).flatMap(([field, actual]) => {
+    const [expected, desired] = [Number(before[field]), Number(after[field])];
+    return !actual || !expected || !desired || new Set([actual, expected, desired]).size < 3
+      ? []
+      : warning('changed_in_proxmox', branchChangeMessages.valueOverwritten({ field, actual, expected }));
+  });
 }
 
 function changedDisk(
@@ -99,18 +122,6 @@ function changedDisk(
   if (live[key] !== undefined) return { key, size_gib: mbToGib(size) };
   const storage = parts.intent?.target_storage ?? live[liveDisks[0] ?? '']?.split(':', 1)[0];
   return { key, size_gib: mbToGib(size), ...(storage === undefined ? {} : { storage }) };
-}
-
-/** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
-function buildNotes(notes: string | null, title: string, metadata: string | null): string | null {
-  const currentNotes = splitNotes(notes);
-  const shouldKeepTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
-  const block = metadata ?? currentNotes.metadata;
-  if (shouldKeepTitle && block === currentNotes.metadata) return null;
-  const text = shouldKeepTitle
-    ? currentNotes.text
-    : [title, ...currentNotes.text.split('\n').slice(1)].join('\n');
-  return `${text}\n\n\`\`\`netbox-metadata\n${block}\n\`\`\``.trimStart();
 }
 
 function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {

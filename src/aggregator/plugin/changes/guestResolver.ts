@@ -12,10 +12,25 @@ import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { RegistrationError } from '../registrationError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
-import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
+import {
+  type ApplyJob,
+  type BranchChanges,
+  readApplyJobs,
+  readBranchChanges,
+  readBranchSchema,
+} from './branchChanges.ts';
 import { ClusterLinks, type EndpointRegistration } from './clusterLinks.ts';
 import { getDiffName, getDiffVmid, matchVm } from './matchVm.ts';
-import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
+import { readUserName } from './netboxUsers.ts';
+import {
+  type NetBoxDeletionRequest,
+  type NetBoxVm,
+  readDeletionRequest,
+  readVms,
+  readVmsNamed,
+  readVmsWithVmid,
+  vmidOf,
+} from './netboxVms.ts';
 
 /** Finds the Proxmox guest that a request from the NetBox plugin refers to. */
 
@@ -49,6 +64,13 @@ export interface ResolvedChange {
   readonly source: ChangeSource | { readonly readError: string };
 }
 
+/** A deletion with its target cluster. */
+export interface ResolvedDeletion {
+  readonly cluster: IntentCluster;
+  /** `null` if NetBox has no such request or cannot be read. */
+  readonly request: NetBoxDeletionRequest | null;
+}
+
 /** The information about a guest that is available without NetBox. */
 export interface GuestHint {
   readonly vmid: number | null;
@@ -67,6 +89,7 @@ export class GuestResolver implements Disposable {
   readonly #probes = new Map<string, ClusterProbe>();
   readonly #clients: NetBoxClient[] = [];
   #mainClientPromise: Promise<NetBoxClient> | null = null;
+  #jobsPromise: Promise<ApplyJob[]> | null = null;
   #linksPromise: Promise<ClusterLinks> | null = null;
 
   constructor(options: GuestResolverOptions) {
@@ -82,6 +105,11 @@ export class GuestResolver implements Disposable {
   /** Returns the main client and the links between NetBox's clusters and the aggregator's. */
   async netbox(): Promise<{ readonly client: NetBoxClient; readonly links: ClusterLinks }> {
     return { client: await this.mainClient(), links: await this.#links() };
+  }
+
+  /** Whether a client for a registered NetBox has been opened. */
+  get hasNetBox(): boolean {
+    return this.#clients.length > 0;
   }
 
   /** Returns the cluster's probe, which is cached for the duration of this request. */
@@ -160,13 +188,14 @@ export class GuestResolver implements Disposable {
    * @param requestId ID of that request, or `null` for the guest's newest one
    * @throws ChangeRejectedError
    */
-  async resolveDeletionCluster(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
+  async resolveDeletion(target: ConfirmedTarget, requestId: number | null): Promise<ResolvedDeletion> {
     const netbox = await catchReadError(
       this.mainClient().then((client) =>
-        Promise.all([this.#links(), readDeletedVm(client, target, requestId)]),
+        Promise.all([this.#links(), readDeletionRequest(client, target, requestId)]),
       ),
     );
-    if ('readError' in netbox) return this.resolveWithoutNetBox(target, netbox.readError);
+    if ('readError' in netbox)
+      return { cluster: await this.resolveWithoutNetBox(target, netbox.readError), request: null };
     const [links, vm] = netbox;
     const key = this.#options.registrations.find(({ cluster }) => cluster === vm?.synced?.cluster)?.cluster;
     const cluster =
@@ -175,7 +204,14 @@ export class GuestResolver implements Disposable {
         : this.#cluster(key);
     links.requireWrites(cluster.key);
     if (vm?.name != null) await this.#requireRecordedIdentity(cluster, target.vmid, { ...vm, name: vm.name });
-    return cluster;
+    return { cluster, request: vm };
+  }
+
+  /** Returns the name of the user whose merge started an apply job, or `null` if NetBox does not reveal it. */
+  async mergedBy(runUuid: string): Promise<string | null> {
+    const jobs = await catchReadError(this.#applyJobs(runUuid));
+    const [job] = 'readError' in jobs ? [] : jobs;
+    return job === undefined ? null : readUserName(await this.mainClient(), job.user, job.branch_id);
   }
 
   /**
@@ -234,6 +270,13 @@ export class GuestResolver implements Disposable {
     return this.#linksPromise;
   }
 
+  #applyJobs(runUuid: string): Promise<ApplyJob[]> {
+    this.#jobsPromise ??= this.mainClient().then(
+      async (client) => (await readApplyJobs(client, 'run_uuid', runUuid)) ?? [],
+    );
+    return this.#jobsPromise;
+  }
+
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
     const main = await this.mainClient();
     const [links, { changes, client }] = await Promise.all([this.#links(), this.#readBranch(origin)]);
@@ -268,7 +311,7 @@ export class GuestResolver implements Disposable {
 
   async #readBranch({ branchId, runUuid }: ChangeOrigin) {
     const main = await this.mainClient();
-    const [job] = runUuid === null ? [] : ((await readApplyJobs(main, 'run_uuid', runUuid)) ?? []);
+    const [job] = runUuid === null ? [] : await this.#applyJobs(runUuid);
     const id = job?.branch_id ?? branchId;
     if (id === null) return { changes: null, client: main };
     // The apply job runs after the merge, when the main schema has everything.

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/ownership.ts';
+import type { Ownership } from '../../../netbox/ownershipRecord.ts';
 import {
   listRows,
   listRowsByIds,
@@ -11,6 +12,7 @@ import {
   relationId,
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { readUserName, userReference } from './netboxUsers.ts';
 
 /** Reads virtual machines and their links to Proxmox guests from NetBox. */
 
@@ -33,7 +35,7 @@ const vmSchema = z.object({
   memory: optionalNumber,
   disk: optionalNumber,
   description: optionalText,
-  tags: z.array(z.object({ name: z.string() })).catch([]),
+  tags: z.array(z.object({ name: z.string(), slug: optionalText })).catch([]),
   custom_fields: z.record(z.string(), z.unknown()).catch({}),
 });
 
@@ -95,15 +97,27 @@ const deletionRequestSchema = z.object({
   name: optionalText,
   vmid: z.number(),
   node: z.string(),
+  branch_id: optionalNumber,
+  requested_by: userReference,
+  authorizer: userReference,
   metadata_snapshot: z.object({ custom_field_data: z.unknown() }).nullable().catch(null),
 });
 
-/** Reads the VM data saved in a NetBox deletion request. A `null` ID selects the guest's newest request. */
-export async function readDeletedVm(
+/** A deletion request in NetBox, with its copy of the deleted VM. */
+export interface NetBoxDeletionRequest {
+  readonly name: string | null;
+  readonly synced: SyncedGuest | null;
+  /** The user name, or `null` if NetBox does not reveal it. */
+  readonly requester: string | null;
+  readonly isSelfApproved: boolean;
+}
+
+/** Reads a deletion request. A `null` ID selects the guest's newest request. */
+export async function readDeletionRequest(
   client: NetBoxClient,
   { vmid, node }: { readonly vmid: number; readonly node: string },
   requestId: number | null,
-): Promise<{ readonly name: string | null; readonly synced: SyncedGuest | null } | null> {
+): Promise<NetBoxDeletionRequest | null> {
   const filter = requestId === null ? (['vmid', vmid] as const) : (['id', requestId] as const);
   const rows = await nullIfUnavailable(
     listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
@@ -113,7 +127,12 @@ export async function readDeletedVm(
   );
   return row === undefined
     ? null
-    : { name: row.name, synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data) };
+    : {
+        name: row.name,
+        synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data),
+        requester: await readUserName(client, row.requested_by, row.branch_id),
+        isSelfApproved: row.authorizer?.id != null && row.authorizer.id === row.requested_by?.id,
+      };
 }
 
 async function withGuestLinks(
@@ -152,4 +171,9 @@ export function kindOf({ state, virtual_machine_type: type, role }: NetBoxVm): G
   if (recorded === 'qemu' || recorded === 'lxc') return recorded;
   if (type?.slug?.includes('qemu') === true) return 'qemu';
   return /lxc|container/i.test([type?.slug, type?.name, role?.slug, role?.name].join()) ? 'lxc' : 'qemu';
+}
+
+/** Returns the values that the sync last wrote to a VM, or `null` if it has recorded none. */
+export function ownershipOfVm({ id, custom_fields }: NetBoxVm): Ownership | null {
+  return recordedOwnership({ kind: 'vm', id, row: { custom_fields } });
 }

@@ -3,17 +3,21 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { plainText } from '../../../base/text.ts';
 import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
+import { keyActorOf } from '../../../contract/intent/delegatedActor.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
+import { isSameActor } from '../../actorNames.ts';
+import { isPersonalKey } from '../../changes/approvals/keyTrust.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import type { IntentActor } from '../../changes/intentActor.ts';
+import { type IntentActor, onBehalfOf } from '../../changes/intentActor.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
 import { blocked } from '../../changes/preflight/findings.ts';
 import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { adoptCreatedGuest } from './adoptCreatedGuest.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
 import {
@@ -29,6 +33,7 @@ import {
   catchRejection,
   type GuestResolver,
   type ResolvedChange,
+  type ResolvedDeletion,
 } from './guestResolver.ts';
 import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
 import { linkCreatedGuest } from './newVmids.ts';
@@ -120,11 +125,12 @@ export class PluginChanges implements Disposable {
    *
    * @throws ChangeRejectedError before anything is changed, if a change cannot be resolved or the only cluster rejects it
    */
-  apply(request: ApplyRequest, shouldWait: boolean, actor: IntentActor): Promise<IntentRun> {
+  apply(request: ApplyRequest, shouldWait: boolean, key: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
       const origin = { branchId: request.branch_id ?? null, runUuid: request.run_uuid };
       const { byCluster, rejected } = await resolveAll(resolver, request.diffs, origin);
       if (rejected[0] !== undefined) throw rejected[0].rejection;
+      const actor = applyingActor(key, request, await resolver.mergedBy(request.run_uuid));
       const runs = await Promise.all(
         [...byCluster].map(async ([cluster, changes]) => {
           const diffs = changes.map(({ diff }) => diff);
@@ -150,9 +156,9 @@ export class PluginChanges implements Disposable {
     return this.#withResolver((resolver) => resolver.resolveOperationCluster(endpointId, vmid));
   }
 
-  /** Returns the cluster of a deletion request in NetBox. @throws ChangeRejectedError */
-  clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
-    return this.#withResolver((resolver) => resolver.resolveDeletionCluster(target, requestId));
+  /** Returns a deletion request in NetBox and its cluster. @throws ChangeRejectedError */
+  resolveDeletion(target: ConfirmedTarget, requestId: number | null): Promise<ResolvedDeletion> {
+    return this.#withResolver((resolver) => resolver.resolveDeletion(target, requestId));
   }
 
   dispose(): void {
@@ -175,8 +181,8 @@ export class PluginChanges implements Disposable {
     this.#reserved.set(cluster.key, reserved);
     // Reuse the existing run for a repeated request, because completing the changes again would choose another VMID.
     const existingRun = await intent.store.runs.find(runUuid);
-    const results =
-      existingRun?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);
+    const isRepeated = existingRun !== null && keyActorOf(existingRun.run.actor) === keyActorOf(actor.actor);
+    const results = isRepeated ? null : await completeChanges(changes, resolver, reserved);
     const completed =
       results?.filter((result): result is CompletedChange => !(result instanceof ChangeRejectedError)) ?? [];
     try {
@@ -192,7 +198,11 @@ export class PluginChanges implements Disposable {
       const items: RunItem[] = [];
       for (const item of run.results) {
         const linkWarnings = await this.#link(item, changes[item.index], resolver);
-        const sentences = [item.message ?? [], completed[item.index]?.warnings ?? [], linkWarnings].flat();
+        const sentences = [
+          item.message ?? [],
+          completed[item.index]?.warnings.map(({ message }) => message) ?? [],
+          linkWarnings,
+        ].flat();
         items.push({ ...item, message: sentences.length === 0 ? null : sentences.join(' ') });
       }
       return { ...run, results: items };
@@ -206,13 +216,18 @@ export class PluginChanges implements Disposable {
     const { op, status, outcome, vmid, kind, node } = item;
     const exists = op === 'create' && (status === 'succeeded' || outcome === 'partly_done');
     if (!exists || change === undefined || 'readError' in change.source || kind === 'unknown') return [];
+    let describeFailure = branchChangeMessages.vmidNotSaved;
     try {
       const guest = { vmid: vmid ?? 0, kind, node: node ?? '' };
       await linkCreatedGuest(await resolver.netbox(), change.cluster.key, change.source.vm, guest);
+      // An incomplete guest must not overwrite the values that it lacks, nor a repeated request the sync's record.
+      if (status !== 'succeeded' || change.source.vm.synced?.vmid === vmid) return [];
+      describeFailure = branchChangeMessages.partsNotAdopted;
+      await adoptCreatedGuest(await resolver.mainClient(), change.source.vm, kind);
       return [];
     } catch (error) {
       if (!isNetBoxFailure(error)) throw error;
-      return [branchChangeMessages.vmidNotSaved({ vmid: String(vmid), reason: error.message })];
+      return [describeFailure({ vmid: String(vmid), reason: error.message })];
     }
   }
 
@@ -231,7 +246,8 @@ export class PluginChanges implements Disposable {
     const reason = branchChangeMessages.deletedByMerge({
       branch: plainText(job.branch_name ?? String(job.branch_id), 100),
     });
-    await this.#options.intent.apply.start(cluster, actor, {
+    const user = await this.#withResolver((resolver) => resolver.mergedBy(job.run_uuid));
+    await this.#options.intent.apply.start(cluster, onBehalfOf(actor, user), {
       runUuid: `${job.run_uuid}.delete-${diff.netbox_id}`,
       diffs: [{ ...diff, reason }],
       planHash: null,
@@ -242,6 +258,21 @@ export class PluginChanges implements Disposable {
     const resolver = await this.#options.openResolver();
     return work(resolver).finally(() => resolver.dispose());
   }
+}
+
+/**
+ * Returns the actor of an apply. The user comes from NetBox's records, never from the request. If a deletion claims a
+ * user whom NetBox does not confirm, its requester is recorded as unknown.
+ */
+function applyingActor(
+  key: IntentActor,
+  { actor: claimed, diffs }: ApplyRequest,
+  user: string | null,
+): IntentActor {
+  const isForAnotherUser = claimed != null && !isSameActor(claimed, key.actor) && !isPersonalKey(key);
+  return user !== null || (isForAnotherUser && diffs.some(({ op }) => op === 'delete'))
+    ? onBehalfOf(key, user)
+    : key;
 }
 
 async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[], origin: ChangeOrigin) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
+import { type IntentActor, onBehalfOf } from '../../../../src/aggregator/changes/intentActor.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
 import { ApprovalHarness, request, target } from './approvalHarness.ts';
@@ -11,7 +11,7 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
   const { service, cluster, store } = new ApprovalHarness();
   const netbox = new NetBoxDeletions({
     intent: service,
-    clusterOf: async () => cluster,
+    resolve: async () => ({ cluster, request: null }),
   });
   // Only the approval matters, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
@@ -59,5 +59,44 @@ describe('the two-person rule', () => {
     assert.deepEqual(await selfApprovingSets('netbox'), [
       ['intent_delete_vm', 'authorize_deletion_request', 'netbox_plugin'],
     ]);
+  });
+});
+
+describe('a request that NetBox makes for a user', () => {
+  const netbox = actorNamed('netbox');
+  /** Returns the request's state after an approval, or the reason why the approval was rejected. */
+  const approve = async (
+    requester: IntentActor,
+    approver: IntentActor,
+    runUuid: string | null = null,
+  ): Promise<string> => {
+    const { service, cluster } = new ApprovalHarness();
+    const { id } = await service.approvals.request(cluster, requester, { ...request, runUuid });
+    return service.approvals
+      .approve(id, approver, target)
+      .then(
+        ({ state }) => state,
+        ({ reason }: ChangeRejectedError) => reason,
+      )
+      .finally(() => service.dispose());
+  };
+
+  it("needs an approver other than that user and NetBox's key", async () => {
+    const requester = onBehalfOf(netbox, 'mira@example.net');
+    for (const name of ['mira@example.net', 'Mira', 'mira@pve', 'netbox'])
+      assert.equal(await approve(requester, actorNamed(name)), 'self_approval_not_allowed', name);
+    assert.equal(
+      await approve(requester, { ...actorNamed('tom'), keyIssuers: ['mira'] }),
+      'key_made_by_requester',
+    );
+    assert.equal(await approve(requester, actorNamed('tom')), 'approved');
+  });
+
+  it('cannot be approved if the user is unknown, or an earlier release did not record the user', async () => {
+    assert.equal(await approve(onBehalfOf(netbox, null), actorNamed('tom')), 'requester_unknown');
+    assert.equal(
+      await approve(netbox, actorNamed('tom'), `${crypto.randomUUID()}.delete-5`),
+      'requester_unknown',
+    );
   });
 });
