@@ -333,6 +333,7 @@ export class NetBoxTables implements TableView {
     const owner = this.get('/virtualization/virtual-machines/', iface?.virtual_machine);
     return {
       id: row.assigned_object_id,
+      name: iface?.name,
       virtual_machine: { id: owner?.id ?? null, name: owner?.name ?? null },
     };
   }
