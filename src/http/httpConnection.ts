@@ -327,7 +327,8 @@ function toReplyHead(reply: UndiciHead): ReplyHead {
   };
 }
 
-function timeoutText(timeoutMs: number): string {
+/** Returns the message for a call that has exceeded its time limit. */
+export function timeoutText(timeoutMs: number): string {
   return httpMessages.timedOut({
     duration: timeoutMs % 1000 === 0 ? `${timeoutMs / 1000}s` : `${timeoutMs}ms`,
   });

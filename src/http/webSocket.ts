@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
+import { timeoutText } from './httpConnection.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
@@ -32,7 +33,6 @@ export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
   const connect = createConnector(options.trust, options.timeoutMs);
   const socket = new WebSocket(`${options.origin.replace(/^http/, 'ws')}${options.path}`, options.protocol, {
     headers: { ...options.headers },
-    handshakeTimeout: options.timeoutMs,
     maxPayload: options.maxMessageBytes,
     perMessageDeflate: false,
     createConnection: ((_options: unknown, onConnect: (error: Error | null, stream?: Duplex) => void) => {
@@ -41,7 +41,13 @@ export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
       );
     }) as unknown as typeof import('node:net').createConnection,
   });
-  return new Promise((resolve, reject) => {
+  let deadline: NodeJS.Timeout;
+  return new Promise<WebSocket>((resolve, reject) => {
+    // The library's `handshakeTimeout` has no effect on a socket from `createConnection`.
+    deadline = setTimeout(() => {
+      reject(new HttpFailure('timeout', endpoint, timeoutText(options.timeoutMs)));
+      socket.terminate();
+    }, options.timeoutMs);
     socket.once('open', () => resolve(socket));
     socket.once('unexpected-response', (request, response) => {
       request.destroy();
@@ -51,5 +57,5 @@ export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
       reject(new HttpFailure(code, endpoint, reason, { httpStatus: statusCode }));
     });
     socket.on('error', (error) => reject(toHttpFailure(error, endpoint, options.trust)));
-  });
+  }).finally(() => clearTimeout(deadline));
 }
