@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { sql } from 'kysely';
+import { redactStoredTexts } from '../../src/aggregator/store/redactStoredTexts.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
@@ -87,6 +89,43 @@ describe('secrets in texts from Proxmox', () => {
     await service.request('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
       reason: 'end of the test',
     });
+  });
+
+  it('are in no table of the store after a user has entered them, or an earlier release has stored them', async () => {
+    const options = { name: 'entered', description: notes };
+    assert.deepEqual(await operate({ verb: 'snapshot', vmid: 150, options }), ['succeeded', null]);
+    assert.equal(lab().guests.get(150)?.snapshots.get('entered')?.description.trim(), notes);
+    assert.deepEqual(await operate({ verb: 'change_ha_resource', vmid: 101, options: { comment } }), [
+      'succeeded',
+      null,
+    ]);
+    assert.equal((await operate({ verb: 'snapshot', vmid: 999, options }))[0], 'failed');
+    for (const [route, body] of Object.entries({
+      silences: { vmid: 150 },
+      'intentionally-off': { type: 'storage', name: 'nas' },
+      acknowledgements: { alarm: 'node:lab/pve3 lost', guests: [] },
+    })) {
+      const { status, text } = await service.request('mira', 'POST', `/fleet/clusters/lab/${route}`, {
+        ...body,
+        comment,
+      });
+      assert.ok(status < 300 && text.includes('for the balancer') && !text.includes(secret), text);
+    }
+    const { db, redact } = service.opened[0]?.writeServices?.store ?? assert.fail();
+    const assertNoSecret = async (): Promise<void> => {
+      for (const { name } of await db.introspection.getTables()) {
+        const { rows } = await sql`select * from ${sql.table(name)}`.execute(db);
+        assert.ok(!JSON.stringify(rows).includes(secret), name);
+      }
+    };
+    await assertNoSecret();
+
+    await db
+      .updateTable('intent_run_items')
+      .set({ options_json: JSON.stringify(options) })
+      .execute();
+    await redactStoredTexts(db, redact);
+    await assertNoSecret();
   });
 
   it('survive when a client sends an HA comment back unchanged', async () => {

@@ -20,4 +20,17 @@ describeOnEngines('a user-entered reason', (stores) => {
     for (const hidden of [secret, ownKey]) assert.ok(!stored.includes(hidden), stored);
     assert.match(filed.reason ?? '', /^gone, see /);
   });
+
+  it('that an earlier release stored in a comment is redacted when the store is opened', async () => {
+    const location = await stores.next();
+    const mark = { type: 'node', name: 'pve1', by: 'mira', atMs: 1, expiresAtMs: null } as const;
+    await (await stores.open(location)).silences.saveMark('lab', {
+      ...mark,
+      comment: `spare, ${ownKey}, password: ${secret}`,
+    });
+    const { silences, redact } = await stores.open(location, [ownKey]);
+    const comment = (await silences.listMarks()).get('lab')?.[0]?.comment ?? '';
+    assert.ok(comment.startsWith('spare') && !comment.includes(secret) && !comment.includes(ownKey), comment);
+    assert.equal(redact(comment), comment);
+  });
 });

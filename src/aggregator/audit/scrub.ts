@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { MultiStringReplacer } from '../../base/multiStringReplacer.ts';
 import { redactText } from '../../base/redact.ts';
+import { redactFreeText } from '../../base/redactFreeText.ts';
 import { isSecretName, minSecretLength, truncateForSearch } from '../../base/secretNames.ts';
 import { maskSecretAssignments, maskSecretPatterns, secretMask } from './secretText.ts';
 
@@ -43,6 +44,11 @@ export function scrub<T>(value: T, knownSecrets: readonly string[] = []): T {
 /** Removes secrets from a string. */
 export function scrubText(text: string, knownSecrets: readonly string[] = []): string {
   return scrub(text, knownSecrets);
+}
+
+/** Removes secrets from a comment. Unlike {@link scrubText}, it keeps the words that follow a secret. */
+export function scrubComment(text: string, knownSecrets: readonly string[]): string {
+  return maskSecretPatterns(redactFreeText(maskerForKnownSecrets(knownSecrets).replace(text, secretMask)));
 }
 
 function maskerForKnownSecrets(knownSecrets: readonly string[]): MultiStringReplacer {

@@ -64,6 +64,8 @@ export interface KeyRepositoryOptions {
   readonly dialect: Dialect;
   readonly clock: Clock;
   readonly audit: AuditJournal;
+  /** Removes secrets from a label. */
+  readonly redact: (text: string) => string;
 }
 
 /** The API keys in the store. Every change is journaled in the same transaction. */
@@ -217,7 +219,7 @@ export class KeyRepository {
       .values({
         id,
         actor: spec.actor,
-        label: spec.label,
+        label: spec.label && this.#options.redact(spec.label),
         permissions_json: JSON.stringify(spec.permissions),
         clusters_json: spec.clusters == null ? null : JSON.stringify(spec.clusters),
         digest: hashKey(key),

@@ -51,7 +51,7 @@ async function acknowledge(
   const { clock } = options;
   const repository = options.store.acknowledgements;
   const current = (await readSuppressions(options, cluster)).acknowledgements;
-  const note = parseCommentAndExpiry(body, clock.now());
+  const note = parseCommentAndExpiry(options, body, clock.now());
   const { alarm } = body;
   const scope =
     cluster === null

@@ -32,7 +32,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
   registrar.route(routes.silence, async ({ params: { cluster }, body }, request) => {
     requirePermission(request);
     const { silences } = await readSuppressions(options, cluster);
-    const silence = toSilence(body, auditActorOf(request).actor, clock.now());
+    const silence = toSilence(options, body, auditActorOf(request).actor, clock.now());
     // The guest is not checked, so that one can be silenced before it is created or restored.
     if (silence.node !== null)
       await requireNodeOrStorage(options, cluster, { type: 'node', name: silence.node });
@@ -86,7 +86,13 @@ export function registerIntentionallyOffRoutes(
     const { intentionallyOff: marks } = await readSuppressions(options, cluster);
     const { type, name } = body;
     const atMs = clock.now();
-    const mark = { type, name, by: auditActorOf(request).actor, atMs, ...parseCommentAndExpiry(body, atMs) };
+    const mark = {
+      type,
+      name,
+      by: auditActorOf(request).actor,
+      atMs,
+      ...parseCommentAndExpiry(options, body, atMs),
+    };
     if (findEditableMark(marks, body) === undefined && marks.length >= maxSilences)
       throw ReplyError.rejection(
         409,
@@ -128,9 +134,14 @@ function requirePermission(request: FastifyRequest): void {
 }
 
 /** Builds a silence, and rejects one that could never match. */
-function toSilence(body: SilenceRequest, actor: string, atMs: number): Silence {
+function toSilence(
+  options: SuppressionRoutesOptions,
+  body: SilenceRequest,
+  actor: string,
+  atMs: number,
+): Silence {
   const { node = null, vmid = null, storage = null, kind = null } = body;
-  const note = parseCommentAndExpiry(body, atMs);
+  const note = parseCommentAndExpiry(options, body, atMs);
   const startsAtMs = Math.max(body.startsAtMs ?? atMs, atMs);
   if (note.expiresAtMs !== null && note.expiresAtMs <= startsAtMs)
     throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());

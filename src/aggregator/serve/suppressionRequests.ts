@@ -13,7 +13,7 @@ import { silenceMessages } from './silenceMessages.ts';
 /** Helpers shared by the routes for acknowledgments, silences and intentionally-off marks. */
 
 export interface SuppressionRoutesOptions {
-  readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit'>;
+  readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit' | 'redact'>;
   readonly publisher: SuppressionPublisher;
   readonly alarms: Pick<AlarmEngine, 'all' | 'read'>;
   readonly collector: FleetCollector;
@@ -34,14 +34,15 @@ export async function readSuppressions(
   return publisher.forCluster(cluster);
 }
 
-/** Returns the comment and the expiry time of a request, and rejects a time in the past. */
+/** Returns the redacted comment and the expiry time of a request, and rejects a time in the past. */
 export function parseCommentAndExpiry(
+  { store }: SuppressionRoutesOptions,
   { comment, expiresAtMs }: { comment?: string | null | undefined; expiresAtMs?: number | null | undefined },
   nowMs: number,
 ): Pick<Silence, 'comment' | 'expiresAtMs'> {
   if (expiresAtMs != null && expiresAtMs <= nowMs)
     throw ReplyError.rejection(422, 'invalid_expiry', silenceMessages.expiryNotInFuture());
-  return { comment: comment || null, expiresAtMs: expiresAtMs ?? null };
+  return { comment: comment ? store.redact(comment) : null, expiresAtMs: expiresAtMs ?? null };
 }
 
 /**

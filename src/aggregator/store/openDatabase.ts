@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Kysely, sql } from 'kysely';
 import { AuditJournal } from '../audit/auditJournal.ts';
-import { scrubText } from '../audit/scrub.ts';
+import { scrubComment, scrubText } from '../audit/scrub.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import { KeyRepository } from '../identity/keyRepository.ts';
 import { acknowledgementRepository } from './acknowledgementRepository.ts';
@@ -17,6 +17,7 @@ import { outboxRepository } from './outboxRepository.ts';
 import { placementRepository } from './placementRepository.ts';
 import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
+import { redactStoredTexts } from './redactStoredTexts.ts';
 import { rollingRepository } from './rollingRepository.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
@@ -48,18 +49,24 @@ export async function openDatabase(
     await db.destroy();
     throw error;
   }
+  const redact = (text: string): string => scrubComment(text, secrets);
+  // A store that is full or read-only must still open.
+  await redactStoredTexts(db, redact).catch((error: unknown) =>
+    logger.warn('could not redact the texts that an earlier release stored', { error }),
+  );
   const audit = new AuditJournal({ db, dialect, clock, secrets });
   return {
     dialect,
     db,
     clock,
     audit,
-    keys: new KeyRepository({ db, dialect, clock, audit }),
+    redact,
+    keys: new KeyRepository({ db, dialect, clock, audit, redact }),
     settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
     outbox: outboxRepository(db, clock),
     plans: planRepository(db),
-    runs: runRepository(db),
-    approvalRequests: approvalRequestRepository(db, (text) => scrubText(text, secrets)),
+    runs: runRepository(db, redact),
+    approvalRequests: approvalRequestRepository(db, (text) => redact(scrubText(text, secrets))),
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
     placement: placementRepository(db),

@@ -10,6 +10,7 @@ import type {
 } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 import { migrationClaims } from './migrationClaims.ts';
+import { type RedactText, redactJson } from './redactStoredTexts.ts';
 
 /** Stores runs, their items and their events. */
 
@@ -40,7 +41,12 @@ export type RunEvent = Pick<RunEventRow, 'name' | 'data_json'>;
 export type RunStore = ReturnType<typeof runRepository>;
 
 /** Creates the repository for a database. */
-export function runRepository(db: Kysely<StoreSchema>) {
+export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
+  /** An unfinished item keeps its exact options, so that another process can continue it. */
+  const toRow = (item: RunItemRecord): RunItemRecord =>
+    item.ended_at_ms === null || item.options_json === null
+      ? item
+      : { ...item, options_json: redactJson(item.options_json, redact) };
   const withItems = async (rows: readonly IntentRunRow[]): Promise<RunWithItems[]> => {
     const itemsByRun = new Map<string, RunItemRecord[]>(rows.map((row) => [row.run_uuid, []]));
     if (rows.length === 0) return [];
@@ -85,7 +91,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
           .onConflict((conflict) => conflict.column('run_uuid').doNothing())
           .executeTakeFirst();
         if (numInsertedOrUpdatedRows !== 1n) return false;
-        for (const item of items) await tx.insertInto('intent_run_items').values(item).execute();
+        for (const item of items) await tx.insertInto('intent_run_items').values(toRow(item)).execute();
         await addEvent(tx, run.run_uuid, firstEvent);
         return true;
       });
@@ -139,7 +145,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
         if (!(await updateIfOwned(tx, run, {}))) return false;
         const { numUpdatedRows } = await tx
           .updateTable('intent_run_items')
-          .set(item)
+          .set(toRow(item))
           .where((eb) => eb.and({ run_uuid, item_index }))
           // A finished item is never overwritten.
           .where('ended_at_ms', 'is', null)
@@ -151,7 +157,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
         // This may be the retry of a write whose response was lost.
         const items = tx.selectFrom('intent_run_items').selectAll();
         const storedItem = await items.where((eb) => eb.and({ run_uuid, item_index })).executeTakeFirst();
-        return isDeepStrictEqual(storedItem, item);
+        return isDeepStrictEqual(storedItem, toRow(item));
       });
     },
 

@@ -49,6 +49,8 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
     database = opened;
     // The file is locked while the first process switches its journal mode or the last one cleans up.
     await retryWhileBusy(async () => opened.exec('pragma journal_mode = wal; pragma synchronous = full'));
+    // Otherwise, a secret would remain in the file's free space after its row was redacted.
+    opened.exec('pragma secure_delete = on');
   } catch (error) {
     database?.close();
     throw new StoreError(

@@ -14,6 +14,7 @@ import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { LeaseRepository } from './leaseRepository.ts';
 import type { PluginRepository } from './pluginRecord.ts';
+import type { RedactText } from './redactStoredTexts.ts';
 import type { RollingStore } from './rollingRepository.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
 import type { SilenceRepository } from './silenceRepository.ts';
@@ -53,6 +54,8 @@ export interface Store extends IntentStore {
   readonly acknowledgements: AcknowledgementRepository;
   readonly silences: SilenceRepository;
   readonly taskActors: TaskActorRepository;
+  /** Removes secrets, including those of the configuration, from a text that a user has entered. */
+  readonly redact: RedactText;
   close(): Promise<void>;
 }
 

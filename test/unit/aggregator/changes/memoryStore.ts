@@ -27,7 +27,7 @@ function openEmpty(): DatabaseSync {
 export class MemoryStore implements IntentStore {
   readonly #db = createQueryBuilder(openEmpty());
   readonly plans = planRepository(this.#db);
-  readonly runs = runRepository(this.#db);
+  readonly runs = runRepository(this.#db, (text) => text);
   readonly rolling = rollingRepository(this.#db);
   readonly approvalRequests = approvalRequestRepository(this.#db, (text) => text);
 }
