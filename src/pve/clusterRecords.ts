@@ -53,6 +53,7 @@ const backupSchema = z.object({
   size: pveNumber,
   format: pveText,
   subtype: pveText,
+  protected: pveFlag,
   notes: pveText,
   verification: z.object({ state: pveText }).nullable().catch(null).default(null),
 });

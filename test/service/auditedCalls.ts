@@ -75,19 +75,15 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /nodes/{node}/vzdump': {
     sends: ['protected'],
     // The node's vzdump.conf can set `mode: stop` or another storage.
-    requires: { remove: /^0$/, mode: anyValue, storage: anyValue, vmid: /^\d+$/ },
+    requires: {
+      remove: /^0$/,
+      compress: /^(1|gzip|lzo|zstd)$/,
+      mode: anyValue,
+      storage: anyValue,
+      vmid: /^\d+$/,
+    },
     omits: [
-      ...[
-        'all',
-        'bwlimit',
-        'compress',
-        'exclude',
-        'fleecing',
-        'ionice',
-        'lockwait',
-        'mailnotification',
-        'mailto',
-      ],
+      ...['all', 'bwlimit', 'exclude', 'fleecing', 'ionice', 'lockwait', 'mailnotification', 'mailto'],
       ...['notes-template', 'notification-mode', 'pool', 'prune-backups', 'quiet', 'stopwait', 'zstd'],
     ],
   },

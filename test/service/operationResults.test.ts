@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { StepCheck } from '../../src/contract/operate/operationRoutes.ts';
+import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -150,10 +152,40 @@ describe('the result of an operation', () => {
     const { vmid } = guest();
     await admin('/storages/pbs/retention', { pruneBackups: 'keep-last=2' });
     await admin('/storages/pbs/backups', { vmid, days: 2 });
-    assert.equal((await only({ verb: 'backup', vmid, options: { storage: 'pbs' } })).reason, 'backup_limit');
+    assert.equal(await rejectionOf({ verb: 'backup', vmid, options: { storage: 'pbs' } }), 'backup_limit');
+    const { body } = await service.request(
+      'mira',
+      'GET',
+      `/operate/clusters/prod/guests/${vmid}/choices/backup/storage`,
+    );
+    const flagged = parseResponse(optionChoicesSchema, body).choices.filter(({ hasWarning }) => hasWarning);
+    assert.deepEqual(
+      flagged.map(({ value, unavailableReason }) => [value, unavailableReason]),
+      [['pbs', null]],
+    );
     const retained = await only({ verb: 'backup', vmid, options: { storage: 'pbs', protected: true } });
     assert.equal(retained.status, 'succeeded');
+    Object.assign(world().volumes.storage('pbs')?.configuration ?? {}, {
+      'max-protected-backups': 1,
+      'prune-backups': 'keep-last=2,keep-daily=1',
+    });
+    assert.equal(
+      await rejectionOf({ verb: 'backup', vmid, options: { storage: 'pbs', protected: true } }),
+      'protected_backup_limit',
+    );
+    assert.equal((await only({ verb: 'backup', vmid, options: { storage: 'pbs' } })).status, 'succeeded');
   });
+
+  for (const [backupCompression, expected] of [
+    ['gzip', 'gzip'],
+    ['0', 'zstd'],
+  ])
+    it(`is a ${expected} backup if the node's compression is ${backupCompression}`, async () => {
+      Object.assign(world().nodes.get('px-01') ?? assert.fail(), { backupCompression });
+      const result = await only({ verb: 'backup', vmid: guest().vmid, options: { storage: 'pbs' } });
+      const task = [...world().tasks.all].find(({ upid }) => upid === result.proxmox_upid);
+      assert.match(task?.log.join() ?? '', new RegExp(`--compress ${expected}`));
+    });
 
   it('is success for a rule whose comment Proxmox alters', async () => {
     const { vmid } = await haGuest();

@@ -145,7 +145,8 @@ async function readRows<T>(get: GetRequest, path: string, schema: z.ZodType<T>):
   return rows.length === data.length ? [...rows] : null;
 }
 
-async function tryGet(get: GetRequest, path: string): Promise<unknown> {
+/** Sends a GET request, and returns `null` if it fails. */
+export async function tryGet(get: GetRequest, path: string): Promise<unknown> {
   try {
     return await get(path);
   } catch (error) {

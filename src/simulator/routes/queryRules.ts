@@ -45,6 +45,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },
   '/nodes/{node}/storage/{storage}/rrddata': rrdRules,
   '/nodes/{node}/storage/{storage}/content': { content: text(), vmid: integer(100, 999_999_999) },
+  '/nodes/{node}/vzdump/defaults': { storage: text() },
   '/nodes/{node}/vzdump/extractconfig': { volume: { ...text(), required: true } },
   '/nodes/{node}/tasks': {
     errors: flag,

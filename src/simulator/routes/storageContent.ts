@@ -61,6 +61,17 @@ export const storageRoutes: readonly Route[] = [
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
     return reply(volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume)));
   }),
+  get('/nodes/{node}/vzdump/defaults', null, (context) => {
+    const storage = context.query.get('storage') ?? 'local';
+    const { configuration } = storageFromPath({ ...context, parameters: { storage } });
+    return reply({
+      storage,
+      mode: 'snapshot',
+      remove: 1,
+      compress: nodeFromPath(context).backupCompression ?? '0',
+      'prune-backups': configuration['prune-backups'] ?? 'keep-all=1',
+    });
+  }),
   get('/nodes/{node}/vzdump/extractconfig', null, (context) => {
     const { cluster } = context.view;
     const [node, volid] = [nodeFromPath(context).name, context.query.get('volume') ?? ''];

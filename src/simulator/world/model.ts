@@ -117,6 +117,8 @@ export interface SimNode {
   usedRootBytes: number;
   diskFaults: DiskFaults;
   readonly packages: SimPackages;
+  /** `compress` in the node's `vzdump.conf`. */
+  backupCompression?: string;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
   /** Its TLS certificate in PEM format; empty if the node does not serve HTTPS. */

@@ -99,8 +99,9 @@ function backUp(context: WriteContext): string {
           fraction: 0,
           run(task) {
             requireBackupStorage(context, storage);
+            const compression = params.compress === undefined ? '' : ` --compress ${params.compress}`;
             task.log.push(
-              `INFO: starting new backup job: vzdump ${localVmids.join(' ')} --storage ${storage} --node ${node}`,
+              `INFO: starting new backup job: vzdump ${localVmids.join(' ')} --storage ${storage} --node ${node}${compression}`,
             );
           },
         },

@@ -23,10 +23,12 @@ function defineTests(lab: Lab): void {
       .filter(({ vmid }) => Number(vmid) === container.vmid)
       .map(({ volid }) => volid);
 
-  it('backs up a container', async () => {
+  it('creates a compressed backup of a container', async () => {
     const before = await backups();
     await aggregator.expectSuccess({ operation: 'backup', vmid: container.vmid, options: { storage } });
-    assert.equal((await backups()).length, before.length + 1);
+    const added = (await backups()).filter((volid) => !before.includes(volid));
+    assert.equal(added.length, 1);
+    assert.match(added[0] ?? '', /\.tar\.(zst|gz|lzo)$|:backup\/ct\//);
   });
 
   it('keeps older backups on a storage whose retention limit is reached', async function () {
@@ -50,8 +52,7 @@ function defineTests(lab: Lab): void {
       before.filter((volid) => !after.includes(volid)),
       [],
     );
-    // Proxmox refuses a backup beyond the limit unless it may prune. The result must say which of the two happened.
-    assert.equal(result.status, after.length > before.length ? 'succeeded' : 'failed', describeItem(result));
+    assert.deepEqual([result.reason, result.proxmox_upid], ['backup_limit', null], describeItem(result));
 
     await aggregator.expectSuccess({
       operation: 'backup',

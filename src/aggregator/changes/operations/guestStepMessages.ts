@@ -17,6 +17,10 @@ export const guestStepMessages = defineMessages('guestStep', {
   storageTooSmall: '{free} free, {needed} needed',
 
   backupCanceled: 'No backup was created.',
+  backupLimit:
+    'Guest {vmid} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, or choose another storage.',
+  protectedBackupLimit:
+    'Guest {vmid} has reached the limit of {limit} protected {limit:backup|backups} on {storage}. Delete one in Proxmox, or choose another storage.',
   stopModeBlockedByHa:
     'Proxmox cannot stop guest {vmid} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
 

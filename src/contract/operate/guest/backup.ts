@@ -34,7 +34,7 @@ export const backup = declareGuestOperation({
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
   call: {
     path: '{node}/vzdump',
-    parameters: ['vmid', 'storage', 'mode', 'remove', 'protected'],
+    parameters: ['vmid', 'storage', 'mode', 'remove', 'protected', 'compress'],
     // Without `remove=0`, Proxmox prunes the guest's older backups according to the storage's retention settings.
     buildParams: ({ storage, mode = 'snapshot', protected: isProtected }, { vmid }) => ({
       ...{ vmid, storage, mode, remove: 0 },

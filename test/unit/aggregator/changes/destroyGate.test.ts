@@ -68,7 +68,7 @@ describe('the ability to destroy a guest', () => {
       ),
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
-      '{node}/vzdump vmid storage mode remove protected',
+      '{node}/vzdump vmid storage mode remove protected compress',
     ]);
     const cluster = new FakeCluster();
     for (const [path, params] of [

@@ -1,5 +1,6 @@
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
+import { findBackupLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import { listStorages } from '../storageChoices.ts';
@@ -23,14 +24,36 @@ export const backup = guestOperation(declaration, {
     return matching.length === 1 ? (matching[0] ?? null) : null;
   },
 
-  blocker: (guest, { mode }) =>
+  blocker: (guest, { mode, storage, protected: isProtected }, api) =>
     applicabilityBlocker(declaration, guest) ??
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',
           message: guestStepMessages.stopModeBlockedByHa({ vmid: guest.vmid }),
         }
-      : null),
+      : findBackupLimit(api, guest, storage, isProtected)),
 
-  choices: { storage: ({ node }, { api }) => listStorages(api, node, 'backup') },
+  extraParams: async ({ node }, { storage }, { api }) => ({
+    compress: await readCompression(api, node, storage),
+  }),
+
+  choices: {
+    async storage(guest, { api }) {
+      const storages = await listStorages(api, guest.node, 'backup');
+      const choices = await Promise.all(
+        storages.choices.map(async (choice) => {
+          const limit = await findBackupLimit(api, guest, choice.value);
+          // The storage remains selectable for a protected backup.
+          return limit === null
+            ? choice
+            : {
+                ...choice,
+                detail: [choice.detail ?? [], limit.message].flat().join(' · '),
+                hasWarning: true,
+              };
+        }),
+      );
+      return { ...storages, choices };
+    },
+  },
 });

@@ -1,0 +1,79 @@
+import * as z from 'zod';
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import { readBackups, readStorages } from '../../../pve/clusterRecords.ts';
+import { hasPrivilege } from '../../../pve/permissions.ts';
+import { pveFlag, pveText } from '../../../pve/values.ts';
+import { tryGet } from '../../placement/nodeReads.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { guestStepMessages } from './guestStepMessages.ts';
+import type { GuestSubject } from './guestSubject.ts';
+import type { StepBlocker } from './operation.ts';
+
+/** Reads the compression and the limits that apply to a manual backup. */
+
+const defaultsSchema = z.object({ compress: pveText, protected: pveFlag, 'prune-backups': pveText });
+
+/** Proxmox's limit for a token without `Datastore.Allocate`, unless the storage sets one. */
+const defaultMaxProtected = 5;
+
+const read = (api: ClusterApi, path: string): Promise<unknown> => tryGet((route) => api.get(route), path);
+
+/** Reads a node's `vzdump.conf`, merged with the retention of a storage. */
+async function readDefaults(api: ClusterApi, node: string, storage: string) {
+  const path = `/nodes/${encodeURIComponent(node)}/vzdump/defaults?storage=${encodeURIComponent(storage)}`;
+  return defaultsSchema.safeParse(await read(api, path)).data;
+}
+
+/** Returns the node's configured compression, or else zstd. Proxmox reports `0` whether or not it was configured. */
+export async function readCompression(api: ClusterApi, node: string, storage: string): Promise<string> {
+  const configured = (await readDefaults(api, node, storage))?.compress;
+  return !configured || configured === '0' ? 'zstd' : configured;
+}
+
+/**
+ * Returns the limit that another backup would exceed. Returns `null` if there is none or it cannot be read, which is
+ * safe because Proxmox also checks before it writes anything.
+ */
+export async function findBackupLimit(
+  api: ClusterApi,
+  { node, kind, vmid }: GuestSubject,
+  storage: string,
+  isProtectionRequested = false,
+): Promise<StepBlocker | null> {
+  const defaults = await readDefaults(api, node, storage);
+  const isProtected = isProtectionRequested || defaults?.protected === true;
+  const limit = isProtected
+    ? await readProtectedLimit(api, storage)
+    : retentionLimit(defaults?.['prune-backups'] ?? '');
+  if (limit === null) return null;
+  const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content`;
+  const count = readBackups(await read(api, `${path}?content=backup&vmid=${vmid}`))?.filter(
+    (backup) => (backup.subtype ?? kind) === kind && (backup.protected === true) === isProtected,
+  ).length;
+  if (count === undefined || count < limit) return null;
+  return isProtected
+    ? {
+        code: 'protected_backup_limit',
+        message: guestStepMessages.protectedBackupLimit({ vmid, storage, limit }),
+      }
+    : { code: 'backup_limit', message: guestStepMessages.backupLimit({ vmid, storage, limit }) };
+}
+
+/** Without pruning, vzdump allows as many backups as the sum of the `keep-*` values. */
+function retentionLimit(retention: string): number | null {
+  const { pairs } = parsePropertyString(retention);
+  if (pairs.get('keep-all') === '1') return null;
+  return [...pairs.values()].reduce((sum, count) => sum + Number(count), 0) || null;
+}
+
+async function readProtectedLimit(api: ClusterApi, storage: string): Promise<number | null> {
+  const config = readStorages(await read(api, '/storage'))?.find(({ name }) => name === storage);
+  if (config === undefined) return null;
+  const configured = config['max-protected-backups'];
+  if (configured !== null) return configured < 0 ? null : configured;
+  const privileges = await new ClusterProbe(api).privileges();
+  return privileges === null || hasPrivilege(privileges, `/storage/${storage}`, 'Datastore.Allocate')
+    ? null
+    : defaultMaxProtected;
+}
