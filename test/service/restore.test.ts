@@ -335,6 +335,14 @@ describe('restoring backups', () => {
         );
       });
 
+    it('keeps the work that was done after the approval', async () => {
+      const saved = backedUp({ type: 'lxc' });
+      const { route, body } = await approvedRequest(service, targetOf(saved));
+      for (const operation of ['start', 'stop'] as const)
+        await complete(runRequest(service, [{ operation, vmid: saved.vmid }]));
+      assert.match((await service.request('tom', 'POST', route, body)).text, /"guest_changed"/);
+    });
+
     it('does not overwrite a container whose new volumes no longer fit', async () => {
       const saved = backedUp({ type: 'lxc', storage: 'local-zfs' });
       const { route, body } = await approvedRequest(service, targetOf(saved));
@@ -343,9 +351,10 @@ describe('restoring backups', () => {
       );
     });
 
-    it('cannot be requested for a protected guest, a template or a backup of another VMID', async () => {
+    it('cannot be requested for a protected guest, a template, ID mappings or a backup of another VMID', async () => {
       const cases = {
         guest_protected: targetOf(backedUp({}, { protection: '1' })),
+        root_only: targetOf(backedUp({ type: 'lxc' }, { 'lxc.idmap': 'u 1000 1000 1' })),
         guest_is_template: targetOf(backedUp({ template: true })),
         backup_vmid_mismatch: { ...targetOf(backedUp()), backup: backedUp().backup },
       };

@@ -44,6 +44,15 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   changedSinceRequest:
     'Guest {vmid} in {cluster} has changed since the request was created ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
   changedSinceApproval: 'Guest {vmid} in {cluster} has changed since the request was approved.',
+  newSnapshots: 'The approval does not cover these snapshots: {names}.',
+  startedSinceApproval: 'The guest was started on {names} after the approval.',
+  activityUnreadable:
+    'Cannot read the snapshots and starts of guest {vmid} in {cluster}: {error}. No action was taken. Resolve this problem and try again.',
+  startsOnOfflineNode:
+    'the guest may have run on {node}, which is offline. A new request does not depend on that node',
+  tooManyTasks: '{node} lists too many tasks since the approval, so a new request is required',
+  tasksHidden: 'the API token needs Sys.Audit on /nodes/{node} to see all tasks',
+  clockUnreadable: '{node} did not report its time',
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:

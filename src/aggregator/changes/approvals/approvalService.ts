@@ -12,6 +12,7 @@ import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
+import { serializeApprovedState } from './approvedState.ts';
 import { createRequest, type NewApprovalRequest } from './createRequest.ts';
 import { approvalFingerprint } from './guestSnapshot.ts';
 import { actorEntry } from './historyEntries.ts';
@@ -110,6 +111,7 @@ export class ApprovalService {
         { changed },
       );
     }
+    const activity = await this.guests.readActivity(record, live, cluster);
     const entry = await begin();
     const nowMs = clock.now();
     const approved = await store.change(
@@ -121,7 +123,10 @@ export class ApprovalService {
         updated_at_ms: nowMs,
         // The approver has just reviewed the guest, so the expiry period starts again.
         expires_at_ms: expiryTimeMs(nowMs, settings),
-        approved_material: approvalFingerprint(live.snapshot),
+        approved_material: serializeApprovedState({
+          fingerprint: approvalFingerprint(live.snapshot),
+          activity,
+        }),
       },
       actorEntry(actor, entry),
     );

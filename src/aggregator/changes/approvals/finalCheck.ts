@@ -5,6 +5,7 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { approvedStateOf } from './approvedState.ts';
 import { approvalFingerprint, type LiveGuest } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 
@@ -42,16 +43,18 @@ export async function checkBeforeExecution(
       'not_quorate',
       `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${notPerformed}`,
     );
-  if (record.approved_material !== approvalFingerprint(live.snapshot))
-    throw new ChangeRejectedError(
+  const changedError = (details: readonly string[]): ChangeRejectedError =>
+    new ChangeRejectedError(
       409,
       'guest_changed',
       [
         approvalRequestMessages.changedSinceApproval(guest),
+        ...details,
         notPerformed,
         approvalRequestMessages.reviewAndRecreate(),
       ].join(' '),
     );
+  if (approvedStateOf(record).fingerprint !== approvalFingerprint(live.snapshot)) throw changedError([]);
   if (live.lock !== null)
     throw new ChangeRejectedError(
       409,
@@ -70,5 +73,7 @@ export async function checkBeforeExecution(
   }
   if (blocker !== null)
     throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${notPerformed}`);
+  const activity = await guests.activitySinceApproval(record, live, cluster);
+  if (activity.length > 0) throw changedError(activity.map(({ text }) => text));
   return live;
 }

@@ -9,7 +9,9 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import type { GuestActivity } from './approvedState.ts';
 import { readLastBackup } from './deletionSideEffects.ts';
+import { ActivityReader, activityChanges } from './guestActivity.ts';
 import { replacementReason } from './guestReplacement.ts';
 import { type LiveGuest, readLiveGuest, significantProperties, snapshotChanges } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
@@ -26,6 +28,15 @@ export function guestUnreadable(
     502,
     'cluster_unreachable',
     approvalRequestMessages.guestUnreadable({ vmid, cluster: cluster.key, error: error.message }),
+  );
+}
+
+function throwActivityUnreadable({ vmid, cluster }: ApprovalRequestRecord, error: unknown): never {
+  if (!(error instanceof HttpFailure)) throw error;
+  throw new ChangeRejectedError(
+    502,
+    'cluster_unreachable',
+    approvalRequestMessages.activityUnreadable({ vmid, cluster, error: error.message }),
   );
 }
 
@@ -114,6 +125,23 @@ export class LiveGuests {
         message: `${replacementText} ${approvalRequestMessages.rejectRequest()}`,
         ...details,
       };
+    try {
+      const activity =
+        record.state === 'approved' ? await this.activitySinceApproval(record, live, cluster) : [];
+      if (activity.length > 0)
+        return {
+          ...details,
+          liveState: 'changed',
+          message: [...activity.map(({ text }) => text), approvalRequestMessages.reviewAndRecreate()].join(
+            ' ',
+          ),
+          changes: [...activity.map(({ change }) => change), ...changes],
+          isSignificant: true,
+        };
+    } catch (error) {
+      if (!(error instanceof ChangeRejectedError)) throw error;
+      return { ...details, liveState: 'unknown', message: error.detail };
+    }
     return changes.length === 0
       ? { liveState: 'same', message: null, ...details }
       : {
@@ -123,6 +151,24 @@ export class LiveGuests {
             : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
           ...details,
         };
+  }
+
+  /** Reads the snapshots and starts that an approval covers. Throws a 502 when they cannot be read. */
+  readActivity(
+    record: ApprovalRequestRecord,
+    live: LiveGuest,
+    { api }: IntentCluster,
+  ): Promise<GuestActivity> {
+    return new ActivityReader(api, record, live, () => this.#clock.now())
+      .readCurrent()
+      .catch((error: unknown) => throwActivityUnreadable(record, error));
+  }
+
+  /** Lists the snapshots and starts since the approval. Throws a 502 when they cannot be read. */
+  activitySinceApproval(record: ApprovalRequestRecord, live: LiveGuest, { api }: IntentCluster) {
+    return new ActivityReader(api, record, live, () => this.#clock.now())
+      .readNew()
+      .then(activityChanges, (error: unknown) => throwActivityUnreadable(record, error));
   }
 
   /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */

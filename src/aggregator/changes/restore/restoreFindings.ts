@@ -118,7 +118,11 @@ export async function settingFindings({
       ? []
       : [blocked('root_only', restoreMessages.rootOnly({ keys: rootOnlyKeys.join(', ') }))]),
     ...(config.hasRawOptions && !isRoot
-      ? [warning('raw_options_skipped', restoreMessages.rawOptionsSkipped())]
+      ? [
+          config.hasIdMap
+            ? blocked('root_only', restoreMessages.idMapRootOnly())
+            : warning('raw_options_skipped', restoreMessages.rawOptionsSkipped()),
+        ]
       : []),
     // The data can be restored regardless, and the VM migrated afterward.
     ...(await machineFindings(probe, target.node, config.values.machine)).map(({ code, message }) =>

@@ -36,8 +36,10 @@ export const restoreMessages = defineMessages('restore', {
     'Storage {storage} has {free} free, but the disks may need up to {needed}. If the storage fills up, the restore will fail and other guests on it may stop.',
   rootOnly:
     'The backup uses host paths or devices ({keys}), which only root@pam can restore. Restore it in Proxmox.',
+  idMapRootOnly:
+    'The backup has custom ID mappings (lxc.idmap), which only root@pam can restore. Without them, its files would get the wrong owners. Restore it in Proxmox as root@pam.',
   rawOptionsSkipped:
-    'Custom lxc.* options, such as ID mappings, will not be restored. Add them as root before you start the container.',
+    'Custom lxc.* options will not be restored. Add them as root before you start the container.',
   bridgeMissing:
     'Bridge {bridge} is missing on {node}. The guest will not start until you change its network settings.',
 

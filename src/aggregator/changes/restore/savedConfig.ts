@@ -21,6 +21,8 @@ export interface SavedConfig {
   readonly disks: readonly SavedDisk[];
   /** Whether it has raw `lxc.*` options, which Proxmox restores only for `root@pam`. */
   readonly hasRawOptions: boolean;
+  /** Whether those options map user IDs, which determines the owners of the restored files. */
+  readonly hasIdMap: boolean;
 }
 
 /** Parses the reply of `/vzdump/extractconfig`. Returns `null` if it is not a configuration that can be restored. */
@@ -46,7 +48,12 @@ export function parseSavedConfig(kind: 'qemu' | 'lxc', text: unknown): SavedConf
         : key === 'rootfs' || (storage !== null && /^(?:1|on|yes|true)$/i.test(pairs.get('backup') ?? ''));
     return [{ key, storage, sizeBytes: parseSize(pairs.get('size') ?? ''), hasData }];
   });
-  return { values, disks, hasRawOptions: /^lxc\./m.test(current) };
+  return {
+    values,
+    disks,
+    hasRawOptions: /^lxc\./m.test(current),
+    hasIdMap: /^lxc\.id_?map\s*[:=]/m.test(current),
+  };
 }
 
 /** Returns the disks that a restore allocates. A container gets empty volumes for mount points that were not saved. */

@@ -41,7 +41,7 @@ export class ApprovalHarness {
     };
     this.setTaskStatus({ status: 'running' });
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(destroyUpid)}/log`, []);
-    cluster.set('/nodes/pve1/tasks', []);
+    cluster.allowDeletions();
     cluster.setNodeClock('pve1', this.clock);
     this.service = this.process('one');
   }

@@ -54,7 +54,7 @@ describe('deletion requests', () => {
     };
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'running' });
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/log`, []);
-    cluster.set('/nodes/pve1/tasks', []);
+    cluster.allowDeletions();
     cluster.setNodeClock('pve1', clock);
     service = startProcess('one');
   });
@@ -616,6 +616,7 @@ describe('deletion requests', () => {
     });
 
     it('wait for an unreachable cluster without reporting success', async () => {
+      cluster.set('/nodes/pve1/tasks?vmid=105&source=all&limit=1000', []);
       cluster.set('/nodes/pve1/tasks', lostResponse());
       await service.executor.execute(1, tom, target);
       cluster.set('/cluster/nextid?vmid=105', lostResponse());

@@ -11,7 +11,7 @@ const target = { vmid: 105, node: 'pve1', kind: 'qemu' } as const;
 function createWorld(clock: FakeClock) {
   const cluster = new FakeCluster();
   const statusPath = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
-  cluster.set('/nodes/pve1/tasks', []);
+  cluster.allowDeletions();
   cluster.setNodeClock('pve1', clock);
   cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/log`, []);
   cluster.onDestroy = async () => {

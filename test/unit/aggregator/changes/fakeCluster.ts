@@ -42,6 +42,7 @@ export class FakeCluster implements IntentCluster {
       status: 'online',
       maxmem: 64 * gib,
       mem: memGib * gib,
+      uptime: 365 * 86_400,
     });
     const guest = (vmid: number, name: string, nodeName: string, rest: object = {}) => ({
       type: 'qemu',
@@ -165,6 +166,12 @@ export class FakeCluster implements IntentCluster {
     });
   }
 
+  /** Gives the online nodes empty task lists, and the token the privileges to see them and to delete a guest. */
+  allowDeletions(): void {
+    for (const node of ['pve1', 'pve2']) this.set(`/nodes/${node}/tasks`, []);
+    this.set('/access/permissions', { '/': { 'Sys.Audit': 1, 'VM.Allocate': 1, 'VM.Config.Options': 1 } });
+  }
+
   /** Changes rows of `/cluster/resources`. */
   change(vmid: number, fields: object | null): void {
     const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
@@ -214,12 +221,13 @@ export class FakeCluster implements IntentCluster {
   /** Returns a guest's default responses, derived from its configuration and its resource row. */
   #guest(path: string): unknown {
     const [, guest = '', vmid, subPath] =
-      /^(\/nodes\/[^/]+\/[a-z]+\/(\d+))\/(pending|status\/current)$/.exec(path) ?? [];
+      /^(\/nodes\/[^/]+\/[a-z]+\/(\d+))\/(pending|snapshot|status\/current)$/.exec(path) ?? [];
     if (subPath === 'pending') {
       const config = this.responses.get(`${guest}/config`);
       if (config === undefined || config instanceof Error) return config;
       return Object.entries(config as object).map(([key, value]) => ({ key, value }));
     }
+    if (subPath === 'snapshot') return [];
     if (subPath === undefined) return undefined;
     const rows = this.responses.get('/cluster/resources') as Record<string, unknown>[];
     const row = rows.find((item) => item.vmid === Number(vmid));

@@ -18,6 +18,7 @@ import { overwriteFindings } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
 import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
 import { approvalRequestMessages } from '../approvalRequestMessages.ts';
+import { approvedStateOf } from '../approvedState.ts';
 import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type ActionSubject, type GuardedAction, unknownResult } from './guardedAction.ts';
@@ -172,7 +173,7 @@ export const overwriteGuest: GuardedAction = {
     if (live === null) return partialResult(overwriteMessages.guestRemoved({ error, vmid }));
     // Proxmox empties the configuration of a VM before it deletes a disk, but empties a container's configuration only
     // afterward.
-    const isIntact = approvalFingerprint(live.snapshot) === record.approved_material;
+    const isIntact = approvalFingerprint(live.snapshot) === approvedStateOf(record).fingerprint;
     if (evidence.kind === 'no_task' && isIntact && live.lock === null)
       return {
         outcome: deriveOutcome('none', 'noReply'),

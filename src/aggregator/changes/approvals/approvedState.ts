@@ -1,0 +1,31 @@
+import * as z from 'zod';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import { parseStoredJson } from '../../store/storedJson.ts';
+
+/** The state of a guest at its approval, which the request stores in `approved_material`. */
+
+const activitySchema = z.object({
+  node: z.string(),
+  status: z.string().nullable(),
+  snapshots: z.array(z.object({ name: z.string(), snaptime: z.number().nullable() })),
+  /** The UPIDs of the guest's starts and migrations by node. A node that could not be read is absent. */
+  tasks: z.record(z.string(), z.array(z.string())),
+});
+
+/** The traces of a guest's use up to its approval. */
+export type GuestActivity = z.infer<typeof activitySchema>;
+
+const stateSchema = z.object({ fingerprint: z.string(), activity: activitySchema });
+
+/** Returns the value for `approved_material`. */
+export function serializeApprovedState(state: z.infer<typeof stateSchema>): string {
+  return JSON.stringify(state);
+}
+
+/** Returns what was approved. Releases before 0.4.0 stored only the fingerprint. */
+export function approvedStateOf({ approved_material: stored }: ApprovalRequestRecord): {
+  readonly fingerprint: string | null;
+  readonly activity: GuestActivity | null;
+} {
+  return stateSchema.safeParse(parseStoredJson(stored)).data ?? { fingerprint: stored, activity: null };
+}
