@@ -32,6 +32,7 @@ function cephRoute(
 
 export const cephRoutes: readonly Route[] = [
   cephRoute('/cluster/ceph/status', 'monitors', cephStatus),
+  cephRoute('/cluster/ceph/metadata', 'monitors', daemonMetadata),
   cephRoute('/nodes/{node}/ceph/status', 'monitors', cephStatus),
   cephRoute('/nodes/{node}/ceph/osd', 'manager', osdTree),
   cephRoute('/nodes/{node}/ceph/crush', 'monitors', (_, ceph) => crushMap(ceph)),
@@ -59,6 +60,30 @@ export const cephRoutes: readonly Route[] = [
     }));
   }),
 ];
+
+function daemonMetadata({ nodes }: SimCluster, ceph: SimCeph): unknown {
+  const commitOf = (version: string): string => version.replaceAll('.', '').padEnd(40, 'c');
+  const daemon = (hostname: string) => {
+    const version = nodes.get(hostname)?.packages.ceph.running ?? '';
+    return {
+      hostname,
+      ceph_version_short: version,
+      ceph_version: `ceph version ${version} (${commitOf(version)}) squid (stable)`,
+    };
+  };
+  const builds = ceph.nodes.map((node) => {
+    const str = nodes.get(node)?.packages.ceph.installed ?? '';
+    return [node, { version: { str, parts: str.split('.') }, buildcommit: commitOf(str) }];
+  });
+  const mon = Object.fromEntries(ceph.monitors.map((name) => [`${name}@${name}`, { name, ...daemon(name) }]));
+  return {
+    node: Object.fromEntries(builds),
+    mon,
+    mgr: mon,
+    mds: {},
+    osd: ceph.osds.map(({ id, node }) => ({ id, ...daemon(node) })),
+  };
+}
 
 function osdTree(cluster: SimCluster, ceph: SimCeph): unknown {
   const hosts = ceph.nodes.map((node, index) => ({

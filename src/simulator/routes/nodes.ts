@@ -101,7 +101,8 @@ export const nodeRoutes: readonly Route[] = [
     options.mac_prefix = 'BC:24:11';
     options.migration = { type: 'secure' };
     options.ha = { shutdown_policy: cluster.shutdownPolicy };
-    if (cluster.scheduler !== 'basic') options.crs = { ha: cluster.scheduler };
+    if (cluster.scheduler !== 'basic')
+      options.crs = { ha: cluster.scheduler, ...(cluster.rebalances && { 'ha-auto-rebalance': '1' }) };
     return reply(options);
   }),
 ];

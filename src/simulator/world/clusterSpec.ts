@@ -48,6 +48,7 @@ export interface ClusterSpec {
   readonly configVersion?: number;
   readonly utcOffsetMinutes?: number;
   readonly scheduler?: SimCluster['scheduler'];
+  readonly rebalances?: boolean;
   readonly shutdownPolicy?: SimCluster['shutdownPolicy'];
   readonly tagColors?: SimCluster['tagColors'];
   readonly nodeVlans?: SimCluster['nodeVlans'];
@@ -80,6 +81,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     utcOffsetMinutes: spec.utcOffsetMinutes ?? 0,
     caCertificatePem: '',
     scheduler: spec.scheduler ?? 'basic',
+    rebalances: spec.rebalances ?? false,
     shutdownPolicy: spec.shutdownPolicy ?? 'conditional',
     tagColors: spec.tagColors ?? {},
     nodeVlans: spec.nodeVlans ?? [],

@@ -23,6 +23,7 @@ import { isMainPartitionQuorate } from './quorum.ts';
 import type { Random } from './random.ts';
 import { stepReplication } from './replication.ts';
 import { SpontaneousMoves } from './spontaneousMoves.ts';
+import type { Task } from './tasks.ts';
 
 /** Simulates a running cluster: varying load, occasional migrations, node failures and the HA stack. */
 
@@ -51,6 +52,11 @@ class LiveBehavior implements WorldBehavior {
   readonly #moves: SpontaneousMoves | null;
   /** The nodes that have booted and have not started their guests yet. Proxmox waits for quorum first. */
   readonly #awaitingQuorum = new Set<SimNode>();
+  /** The nodes that have been asked to shut down and have not stopped their guests yet. */
+  readonly #shutdowns = new Map<
+    SimNode,
+    { readonly kind: ShutdownKind; readonly sinceMs: number; task?: Task }
+  >();
   #statsAtMs = new Map<string, number>();
 
   constructor({ cluster, random, faults, spontaneousMoves, speed, nowMs }: LiveBehaviorOptions) {
@@ -75,6 +81,7 @@ class LiveBehavior implements WorldBehavior {
 
   step(nowMs: number): void {
     for (const node of this.#cluster.nodes.values()) {
+      this.#continueShutdown(node, nowMs);
       this.#finishBoot(node, nowMs);
       this.#updateMembership(node, nowMs);
     }
@@ -199,11 +206,29 @@ class LiveBehavior implements WorldBehavior {
   shutDownNode(name: string, kind: ShutdownKind, nowMs: number): void {
     const node = this.#node(name);
     if (node.power !== 'on') throw new WorldCommandError(`Node '${name}' is not running.`);
-    for (const guest of this.#guestsOn(node))
-      if (guest.startedAtMs !== null && !this.#isHandledByHa(guest)) this.#jobs.stop(guest, nowMs);
-    this.#cluster.tasks.finish(this.#cluster.tasks.start(name, 'stopall', '', nowMs), nowMs);
-    this.#ha.shutDown(node, kind);
+    if (!this.#shutdowns.has(node)) this.#shutdowns.set(node, { kind, sinceMs: nowMs });
+    this.#continueShutdown(node, nowMs);
     this.#cluster.revision += 1;
+  }
+
+  #continueShutdown(node: SimNode, nowMs: number): void {
+    const { tasks, timings } = this.#cluster;
+    const shutdown = this.#shutdowns.get(node);
+    if (shutdown === undefined || nowMs < shutdown.sinceMs + timings.shutdownDelayMs) return;
+    if (shutdown.task === undefined) {
+      for (const guest of this.#guestsOn(node))
+        if (guest.startedAtMs !== null && !this.#isHandledByHa(guest)) this.#jobs.stop(guest, nowMs);
+      shutdown.task = tasks.start(node.name, 'stopall', '', nowMs);
+    }
+    if (nowMs < shutdown.sinceMs + timings.shutdownDelayMs + timings.stopAllMs) return;
+    this.#endStopAll(node, nowMs);
+    this.#ha.shutDown(node, shutdown.kind);
+  }
+
+  #endStopAll(node: SimNode, nowMs: number): void {
+    const task = this.#shutdowns.get(node)?.task;
+    if (task !== undefined) this.#cluster.tasks.finish(task, nowMs);
+    this.#shutdowns.delete(node);
   }
 
   #forceState(sid: string, state: ServiceState): void {
@@ -263,6 +288,7 @@ class LiveBehavior implements WorldBehavior {
 
   /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
   #killGuests(node: SimNode, nowMs: number): void {
+    this.#endStopAll(node, nowMs);
     this.#jobs.abortNodeJobs(node.name, nowMs);
     this.#ha.onNodeLost(node);
   }

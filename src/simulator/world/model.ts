@@ -217,6 +217,10 @@ export interface Timings {
   readonly connectTimeoutMs: number;
   /** The time until a connection fails with "no route to host". */
   readonly noRouteMs: number;
+  /** The time from a shutdown request to the `stopall` task, which is two seconds on a real node. */
+  readonly shutdownDelayMs: number;
+  /** How long that task takes. The node stays online meanwhile. */
+  readonly stopAllMs: number;
   readonly bootMs: number;
   readonly guestStartMs: number;
   readonly guestStopMs: number;
@@ -243,6 +247,8 @@ export function timingsFor(speed: number): Timings {
     membershipMs: scale(8000),
     connectTimeoutMs: scale(30_000),
     noRouteMs: scale(7000),
+    shutdownDelayMs: 0,
+    stopAllMs: 0,
     bootMs: scale(40_000),
     guestStartMs: scale(4000),
     guestStopMs: scale(5000),
@@ -300,6 +306,8 @@ export interface SimCluster {
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
   /** What HA does with its resources when their node shuts down. */
+  /** `ha-auto-rebalance`, which has no effect with the basic scheduler. */
+  rebalances: boolean;
   shutdownPolicy: 'conditional' | 'freeze' | 'failover' | 'migrate';
   /** Tag color overrides: `rrggbb`, optionally followed by a colon and the text color. */
   readonly tagColors: Readonly<Record<string, string>>;

@@ -16,6 +16,8 @@ export interface SimPackages {
   /** The installed kernels, oldest first. */
   readonly kernels: string[];
   runningKernel: string;
+  /** The versions of Ceph, if the node runs it. Its daemons keep their version until they restart. */
+  readonly ceph: { candidate: string; installed: string; running: string };
   /** The kernel that the node boots instead of the newest one. */
   pinnedKernel: string | null;
 }
@@ -27,6 +29,8 @@ export interface SimPackages {
 export type UpdateState = 'current' | 'minor' | 'kernel' | 'installed';
 
 type Row = readonly [name: string, title: string, version: string];
+
+const cephVersion = '19.2.3';
 
 const debianPackages: readonly Row[] = [
   ['libssl3t64', 'Secure Sockets Layer toolkit - shared libraries', '3.5.4-1'],
@@ -43,6 +47,7 @@ export function buildPackages(release: Release, state: UpdateState): SimPackages
     kernels: [release.kernel],
     runningKernel: release.kernel,
     pinnedKernel: null,
+    ceph: { candidate: cephVersion, installed: cephVersion, running: cephVersion },
   };
   if (state !== 'current') publishUpdates(packages, { withKernel: state !== 'minor' });
   if (state === 'installed') installUpdates(packages);
@@ -75,10 +80,12 @@ export function installUpdates(packages: SimPackages): void {
   const kernel = pendingKernel(packages);
   if (kernel !== null) packages.kernels.push(kernel);
   for (const entry of packages.byName.values()) entry.installed = entry.candidate;
+  packages.ceph.installed = packages.ceph.candidate;
 }
 
-/** Starts the pinned kernel, or else the newest one. */
+/** Starts the pinned kernel, or else the newest one, and the installed Ceph. */
 export function bootKernel(packages: SimPackages): void {
+  packages.ceph.running = packages.ceph.installed;
   packages.runningKernel = packages.pinnedKernel ?? packages.kernels.at(-1) ?? packages.runningKernel;
 }
 

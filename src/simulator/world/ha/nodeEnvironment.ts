@@ -202,7 +202,8 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   datacenter(): Datacenter {
-    return { crs: { ha: this.#cluster.scheduler }, shutdownPolicy: this.#cluster.shutdownPolicy };
+    const { scheduler, rebalances, shutdownPolicy } = this.#cluster;
+    return { crs: { ha: scheduler, 'ha-auto-rebalance': Number(rebalances) }, shutdownPolicy };
   }
 
   nodeVersion(): string {
