@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
-import type { IntentCluster } from './changes/clusterAccess.ts';
+import type { IntentCluster, WorkInProgress } from './changes/clusterAccess.ts';
 import type { PveClusterReader } from './collect/clusterReader.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
 import { createReaders } from './createReaders.ts';
+
+type ReadWork = (cluster: string) => Promise<WorkInProgress | null>;
 
 /**
  * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in
@@ -17,14 +19,16 @@ export class ClusterSet {
   readonly #configured = new Map<string, string>();
   readonly #requestTimeoutMs: number;
   readonly #clock: Clock;
+  readonly #readWork: ReadWork;
   #nextEndpointId: number;
   #collector: MutableFleetCollector | null = null;
 
-  constructor(config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>, clock: Clock) {
+  constructor(config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>, clock: Clock, readWork: ReadWork) {
+    this.#readWork = readWork;
     this.#requestTimeoutMs = config.callDeadlineMs;
     this.#clock = clock;
     this.readers = createReaders(config, readFileSync, clock);
-    this.intentClusters = this.readers.map(toIntentCluster);
+    this.intentClusters = this.readers.map((reader) => this.#toIntentCluster(reader));
     for (const cluster of config.clusters)
       this.#configured.set(cluster.name, serializeConnectionSettings(cluster));
     this.#nextEndpointId = 1 + config.clusters.reduce((count, { endpoints }) => count + endpoints.length, 0);
@@ -100,9 +104,20 @@ export class ClusterSet {
     const endpointIdAt = (index: number): number => endpointIds[index] ?? this.#nextEndpointId++;
     for (const reader of createReaders(config, readFileSync, this.#clock, endpointIdAt)) {
       this.readers.splice(position, 0, reader);
-      this.intentClusters.splice(position, 0, toIntentCluster(reader));
+      this.intentClusters.splice(position, 0, this.#toIntentCluster(reader));
       this.#collector?.add(reader, position);
     }
+  }
+
+  #toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {
+    return {
+      key,
+      endpointIds: addresses.map(({ endpointId }) => endpointId),
+      users,
+      api: { ...endpoints.changeClient, readWorkInProgress: () => this.#readWork(key) },
+      knownQuorumDevice: () => this.#collector?.records(key)?.clusters[0]?.quorum.device,
+      deleteClient: endpoints,
+    };
   }
 
   #close(key: string): void {
@@ -124,14 +139,4 @@ function serializeConnectionSettings({ endpoints }: ResolvedCluster): string {
     }
   };
   return JSON.stringify([endpoints, endpoints.map(({ caFile }) => caFile && contentsOf(caFile))]);
-}
-
-function toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {
-  return {
-    key,
-    endpointIds: addresses.map(({ endpointId }) => endpointId),
-    users,
-    api: endpoints.changeClient,
-    deleteClient: endpoints,
-  };
 }

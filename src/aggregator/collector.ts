@@ -112,8 +112,8 @@ export interface FleetCollector extends Disposable {
   recordTasks(clusterKey: string, result: ListResult): void;
   /** Stores acknowledgements, silences and intentionally-off marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
-  /** Stores a stopped rolling update, which needs the user's attention, in a cluster's record, or removes it. */
-  setBlockedRollingUpdate(clusterKey: string, run: Cluster['blockedRollingUpdate']): void;
+  /** Stores the state of a cluster's rolling update in its record. */
+  setRollingUpdate(clusterKey: string, run: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode'>): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
    * key.

@@ -61,6 +61,7 @@ export interface ResolvedConfig {
   readonly allowedHosts: readonly string[];
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
+  readonly enforceNodeSafety: boolean;
   readonly thresholds: FleetThresholds;
   readonly notifications: ResolvedNotifications;
   /** `null` if no NetBox is configured. */
@@ -275,6 +276,7 @@ export function resolveConfig(
     allowedHosts: config.allowedHosts,
     history: config.history,
     approvals: config.approvals,
+    enforceNodeSafety: config.enforceNodeSafety,
     notifications,
     thresholds: resolveThresholds(config),
     netbox,

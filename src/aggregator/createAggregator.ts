@@ -36,7 +36,7 @@ import { registerClusterRoutes } from './serve/clusterRoutes.ts';
 import { registerConsoleRoutes } from './serve/consoleRoutes.ts';
 import { ConsoleSockets } from './serve/consoleSockets.ts';
 import { registerDetailRoutes } from './serve/detailRoutes.ts';
-import { registerFleetRoutes } from './serve/fleetRoutes.ts';
+import { type FleetRoutesOptions, registerFleetRoutes } from './serve/fleetRoutes.ts';
 import { registerGuidedChangeRoutes } from './serve/guidedChangeRoutes.ts';
 import { registerHaRoutes } from './serve/haRoutes.ts';
 import { registerHistoryRoutes } from './serve/historyRoutes.ts';
@@ -81,7 +81,7 @@ declare module 'fastify' {
   }
 }
 
-export interface AggregatorOptions {
+export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageInputs'> {
   readonly collector: FleetCollector;
   /** Returns the tracker of a cluster's backup jobs. If omitted, no coverage is served. */
   readonly backupTracker?: (clusterKey: string) => BackupTracker | null;
@@ -244,6 +244,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
     addTaskActors,
+    readOutageInputs: options.readOutageInputs,
     alarms: options.alarms,
     collector,
     views,

@@ -11,6 +11,7 @@ import type { IntentCluster } from './changes/clusterAccess.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
+import { readOutageInputs } from './changes/outage/readOutageInputs.ts';
 import { ClusterSet } from './clusterSet.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import type { FleetCollector } from './collector.ts';
@@ -38,6 +39,7 @@ import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
 import { SyncLocks } from './netbox/syncLocks.ts';
+import { listNotices } from './notices/listNotices.ts';
 import { createFleetPolling } from './notifications/fleetPolling.ts';
 import { NotificationService } from './notifications/notificationService.ts';
 import { transientOutboxStore } from './notifications/outboxStore.ts';
@@ -47,6 +49,7 @@ import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
 import { createClusterLookup } from './rolling/rollingClusters.ts';
 import { RollingService } from './rolling/rollingService.ts';
 import { createRollingUpdateBlocker } from './rolling/rollingUpdateBlocker.ts';
+import { readWorkInProgress } from './rolling/workInProgress.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
 import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { warmUpPrediction } from './serve/warmUpPrediction.ts';
@@ -126,11 +129,14 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         });
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
-  const clusters = new ClusterSet(config, clock);
+  const clusters = new ClusterSet(config, clock, async (key) => store && readWorkInProgress(store, key));
+  let { enforceNodeSafety } = config;
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
   const writeServices =
-    store === null ? null : await openWriteServices(store, options, clusters, configuredKeys);
+    store === null
+      ? null
+      : await openWriteServices(store, options, clusters, configuredKeys, () => enforceNodeSafety);
   const collector = createFleetCollector({
     readers,
     clock,
@@ -265,8 +271,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     polling: createFleetPolling(collector, clock, () => config.pollIntervalMs),
     store: store?.outbox ?? transientOutboxStore,
-    listPendingRequests: async () =>
-      store?.approvalRequests.list({ states: ['pending'], limit: 10_000 }) ?? [],
+    listNotices: async () => (store === null ? [] : listNotices(store, clock.now())),
     clock,
     logger,
     random,
@@ -278,6 +283,10 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     notifications,
     clock,
     collector,
+    readOutageInputs: async (key) => {
+      const cluster = clusters.intentClusters.find((candidate) => candidate.key === key);
+      return cluster === undefined ? null : readOutageInputs(cluster, clock);
+    },
     backupTracker: (key) => collector.backups(key),
     netbox: isNetBoxSyncEnabled ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
@@ -300,6 +309,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
     apply: {
       apiKeys: (next) => configuredKeys.replace(next.apiKeys),
+      enforceNodeSafety: (next) => {
+        enforceNodeSafety = next.enforceNodeSafety;
+      },
       thresholds: (next) => collector.setThresholds(next.thresholds),
       clusters: (next) => {
         const hasChanged = clusters.reconfigure(next.clusters, async () =>
@@ -376,6 +388,7 @@ async function openWriteServices(
   { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: OpenAggregatorOptions,
   clusters: ClusterSet,
   configuredKeys: ConfiguredKeys,
+  enforcesNodeSafety: () => boolean,
 ): Promise<WriteServices> {
   const { clock } = store;
   const keyRing = new KeyRing({ keys: store.keys, clock, logger });
@@ -384,7 +397,7 @@ async function openWriteServices(
     clusters: clusters.intentClusters,
     store,
     journal: store.audit,
-    settings: readIntentSettings(store.settings, config.approvals),
+    settings: readIntentSettings(store.settings, config.approvals, enforcesNodeSafety),
     hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, clock),
     clock,
     findActorByKey: createActorLookup(configuredKeys, store.keys, clock),
@@ -430,12 +443,17 @@ function createBootstrapSecret(logger: Logger, folder: string | undefined): Boot
 }
 
 /** Maps the stored settings to the form that the change services use. */
-function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsConfig): ReadIntentSettings {
+function readIntentSettings(
+  settings: SettingsRepository,
+  approvals: ApprovalsConfig,
+  enforcesNodeSafety: () => boolean,
+): ReadIntentSettings {
   return async () => {
     const current = await settings.read();
     return {
       writesEnabled: current.netbox_to_proxmox_enabled,
       selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
+      enforcesNodeSafety: enforcesNodeSafety(),
       hasStrictApprovals: approvals.strict,
       trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: current.intent_warn_plaintext_password,

@@ -199,6 +199,8 @@ export const aggregatorConfigSchema = z
     ...hostConfigFields,
     history: historyConfigSchema.prefault({}),
     approvals: approvalsConfigSchema.prefault({}),
+    /** Refuses a risky reboot or shutdown of a node even if the request has no `accept_risks`. */
+    enforceNodeSafety: z.boolean().default(false),
     /** The alarm thresholds of all clusters. */
     thresholds: thresholdsConfigSchema.optional(),
     notifications: notificationsConfigSchema.prefault({}),

@@ -18,6 +18,7 @@ import { guestSnapshotSchema } from './model/guestSnapshot.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/maintenance.ts';
 import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
+import { outageCheckSchema } from './model/nodeOutage.ts';
 import { placementExplanationSchema, placementRequestSchema } from './model/placementExplanation.ts';
 import { storageDetailSchema } from './model/storageDetail.ts';
 import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
@@ -326,6 +327,17 @@ export const routes = {
     query: noQuery,
     body: whatIfRequestSchema,
     reply: whatIfSchema,
+  }),
+  outageCheck: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/nodes/{node}/outage-check',
+    isPublic: false,
+    scope: 'cluster',
+    summary:
+      'Checks against the live cluster whether powering off a node would break quorum, Ceph or a migration',
+    params: z.strictObject({ cluster: segment, node: segment }),
+    query: noQuery,
+    reply: outageCheckSchema,
   }),
   maintenanceReadiness: route({
     method: 'POST',

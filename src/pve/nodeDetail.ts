@@ -26,6 +26,7 @@ export const pveNodeStatus = z.object({
   cpuinfo: optionalObject({ model: pveText, sockets: pveNumber }),
   loadavg: numberList,
   swap: optionalObject({ used: pveNumber, total: pveNumber }),
+  rootfs: optionalObject({ avail: pveNumber }),
   ksm: optionalObject({ shared: pveNumber }),
 });
 

@@ -8,6 +8,8 @@ import type { Figure } from './figure.ts';
 
 const violationNames: Readonly<Record<Violation['kind'], string>> = {
   secondNodeDown: 'two nodes down by our action',
+  quorumLost: 'quorum lost by our action',
+  migrationBroken: 'a migration broken by our action',
   cephBlocked: 'Ceph I/O blocked by our action',
   stepRepeated: 'a step done twice',
   flagUnnoticed: 'a flag left without notice',
@@ -39,6 +41,7 @@ export async function measureRollingUpdates(): Promise<Figure[]> {
     total('completed', ({ state }) => Number(state === 'succeeded')),
     total('reboots', ({ reboots }) => reboots),
     total('injected faults', ({ faults }) => faults),
+    total('actions of a second administrator', ({ colleagueActions }) => colleagueActions),
     total('aggregator kills', ({ kills }) => kills),
     ...Object.entries(violationNames).map(([kind, name]) => ({
       ...total(name, ({ violations }) => violations.filter((violation) => violation.kind === kind).length),

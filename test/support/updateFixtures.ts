@@ -10,7 +10,14 @@ const nowSeconds = builtAtMs / 1000;
 /** Builds the status of a node that is up to date. */
 export function buildNodeUpdates(node: string, fields: Partial<NodeUpdates> = {}): NodeUpdates {
   return {
-    ...{ node, readAtMs: builtAtMs, error: null, managerVersion: '9.1.4', bootedAtMs: builtAtMs - 864e5 },
+    ...{
+      node,
+      readAtMs: builtAtMs,
+      error: null,
+      managerVersion: '9.1.4',
+      systemDiskFreeBytes: null,
+      bootedAtMs: builtAtMs - 864e5,
+    },
     ...{ runningKernel: '6.17.2-1-pve', newestKernel: '6.17.2-1-pve', reboot: 'notNeeded' },
     ...{ pendingScope: 'all', pending: [], pendingError: null, incompletePackages: [] },
     ...{ refreshedAtMs: builtAtMs - 7_200_000, hasRefreshFailed: false },

@@ -1,12 +1,26 @@
+import type { Quorum } from '../../contract/model/cluster.ts';
+import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
+
+/** What the aggregators that share the store are doing in a cluster. Proxmox shows it late or not at all. */
+export interface WorkInProgress {
+  /** The node that a rolling update has taken out of service. */
+  readonly updatingNode: string | null;
+  readonly shuttingDownNodes: readonly string[];
+  readonly migrations: readonly ActiveMigration[];
+}
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {
   /** @param timeoutMs overrides the timeout for slow requests */
   get(path: string, timeoutMs?: number): Promise<unknown>;
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
+  /** Like `get`, for a request whose failure says nothing about the endpoint, such as one for Ceph. Default: `get`. */
+  getWithoutFailover?(path: string, timeoutMs?: number): Promise<unknown>;
+  /** Returns `null` without a store. Rejects if the store fails. */
+  readWorkInProgress?(): Promise<WorkInProgress | null>;
 }
 
 /** A configured cluster with its API access. */
@@ -18,6 +32,8 @@ export interface IntentCluster {
   /** The Proxmox users and tokens of its endpoints, as they appear in task ids. */
   readonly users: readonly string[];
   readonly api: ClusterApi;
+  /** Returns the quorum device as last polled. Proxmox omits the device while its daemon is stopped. */
+  knownQuorumDevice?(): Quorum['device'] | undefined;
   /** Sends DELETE requests. Only `irreversible/` and `operations/sendDelete.ts` may use it. */
   readonly deleteClient: PveDeleteClient;
 }

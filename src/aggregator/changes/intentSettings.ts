@@ -14,6 +14,8 @@ export interface IntentSettings {
   readonly hasStrictApprovals?: boolean;
   /** `approvals.trustedNetBoxActors` of the configuration, if it is set. */
   readonly trustedNetBoxActors?: readonly string[] | undefined;
+  /** `enforceNodeSafety` of the configuration. Default: off. */
+  readonly enforcesNodeSafety?: boolean;
   readonly warnPlaintextPassword: boolean;
   /** Days after which an open approval request expires. */
   readonly requestTtlDays: number;

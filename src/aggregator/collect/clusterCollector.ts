@@ -184,10 +184,18 @@ export class ClusterCollector {
       this.#updateCluster(suppressions);
   }
 
-  /** Sets the rolling update that is waiting for user action. It persists across rounds. Returns whether it has changed. */
-  setBlockedRollingUpdate(blockedRollingUpdate: Cluster['blockedRollingUpdate']): boolean {
-    if (deepEqual(this.#records.clusters[0]?.blockedRollingUpdate, blockedRollingUpdate)) return false;
-    this.#updateCluster({ blockedRollingUpdate });
+  /** Sets the state of the rolling update. It persists across rounds. Returns whether it has changed. */
+  setRollingUpdate({
+    blockedRollingUpdate,
+    updatingNode,
+  }: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode'>): boolean {
+    const [cluster] = this.#records.clusters;
+    if (
+      cluster?.updatingNode === updatingNode &&
+      deepEqual(cluster?.blockedRollingUpdate, blockedRollingUpdate)
+    )
+      return false;
+    this.#updateCluster({ blockedRollingUpdate, updatingNode });
     return true;
   }
 

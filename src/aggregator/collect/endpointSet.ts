@@ -80,7 +80,8 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
    * invalidates cached responses. Unlike other responses, these are not redacted, because a change must compare and
    * preserve the original notes and comments.
    */
-  readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> = {
+  readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> & Pick<EndpointSet, 'getWithoutFailover'> = {
+    getWithoutFailover: (path, timeoutMs) => this.getWithoutFailover(path, timeoutMs),
     get: (path, timeoutMs) => this.#getUnredacted(path, timeoutMs).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),
   };

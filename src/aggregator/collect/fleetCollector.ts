@@ -386,9 +386,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       entry.collector.setSuppressions(suppressions);
       publish(entry);
     },
-    setBlockedRollingUpdate(clusterKey, run) {
+    setRollingUpdate(clusterKey, run) {
       const entry = findEntry(clusterKey);
-      if (entry?.collector.setBlockedRollingUpdate(run) === true) publish(entry);
+      if (entry?.collector.setRollingUpdate(run) === true) publish(entry);
     },
     async guestDetail(clusterKey, vmid, timeframe) {
       const entry = findEntry(clusterKey);

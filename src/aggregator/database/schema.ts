@@ -154,6 +154,14 @@ export interface MigrationClaimsTable {
   item_index: number;
 }
 
+/** The steps that were allowed to power off a node. `seq` numbers them per cluster without gaps. */
+interface NodeOutagesTable {
+  cluster: string;
+  seq: number;
+  run_uuid: string;
+  item_index: number;
+}
+
 export interface IntentRunItemsTable {
   run_uuid: string;
   item_index: number;
@@ -399,6 +407,7 @@ export interface StoreSchema {
   intent_runs: IntentRunsTable;
   intent_run_items: IntentRunItemsTable;
   intent_run_events: IntentRunEventsTable;
+  node_outages: NodeOutagesTable;
   migration_claims: MigrationClaimsTable;
   rolling_updates: RollingUpdatesTable;
   deletion_requests: ApprovalRequestsTable;

@@ -69,6 +69,7 @@ export function buildCluster(
     certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
     certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),
+    ...(previous?.updatingNode !== undefined && { updatingNode: previous.updatingNode }),
     thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],
     silences: previous?.silences ?? [],

@@ -5,7 +5,8 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flapDetection.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
-import { escalatesOnNewGuests, hasSettled } from './notificationRules.ts';
+import { isSingleEvent } from './noticeKinds.ts';
+import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import type { ChannelFilter } from './resolveNotifications.ts';
 
@@ -72,13 +73,15 @@ export class IncidentTracker {
   /** Updates the ledger's incidents and returns the events to send. */
   evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
-    const matchesClusterFilter = ({ cluster }: FleetAlarm): boolean =>
-      filter.clusters === null || (cluster !== null && filter.clusters.includes(cluster));
-    const alarms = all.filter(matchesClusterFilter);
+    // The store can hold notices of a cluster that is no longer configured.
+    const isWatched = ({ cluster }: FleetAlarm): boolean =>
+      cluster === null
+        ? filter.clusters === null
+        : this.#view.hasCluster(cluster) && (filter.clusters?.includes(cluster) ?? true);
+    const alarms = all.filter(isWatched);
     const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
     for (const [key, { alarm }] of this.#ledger.incidents)
-      if (!matchesClusterFilter(alarm) || (alarm.cluster !== null && !this.#view.hasCluster(alarm.cluster)))
-        this.#ledger.setIncident(key, null);
+      if (!isWatched(alarm)) this.#ledger.setIncident(key, null);
     const open = [...this.#ledger.incidents.values()];
     this.#outages.update(
       alarms,
@@ -116,8 +119,9 @@ export class IncidentTracker {
         continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
-      if (this.#hasEnded(markPending(key, 'resolved'), nowMs) && isConfirmed)
-        events.push(this.#resolve(incident, alarms));
+      if (!this.#hasEnded(markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
+      if (isSingleEvent(alarm)) this.#ledger.setIncident(key, null);
+      else events.push(this.#resolve(incident, alarms));
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
     return events;
@@ -134,7 +138,7 @@ export class IncidentTracker {
         this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
       return null;
     }
-    const meetsMinSeverity = isAtLeast(alarm.severity, minSeverity);
+    const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
     if (incident === undefined) return meetsMinSeverity ? 'started' : null;
     const { severity, vmids } = incident.baseline;
     const tracksGuests = escalatesOnNewGuests(alarm);

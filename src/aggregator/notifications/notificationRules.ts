@@ -1,10 +1,9 @@
+import { type AlarmSeverity, isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { alarmKind, channelSettleTimeMs, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { isNoticeKind } from './noticeKinds.ts';
 
 /** Decides when an alarm is sent through a channel. */
-
-/** The alarm kind for a pending approval request. It is sent to channels, but not listed among the fleet's alarms. */
-export const approvalKind = 'approvalWaiting';
 
 /** The alarm kind of a test message. */
 export const testKind = 'test';
@@ -21,7 +20,7 @@ const minObservedMs = 5_000;
  * @param ageMs how long it has lasted according to the alarm.
  */
 export function hasSettled(kind: string, observedMs: number, ageMs: number): boolean {
-  const settleMs = kind === approvalKind ? 0 : channelSettleTimeMs(kind);
+  const settleMs = isNoticeKind(kind) ? 0 : channelSettleTimeMs(kind);
   return observedMs >= settleMs || (observedMs >= minObservedMs && ageMs >= settleMs);
 }
 
@@ -29,4 +28,9 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
 export function escalatesOnNewGuests({ kind }: FleetAlarm): boolean {
   if (kind === 'backupFailed' || kind === 'replicationFailed') return true;
   return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
+}
+
+/** Whether a channel gets an alarm. A channel for warnings gets every notice, including the clean end of a run. */
+export function meetsSeverity({ kind, severity }: FleetAlarm, minSeverity: AlarmSeverity): boolean {
+  return isAtLeast(severity, minSeverity) || (isNoticeKind(kind) && minSeverity === 'warning');
 }

@@ -13,9 +13,9 @@ import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
 import { channelAlarm, heartbeatAlarm } from './deliveryAlarms.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { AlarmView } from './incidentTracker.ts';
-import { approvalKind } from './notificationRules.ts';
+import { isNoticeKind, type Notice } from './noticeKinds.ts';
+import { NoticePoller } from './noticePoller.ts';
 import type { OutboxStore } from './outboxStore.ts';
-import { PendingApprovalPoller, type PendingApprovalRequest } from './pendingApprovalPoller.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
 
 /** Sends the aggregator's alarms through the configured notification channels. */
@@ -32,8 +32,8 @@ export interface NotificationServiceOptions {
   readonly alarms: AlarmFeed;
   readonly polling: FleetPolling;
   readonly store: OutboxStore;
-  /** Returns the approval requests that wait for a second person. */
-  readonly listPendingRequests: () => Promise<readonly PendingApprovalRequest[]>;
+  /** Returns the notices about work in the store, such as requests that wait for a second person. */
+  readonly listNotices: () => Promise<readonly Notice[]>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
@@ -54,8 +54,7 @@ export class NotificationService {
   readonly #view: AlarmView;
   #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
   /** Everything that runs only while a channel or a heartbeat is configured. */
-  #running: { readonly approvals: PendingApprovalPoller; readonly disposables: DisposableStore } | null =
-    null;
+  #running: { readonly noticePoller: NoticePoller; readonly disposables: DisposableStore } | null = null;
   #pendingUpdate: Promise<void> = Promise.resolve();
   #isDisposed = false;
 
@@ -63,10 +62,10 @@ export class NotificationService {
     const { alarms, polling } = options;
     this.#options = options;
     this.#view = {
-      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.approvals.alarms ?? [])],
+      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.noticePoller.notices ?? [])],
       canConfirmEnd: (alarm) =>
-        alarm.kind === approvalKind
-          ? this.#running?.approvals.isCurrent === true
+        isNoticeKind(alarm.kind)
+          ? this.#running?.noticePoller.isCurrent === true
           : alarms.canConfirmEnd(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
@@ -122,7 +121,7 @@ export class NotificationService {
     this.#running?.disposables.dispose();
     this.#running = null;
     if (!isRunning) return;
-    const { alarms, polling, listPendingRequests, clock } = this.#options;
+    const { alarms, polling, listNotices, clock } = this.#options;
     const disposables = new DisposableStore();
     disposables.add(polling.watch());
     let lastEvaluatedAlarms = alarms.all();
@@ -140,7 +139,7 @@ export class NotificationService {
     });
     disposables.add(ticker).start(tickMs);
     this.#running = {
-      approvals: disposables.add(new PendingApprovalPoller(listPendingRequests, clock)),
+      noticePoller: disposables.add(new NoticePoller(listNotices, clock)),
       disposables,
     };
   }

@@ -4,7 +4,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
 import type { IncidentEvent, Notification } from './incident.ts';
 import { isDigest } from './messageBatcher.ts';
-import { approvalKind } from './notificationRules.ts';
+import { noticeEndText } from './noticeKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
 /** Formats notifications as plain text. Every line is sanitized, so names cannot inject line breaks. */
@@ -90,11 +90,7 @@ function digestLine(event: IncidentEvent): string {
 
 function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: IncidentEvent): string[] {
   if (change === 'resolved')
-    return [
-      alarm.kind === approvalKind
-        ? messages.approvalEnded()
-        : messages.ended({ duration: formatDuration(atMs - startedAtMs) }),
-    ];
+    return [noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) })];
   return [
     change === 'reminder' ? messages.reminderNote() : '',
     alarm.explanation,

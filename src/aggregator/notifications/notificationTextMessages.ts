@@ -26,9 +26,6 @@ export const notificationTextMessages = defineMessages('notificationText', {
   stillActive: 'Still active: {alarms}.',
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 
-  vm: 'VM {vmid}',
-  container: 'CT {vmid}',
-  namedGuest: '{guest} ({name})',
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
   restoreWaiting: 'Request {id} to overwrite {guest} with a backup is waiting for approval',
   rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
@@ -36,6 +33,21 @@ export const notificationTextMessages = defineMessages('notificationText', {
   requestReason: 'Reason: {reason}',
   approvalNextStep: 'Approve or reject the request in the extension.',
   approvalEnded: 'The request was approved, rejected or withdrawn, or it has expired.',
+
+  manualStep: 'Rolling update needs a command on {node}',
+  manualStepNextStep: 'Run "{command}" as root on {node}.',
+  manualStepEnded: 'The run is no longer waiting for this command.',
+  rollingSucceeded: 'Rolling update finished',
+  rollingSucceededWithRemarks: 'Rolling update finished with {count} {count:item|items} to review',
+  rollingCanceled: 'Rolling update canceled',
+  rollingStartedBy: '{actor} started the run.',
+  rollingProgress: '{done} of {total} {total:node was|nodes were} completed.',
+  rollingNextStep: 'Open the rolling update, and review its result.',
+  unsafeReboot: '{actor} requested an unsafe reboot of {node}',
+  unsafeShutdown: '{actor} requested an unsafe shutdown of {node}',
+  unsafeOutageSent: 'The request was sent to Proxmox.',
+  unsafeOutageNextStep:
+    'Check the cluster. To refuse such requests, add "enforceNodeSafety: true" to the configuration.',
 
   testSummary: 'Test notification from the Proxbox aggregator',
   testExplanation: 'The notification channel {name} is working.',

@@ -1,17 +1,15 @@
-import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
-import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { categoryOf } from '../../ha/ceph/cephChecks.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
-import { explainMissingStatus, worstVerdict } from '../../ha/ceph/ioVerdict.ts';
 import { type PveCephCheck, type PveCephStatus, parseCephStatus } from '../../pve/ceph/cephStatus.ts';
+import { type OutdatedCephDaemon, parseOutdatedDaemons } from '../../pve/ceph/cephVersions.ts';
 import type { ClusterFacts } from '../changes/probe/clusterFacts.ts';
-import { CephPoller } from '../collect/ceph/cephPoller.ts';
 import { CephRequests } from '../collect/ceph/cephRequests.ts';
 import type { CephResult } from '../model/cephRecord.ts';
 import type { RollingCluster } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
 import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 
-/** Decides whether Ceph has recovered and can tolerate a node outage, based on its individual health checks. */
+/** Decides whether Ceph has recovered, based on its individual health checks. */
 
 /** The warnings that Proxmox's own rolling restart of Ceph ignores, and those that are checked separately. */
 const ignoredChecks =
@@ -39,12 +37,39 @@ export function isNooutSet(status: CephResult<PveCephStatus>): boolean | null {
   return 'value' in status ? status.value.flags.includes('noout') : null;
 }
 
-/** Returns the warnings that a user must review, each with the key that is stored when the user accepts it. */
-export function cephWarnings({ checks }: PveCephStatus): { readonly key: string; readonly check: string }[] {
-  return checks
-    .filter(({ code, severity, isMuted }) => severity !== 'error' && !isMuted && !ignoredChecks.test(code))
-    .filter(({ code }) => !daemonChecks.test(code))
-    .map(({ code, message }) => ({ key: `ceph ${code}`, check: message }));
+/** A health check that a user can accept. */
+export interface ReviewableCheck {
+  /** Stored when the user accepts the check. It changes if a warning becomes an error. */
+  readonly key: string;
+  readonly check: string;
+  readonly isError: boolean;
+  /** Whether it is an error of unknown effect, which starting the run does not accept. */
+  readonly needsOwnDecision: boolean;
+}
+
+/** Returns whether a check is an error that is known to endanger data. */
+function isHarmfulError(check: PveCephCheck): boolean {
+  return check.severity === 'error' && !check.isMuted && !['security', 'unknown'].includes(categoryOf(check));
+}
+
+/** Returns the checks that a user must review. */
+export function reviewableChecks({ checks }: PveCephStatus): ReviewableCheck[] {
+  return checks.flatMap((check) => {
+    const { code, severity, isMuted, message } = check;
+    const isError = severity === 'error';
+    if (isMuted || isHarmfulError(check) || daemonChecks.test(code) || (!isError && ignoredChecks.test(code)))
+      return [];
+    const needsOwnDecision = isError && categoryOf(check) === 'unknown';
+    return { key: `ceph ${code}${isError ? ' error' : ''}`, check: message, isError, needsOwnDecision };
+  });
+}
+
+/** Returns one reason for all of these checks, so that resuming once accepts them. */
+function reviewWaitReasons(checks: readonly ReviewableCheck[]): WaitReason[] {
+  if (checks.length === 0) return [];
+  const format = checks.some(({ isError }) => isError) ? messages.cephErrorToAccept : messages.cephWarning;
+  const message = format.message({ check: checks.map(({ check }) => check).join('; ') });
+  return [pauseIfPersistent(message, ...checks.map(({ key }) => key))];
 }
 
 function isClean(state: string): boolean {
@@ -76,79 +101,40 @@ export function cephHealthWaitReasons(
     ...(count === 0 ? [] : [messages.cephRecovering.message({ count })]),
   ];
   // Recovery raises warnings of its own, such as slow operations. Only those that remain afterward need user review.
-  const warnings = recoveryMessages.length > 0 ? [] : cephWarnings(result.value);
+  const toReview = recoveryMessages.length > 0 ? [] : reviewableChecks(result.value);
   return [
     ...checks
-      .filter(({ severity, isMuted }) => severity === 'error' && !isMuted)
+      .filter(isHarmfulError)
       .map((check) => pauseIfPersistent(messages.cephError.message(paramsOf(check)))),
     ...checks
       .flatMap(({ flags }) => flags.filter((flag) => harmfulFlags.test(flag)))
       .map((flag) => pauseIfPersistent(messages.cephFlagSet.message({ flag }))),
-    ...warnings
-      .filter(({ key }) => !accepted.includes(key))
-      .map(({ key, check }) => pauseIfPersistent(messages.cephWarning.message({ check }), key)),
+    ...reviewWaitReasons(toReview.filter(({ key }) => !accepted.includes(key))),
     ...recoveryMessages.map(waitFor),
   ];
 }
 
-/** Reads Ceph's daemons, pools and rules now. Returns `null` if that is not possible. Never rejects. */
-export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | null> {
-  const snapshot = cluster.records();
-  if (snapshot === null) return null;
-  const poller = new CephPoller({
-    get: cluster.getWithLongTimeout,
-    clock: cluster.clock,
-    changed: () => undefined,
-    shouldPollWithoutStorage: true,
-  });
-  poller.observe(
-    { clusters: [snapshot.cluster], nodes: [...snapshot.nodes], storages: [...(snapshot.storages ?? [])] },
-    '',
+/** Reads which daemons still run the previous build. An update does not restart them. Returns `null` on failure. */
+export async function readOutdatedDaemons({
+  getWithLongTimeout,
+  clock,
+}: RollingCluster): Promise<OutdatedCephDaemon[] | null> {
+  const result = await new CephRequests(getWithLongTimeout, clock).read(
+    '/cluster/ceph/metadata',
+    parseOutdatedDaemons,
   );
-  await poller.poll();
-  poller.dispose();
-  return poller.record;
+  return 'value' in result ? result.value : null;
 }
 
 /**
- * Returns why Ceph cannot tolerate the outage of a node, or `null` if it can. Pools that no Proxmox storage uses count
- * too.
+ * Returns whether a node should be rebooted to restart its Ceph daemons, or whether that is unknown. A new major
+ * version does not count, because its upgrade must restart all monitors first.
  */
-export function cephOutageWaitReason(
-  ceph: Ceph | null,
-  node: string,
-  intentionallyOffNodes: readonly string[],
-): WaitReason | null {
-  const unknown = (error: string): WaitReason => ({
-    ...pauseIfPersistent(messages.cephUnknown.message({ error })),
-    isUnknown: true,
-  });
-  if (ceph === null) return unknown(cephMessages.notLoaded());
-  const missingDataReason =
-    explainMissingStatus(ceph) ?? (ceph.pools === null ? cephMessages.poolsMissing() : null);
-  if (missingDataReason !== null) return unknown(missingDataReason);
-  const allPools: CephStorage = {
-    name: '',
-    type: 'rbd',
-    isExternal: false,
-    holdsDisks: true,
-    pools: (ceph.pools ?? [])
-      .filter(({ applications }) => !applications.includes('mgr'))
-      .map(({ name }) => name),
-  };
-  const offlineNodes = new Set([node, ...intentionallyOffNodes]);
-  // Ignore unrecognized health checks. `cephHealthWaitReasons` reports them, and the user may have accepted them.
-  const { io, reason, blockChance } = worstVerdict(
-    [allPools, ...ceph.storages].map((storage) =>
-      cephIoOf(ceph).redundancyAfterFailure(storage, offlineNodes),
-    ),
-  );
-  if (io === 'continues') return null;
-  const params = { node, reason: reason ?? '' };
-  if (io === 'unknown')
-    return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
-  // Wait while Ceph is recovering. Too little redundancy will not resolve by itself, so pause the run if it persists.
-  return (io === 'unsafe' && blockChance === undefined ? waitFor : pauseIfPersistent)(
-    cephMessages.waitForCeph.message(params),
+export function needsCephRestart(daemons: readonly OutdatedCephDaemon[] | null, name: string): boolean {
+  const majorOf = (version: string): number => Number.parseInt(version, 10);
+  return (
+    daemons?.some(
+      ({ node, running, installed }) => node === name && majorOf(running) === majorOf(installed),
+    ) ?? true
   );
 }

@@ -1,4 +1,5 @@
 import type { Message } from '../../base/messageCatalog.ts';
+import { riskNotAccepted } from '../../contract/operate/nodeOperations.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { RunStore } from '../store/runRepository.ts';
 import { rollingMessages } from './rollingMessages.ts';
@@ -13,7 +14,7 @@ import { authorize, type StepContext, type StepResult } from './stepContext.ts';
 /** Transient reasons why a step was not sent. The step is retried. */
 const temporaryReasons: ReadonlySet<string | null> = new Set([
   ...['interrupted', 'not_sent', 'cluster_unreachable', 'no_quorum', 'node_offline', 'journal_unavailable'],
-  ...['guest_locked', 'guest_stopping', 'ha_busy'],
+  ...['guest_locked', 'guest_stopping', 'ha_busy', riskNotAccepted],
 ]);
 const maxRetries = 3;
 

@@ -1,15 +1,15 @@
+import type { Message } from '../../base/messageCatalog.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { OutageCheck, OutageRisk } from '../../contract/model/nodeOutage.ts';
+import { checkOutage, type OutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { lrmState, masterState, parseHaStatusText } from '../../pve/haStatus.ts';
-import { cephHealthWaitReasons, cephOutageWaitReason, readCephLayout, readCephStatus } from './cephGate.ts';
-import {
-  isInMaintenance,
-  type LiveState,
-  type RollingCluster,
-  readRunningTaskTypes,
-  readVotes,
-} from './liveState.ts';
+import { readOutageInputs } from '../changes/outage/readOutageInputs.ts';
+import { readRunningTasks } from '../changes/probe/nodeActivity.ts';
+import { cephHealthWaitReasons, readCephStatus } from './cephGate.ts';
+import { isInMaintenance, type LiveState, type RollingCluster } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
 import type { NodeState, RollingPlan } from './rollingState.ts';
+import { explainFullDisk } from './updateChecks.ts';
 import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 
 /** The conditions that must hold before a rolling update disrupts anything. */
@@ -50,35 +50,59 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
  * `HttpFailure`.
  */
 export async function outageWaitReason(input: GateInput): Promise<WaitReason | null> {
-  const { cluster, liveState, plan, node } = input;
   const [healthReason] = await healthWaitReasons(input);
   if (healthReason !== undefined) return healthReason;
-  const countVotesWithout = await readVotes(cluster.api, liveState.facts);
-  return (
-    quorumWaitReason(countVotesWithout(node.name), node.name) ??
-    (plan.usesCeph ? cephOutageWaitReason(await readCephLayout(cluster), node.name, plan.offNodes) : null)
+  const inputs = await readRunOutageInputs(input.cluster, input.plan);
+  // A run never has two nodes down, even if the cluster could tolerate that.
+  const [[shuttingDown], [unconfirmed]] = [inputs.shuttingDownNodes, inputs.unconfirmedNodes];
+  const offline = inputs.nodes.find(
+    ({ name, online }) => online === false && !input.plan.offNodes.includes(name),
   );
+  if (offline !== undefined) return waitFor(messages.nodeOffline.message({ node: offline.name }));
+  if (shuttingDown !== undefined) return waitFor(messages.nodeShuttingDown.message({ node: shuttingDown }));
+  if (unconfirmed !== undefined)
+    return pauseIfPersistent(messages.nodeStateUnknown.message({ node: unconfirmed }));
+  const check = checkOutage(inputs, input.node.name);
+  // The health gate has reported unknown Ceph checks one by one, and the user has accepted them.
+  const risk = check.risks.find(({ kind }) => kind !== 'ceph_health');
+  return risk === undefined ? null : (risk.temporary ? waitFor : pauseIfPersistent)(riskMessage(risk, check));
 }
 
-/** Returns why the remaining votes are not enough, or `null` if they are. */
-export function quorumWaitReason(
-  { votes, neededVotes: needed }: { readonly votes: number | null; readonly neededVotes: number | null },
-  node: string,
-): WaitReason | null {
-  if (votes === null || needed === null) return pauseIfPersistent(messages.votesUnknown.message({ node }));
-  return votes >= needed
-    ? null
-    : pauseIfPersistent(messages.quorumWouldBeLost.message({ node, votes, needed }));
+/** Reads the inputs of the outage check. Ceph counts as unknown if the run expects it and it was not found. */
+export async function readRunOutageInputs(
+  cluster: RollingCluster,
+  { usesCeph }: Pick<RollingPlan, 'usesCeph'>,
+): Promise<OutageInputs> {
+  const inputs = await readOutageInputs(cluster, cluster.clock);
+  return usesCeph && inputs.ceph === null ? { ...inputs, ceph: 'unknown' } : inputs;
+}
+
+/** Returns the message for a risk, with the codes that clients of rolling updates branch on. */
+export function riskMessage(
+  { kind, certain, code, params, text }: OutageRisk,
+  { node, quorum }: OutageCheck,
+): Message {
+  const { votesAfter: votes, neededVotes: needed, remainsQuorate } = quorum;
+  if (kind === 'quorum' && remainsQuorate === null) return messages.votesUnknown.message({ node });
+  if (kind !== 'quorum' || !certain) return { code, params, text };
+  return votes === null || needed === null
+    ? messages.noQuorum.message()
+    : messages.quorumWouldBeLost.message({ node, votes, needed });
 }
 
 /**
- * Returns a reason to wait if a reboot would interrupt a task or a package installation, or else `null`. Rejects with
- * `HttpFailure`.
+ * Returns a reason to wait if a reboot would interrupt a task or a package installation, or if the system disk is too
+ * full to boot. Rejects with `HttpFailure`.
  */
 export async function busyNodeWaitReason(cluster: RollingCluster, node: string): Promise<WaitReason | null> {
-  const type = (await readRunningTaskTypes(cluster.api, node)).find((task) => !consoleTasks.test(task));
+  const type = (await readRunningTasks(cluster.api, node)).find(
+    (task) => !consoleTasks.test(task.type),
+  )?.type;
   if (type !== undefined) return waitFor(messages.taskRunning.message({ node, type }));
-  const { incompletePackages } = await cluster.readUpdates(node);
+  const updates = await cluster.readUpdates(node);
+  const fullDisk = explainFullDisk(updates, 'reboot');
+  if (fullDisk !== null) return pauseIfPersistent(fullDisk);
+  const { incompletePackages } = updates;
   return incompletePackages.length === 0
     ? null
     : waitFor(
@@ -92,6 +116,8 @@ export function criticalAlarms(alarms: readonly FleetAlarm[]): (FleetAlarm & { r
     alarms
       // The gates have just read the cluster, so an alarm that it is unreachable is outdated.
       .filter(({ severity, kind }) => severity === 'critical' && kind !== 'unreachable')
+      // The Ceph gate judges each health check itself.
+      .filter(({ kind }) => kind !== 'cephError')
       .map((alarm) => ({ ...alarm, key: `alarm ${alarm.id}` }))
   );
 }
@@ -102,7 +128,7 @@ export function hasCriticalOrUnknownHealth(
   accepted: readonly string[],
 ): boolean {
   return (
-    alarms.some(({ kind }) => kind === 'unreachable' || kind === 'cephUnknown') ||
+    alarms.some(({ kind }) => kind === 'unreachable' || kind === 'cephUnknown' || kind === 'cephError') ||
     criticalAlarms(alarms).some(({ key }) => !accepted.includes(key))
   );
 }
@@ -135,7 +161,10 @@ function haWaitReasons({ liveState: { haRows, facts } }: GateInput): WaitReason[
   const master = masterState(parseHaStatusText(haRows.find(({ type }) => type === 'master')?.status ?? ''));
   const lrms = facts.nodes.flatMap(({ name: node, online }) => {
     const status = haRows.find((row) => row.type === 'lrm' && row.node === node)?.status ?? '';
-    const isReady = ['active', 'idle', 'maintenance'].includes(lrmState(parseHaStatusText(status)));
+    const state = lrmState(parseHaStatusText(status));
+    // This is normal for a few seconds after a boot.
+    if (state === 'unresponsive' && online === true) return messages.lrmSilent.message({ node });
+    const isReady = ['active', 'idle', 'maintenance'].includes(state);
     // The text ends with a timestamp, which would change the message with every round.
     return isReady || online !== true
       ? []

@@ -1,7 +1,9 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import type { Leftover } from '../../contract/rolling/rollingUpdate.ts';
+import { formatNames } from '../../ha/checks/formatNames.ts';
 import { orNull } from '../../http/orNull.ts';
-import { isNooutSet, readCephStatus } from './cephGate.ts';
+import { isNooutSet, readCephStatus, readOutdatedDaemons } from './cephGate.ts';
+import { findGuestChanges, uncheckedLeftover } from './guestChanges.ts';
 import {
   hasRebooted,
   isInMaintenance,
@@ -24,7 +26,8 @@ import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
 
 /**
  * Lists the changes of a run that have not been reverted. It compares the run's record with the live cluster. Anything
- * that cannot be read is listed as a possible leftover.
+ * that cannot be read is listed as a possible leftover. For a run that has ended, it adds all other differences from
+ * its start.
  *
  * @param cluster `null` if it is no longer configured.
  */
@@ -50,7 +53,37 @@ export async function findLeftovers(
         ...(await nodeLeftovers(node, cluster, live)),
         ...(await guestLeftovers(node, cluster, live)),
       );
-  return leftovers;
+  if (state.result === null) return leftovers;
+  if (cluster === null || live === null)
+    return [...leftovers, uncheckedLeftover(null, messages.guestsUnchecked.message())];
+  const changes = await findGuestChanges(state.initialGuests ?? [], cluster.api, live);
+  const isListed = (change: Leftover): boolean =>
+    leftovers.some(({ kind, vmid }) => kind === change.kind && vmid === change.vmid);
+  return [
+    ...leftovers,
+    ...changes.filter((change) => !isListed(change)),
+    ...(await cephLeftovers(state, cluster)),
+  ];
+}
+
+async function cephLeftovers(
+  { mode, usesCeph, nodes }: RollingRunState,
+  cluster: RollingCluster,
+): Promise<Leftover[]> {
+  const daemons = mode === 'update' && usesCeph ? await readOutdatedDaemons(cluster) : [];
+  return nodes.flatMap(({ name: node, reboot, steps }): Leftover | [] => {
+    const wasUpdated = steps.some(({ kind, startedMs }) => kind === 'update' && startedMs !== null);
+    if (!wasUpdated || reboot?.status === 'done') return [];
+    if (daemons === null) return uncheckedLeftover(node, messages.cephVersionsUnchecked.message({ node }));
+    const outdated = daemons.filter((daemon) => daemon.node === node);
+    const [first] = outdated;
+    if (first === undefined) return [];
+    const message = messages.cephDaemonsOutdated.message({
+      ...first,
+      daemons: formatNames(outdated.map(({ name }) => name)),
+    });
+    return { kind: 'ceph_daemons', node, vmid: null, message, command: null };
+  });
 }
 
 async function nodeLeftovers(

@@ -1,23 +1,18 @@
-import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { orNull } from '../../http/orNull.ts';
-import { pveConfigNode, pveQdevice } from '../../pve/clusterStatus.ts';
 import { lrmState, type PveHaStatusRow, parseHaStatusText, pveHaStatusRow } from '../../pve/haStatus.ts';
-import { pveNodeStatus } from '../../pve/nodeDetail.ts';
-import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
 import { readRemainingGuests } from '../changes/operations/remainingGuests.ts';
 import type { ClusterFacts } from '../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../changes/probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../changes/probe/clusterProbeMessages.ts';
+import { readUptime } from '../changes/probe/nodeActivity.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { detailReadMessages } from '../details/detailReadMessages.ts';
-import { computeQuorum } from '../model/quorum.ts';
 import { gateMessages } from './rollingMessages.ts';
 import type { NodeState } from './rollingState.ts';
 
@@ -62,59 +57,12 @@ export function isInMaintenance({ facts, haRows }: LiveState, node: string): boo
   );
 }
 
-/** Returns a function that counts the votes that remain if a given node goes offline. Rejects with `HttpFailure`. */
-export async function readVotes(
-  api: ClusterApi,
-  { nodes }: ClusterFacts,
-): Promise<(offlineNode: string) => { readonly votes: number | null; readonly neededVotes: number | null }> {
-  const [config, qdevice] = await Promise.all([
-    api.get('/cluster/config/nodes'),
-    api.get('/cluster/config/qdevice'),
-  ]);
-  const { rows, dropped } = parsePveRows(pveConfigNode, Array.isArray(config) ? config : []);
-  const device = pveQdevice.safeParse(qdevice ?? {}).data ?? null;
-  const isOnline = (member: string | null): boolean =>
-    nodes.some(({ name, online }) => name === member && online === true);
-  return (offlineNode) =>
-    computeQuorum({
-      ...{ mode: 'cluster', statusQuorate: null, haQuorate: null, respondingNode: null, views: [], device },
-      members:
-        dropped > 0
-          ? null
-          : rows.map(({ name, votes }) => ({ votes, online: name !== offlineNode && isOnline(name) })),
-    });
-}
-
-const optionsSchema = z.object({ ha: z.object({ shutdown_policy: z.string().optional() }).optional() });
-
-/** Returns the HA `shutdown_policy`, or `null` if it cannot be read. */
-export async function readShutdownPolicy(api: ClusterApi): Promise<string | null> {
-  const options = optionsSchema.safeParse(await orNull(api.get('/cluster/options'))).data;
-  return options === undefined ? null : (options.ha?.shutdown_policy ?? 'conditional');
-}
-
 /** Returns the VMIDs of the guests on a node that are not stopped. Rejects with `HttpFailure`. */
 export async function readActiveVmids(api: ClusterApi, node: string): Promise<ReadonlySet<number>> {
   const guests = await readRemainingGuests(api, node);
   if (guests === null)
     throw new HttpFailure('nodeUnreachable', node, gateMessages.guestsUnreadable({ node }));
   return new Set(guests.map(({ vmid }) => vmid));
-}
-
-/** Returns the types of the tasks that are running on a node. Rejects with `HttpFailure`. */
-export async function readRunningTaskTypes(api: ClusterApi, node: string): Promise<string[]> {
-  const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?source=active&limit=500`);
-  if (!Array.isArray(data))
-    throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidTaskList());
-  return parsePveRows(pveTaskRow, data).rows.flatMap(({ type, endtime }) => (endtime === null ? type : []));
-}
-
-/** Returns a node's uptime in seconds, from the node itself. Rejects with `HttpFailure`. */
-export async function readUptime(api: ClusterApi, node: string): Promise<number> {
-  const uptime = pveNodeStatus.safeParse(await api.get(`/nodes/${encodeURIComponent(node)}/status`)).data
-    ?.uptime;
-  if (uptime == null) throw new HttpFailure('unexpectedShape', node, detailReadMessages.malformedResponse());
-  return uptime;
 }
 
 /** Returns whether a node has booted since its reboot was requested, or `null` if it does not respond. */

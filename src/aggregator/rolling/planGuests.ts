@@ -39,6 +39,11 @@ export function restartKey({ vmid }: GuestState): string {
   return `restart ${vmid}`;
 }
 
+/** Returns the key in `plan.accepted` that records that the user knows that a stopped guest will start at boot. */
+export function bootKey({ vmid }: { readonly vmid: number }): string {
+  return `boot ${vmid}`;
+}
+
 function toGuest(step: DrainStep, acceptsRisks: boolean): GuestState {
   const { vmid, name, action: drainAction, reason } = step;
   const kind = step.kind === 'lxc' ? 'lxc' : 'qemu';

@@ -1,31 +1,25 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import { compareNatural } from '../../base/text.ts';
-import type { Ceph } from '../../contract/model/ceph.ts';
-import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { PlannedNode } from '../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../pve/permissions.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { operationStepMessages } from '../changes/operations/operationStepMessages.ts';
 import { preflightMessages } from '../changes/preflight/preflightMessages.ts';
+import { readHaOptions } from '../changes/probe/haOptions.ts';
 import {
-  cephOutageWaitReason,
-  cephWarnings,
   isNooutSet,
-  readCephLayout,
+  needsCephRestart,
   readCephStatus,
+  readOutdatedDaemons,
+  reviewableChecks,
 } from './cephGate.ts';
-import { criticalAlarms, healthWaitReasons, quorumWaitReason } from './gates.ts';
-import {
-  type LiveState,
-  type RollingCluster,
-  readLiveState,
-  readShutdownPolicy,
-  readVotes,
-} from './liveState.ts';
-import { type GuestPlan, planGuests, restartKey } from './planGuests.ts';
+import { criticalAlarms, healthWaitReasons, readRunOutageInputs } from './gates.ts';
+import { type LiveState, type RollingCluster, readLiveState } from './liveState.ts';
+import { type NodePlan, planNode } from './planNode.ts';
 import { gateMessages, previewMessages as messages } from './rollingMessages.ts';
-import { guestParams, type NodeState, type RollingPlan, scheduleSteps } from './rollingState.ts';
+import { hasStep, makeNooutManual, type RollingPlan } from './rollingState.ts';
+import { isUpToDate } from './updateChecks.ts';
 
 /**
  * Plans a rolling update node by node, and collects its blockers and warnings. Every node is planned against the
@@ -35,110 +29,106 @@ import { guestParams, type NodeState, type RollingPlan, scheduleSteps } from './
 export interface PlannedRollingUpdate {
   readonly plan: RollingPlan;
   readonly nodes: PlannedNode[];
+  readonly upToDateNodes: string[];
   readonly shutdownPolicy: string | null;
   readonly blockers: Message[];
   readonly warnings: Message[];
 }
+
+const maintenanceWarnings = [
+  ['rebalancing', messages.maintenanceForRebalancing],
+  ['failover', messages.maintenanceForFailover],
+  ['versions', messages.maintenanceForUpdate],
+  ['failback', messages.maintenanceNeeded],
+] as const;
 
 /** Plans a rolling update. Rejects with `HttpFailure`, and with a {@link ChangeRejectedError} for invalid nodes. */
 export async function planRollingUpdate(
   cluster: RollingCluster,
   request: RollingPreviewRequest,
 ): Promise<PlannedRollingUpdate> {
-  const [liveState, shutdownPolicy, alarms] = await Promise.all([
+  const [liveState, haOptions, alarms] = await Promise.all([
     readLiveState(cluster.api),
-    readShutdownPolicy(cluster.api),
+    readHaOptions(cluster.api),
     cluster.readAlarms().then(criticalAlarms),
   ]);
   const { mode, accept_risks: acceptsRisks = false } = request;
+  const shutdownPolicy = haOptions?.shutdownPolicy ?? null;
   const offNodes = findIntentionallyOffNodes(cluster, liveState);
   const names = orderNodes(cluster.key, liveState, request.nodes, offNodes);
   const status = await readCephStatus(cluster, liveState.facts);
   const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'unsupported');
-  const knownChecks = 'value' in status ? cephWarnings(status.value) : [];
-  const accepted = [...alarms, ...knownChecks].map(({ key }) => key);
-  const states: NodeState[] = [];
   const alwaysReboot = mode === 'reboot' || request.always_reboot === true;
-  const plan = { mode, alwaysReboot, acceptsRisks, usesCeph, offNodes, accepted, nodes: states };
+  const settings = { mode, alwaysReboot, acceptsRisks, usesCeph, offNodes };
   if (liveState.facts.nodes.length < 2) {
+    const plan = { ...settings, accepted: [], nodes: [] };
     const blockers = [messages.singleNode.message({ cluster: cluster.key })];
-    return { plan, nodes: [], shutdownPolicy, blockers, warnings: [] };
+    return { plan, nodes: [], upToDateNodes: [], shutdownPolicy, blockers, warnings: [] };
   }
 
-  const ceph = 'value' in status ? await readCephLayout(cluster) : null;
-  const countVotesWithout = await readVotes(cluster.api, liveState.facts);
-  const privileges = await liveState.probe.privileges();
-  const canSetFlags = privileges === null || hasPrivilege(privileges, '/', 'Sys.Modify');
-  const nodes: PlannedNode[] = [];
-  const blockers: Message[] = [];
+  const outageInputs = await readRunOutageInputs(cluster, settings);
+  const outdatedDaemons = usesCeph && mode === 'update' ? await readOutdatedDaemons(cluster) : [];
+  const inputs = { cluster, liveState, haOptions, outageInputs, outdatedDaemons, settings };
+  const canOmitNodes = !alwaysReboot && request.nodes === undefined;
+  const nodePlans: NodePlan[] = [];
+  const upToDateNodes: string[] = [];
+  for (const name of names) {
+    const isOnline = liveState.facts.nodes.some((node) => node.name === name && node.online === true);
+    const updates = isOnline ? await cluster.readUpdates(name) : null;
+    const isCurrent =
+      updates !== null &&
+      isUpToDate(updates, cluster.clock.now()) &&
+      !needsCephRestart(outdatedDaemons, name);
+    if (canOmitNodes && isCurrent) upToDateNodes.push(name);
+    else nodePlans.push(await planNode(name, updates, inputs));
+  }
+
+  const checks = 'value' in status ? reviewableChecks(status.value) : [];
+  const acceptedKeys = [...alarms, ...checks.filter(({ needsOwnDecision }) => !needsOwnDecision)].map(
+    ({ key }) => key,
+  );
+  const plan: RollingPlan = {
+    ...settings,
+    accepted: [...acceptedKeys, ...nodePlans.flatMap(({ accepted }) => accepted)],
+    nodes: nodePlans.map(({ state }) => state),
+  };
   const warnings = [
     ...alarms.map(({ subject, summary }) => messages.existingAlarm.message({ subject, summary })),
-    ...knownChecks.map(({ check }) => messages.existingCephWarning.message({ check })),
+    ...checks.map(({ check, needsOwnDecision }) =>
+      (needsOwnDecision ? messages.unknownCephError : messages.existingCephWarning).message({ check }),
+    ),
     ...offNodes.map((node) => messages.nodeOff.message({ node })),
     ...(cluster.records()?.cluster.ceph?.storages ?? [])
       .filter(({ isExternal }) => isExternal === true)
       .map(({ name }) => messages.externalCeph.message({ storage: name })),
+    ...(await planNoout(plan, liveState, isNooutSet(status) === true)),
+    ...nodePlans.flatMap((node) => node.warnings),
+    ...maintenanceWarnings.flatMap(([reason, format]) => {
+      const nodes = nodePlans.flatMap(({ maintenance, state }) => (maintenance === reason ? state.name : []));
+      return nodes.length === 0 ? [] : format.message({ nodes: nodes.join(', ') });
+    }),
   ];
-  if (isNooutSet(status) === true) warnings.push(messages.nooutSetExternally.message());
-  else if (usesCeph && !canSetFlags) warnings.push(messages.manualNoout.message());
-
-  for (const name of names) {
-    const isOnline = liveState.facts.nodes.some((node) => node.name === name && node.online === true);
-    const [guests, updates] = await Promise.all([
-      isOnline
-        ? planGuests(cluster, name, acceptsRisks)
-        : { guests: [], undetermined: [], stoppedCount: null },
-      isOnline ? cluster.readUpdates(name) : null,
-    ]);
-    const state = planSteps(name, guests, { mode, shutdownPolicy, ceph, canSetFlags });
-    const votes = countVotesWithout(name);
-    const quorum = quorumWaitReason(votes, name);
-    const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
-    const keepsQuorum = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
-    if (keepsQuorum === false && liveState.facts.nodes.length === 2)
-      blockers.push(messages.twoNodes.message({ cluster: cluster.key }));
-    else if (quorum !== null) blockers.push(quorum.message);
-    if (outage !== null) blockers.push(outage.message);
-    for (const guest of guests.undetermined)
-      blockers.push(
-        messages.guestTargetUnknown.message({
-          ...guestParams(guest),
-          node: name,
-          reason: guest.reason ?? '',
-        }),
-      );
-    if (updates !== null) warnings.push(...updateWarnings(updates, mode));
-    accepted.push(...state.guests.filter(({ downtime }) => downtime === 'restart').map(restartKey));
-    states.push(state);
-    nodes.push({
-      node: name,
-      steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
-      guests: state.guests.map(({ state: _state, operation_run_uuid: _run, ...guest }) => guest),
-      stopped_guests: guests.stoppedCount,
-      quorum: { remains_quorate: keepsQuorum, votes_after: votes.votes, needed_votes: votes.neededVotes },
-      ceph: !usesCeph
-        ? 'not_used'
-        : outage === null
-          ? 'available'
-          : outage.isUnknown === true
-            ? 'unknown'
-            : 'blocked',
-      pending_updates: mode === 'reboot' || updates === null ? null : countPending(updates),
-      needs_reboot: updates === null || updates.reboot === 'unknown' ? null : updates.reboot === 'needed',
-    });
-  }
-  const nodesNeedingMaintenance = states.filter(({ steps }) =>
-    steps.some(({ kind }) => kind === 'enter_maintenance'),
-  );
-  if (nodesNeedingMaintenance.length > 0)
-    warnings.push(
-      messages.maintenanceNeeded.message({
-        nodes: nodesNeedingMaintenance.map(({ name }) => name).join(', '),
-      }),
-    );
-  blockers.unshift(...(await findStartBlockers(cluster, liveState, plan)));
+  const blockers = [
+    ...(await findStartBlockers(cluster, liveState, plan)),
+    ...outageInputs.shuttingDownNodes.map((node) => gateMessages.nodeShuttingDown.message({ node })),
+    ...nodePlans.flatMap((node) => node.blockers),
+  ];
+  const nodes = nodePlans.map(({ preview, state }) => ({
+    ...preview,
+    steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
+  }));
   const uniqueBlockers = [...new Map(blockers.map((blocker) => [blocker.text, blocker])).values()];
-  return { plan, nodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
+  return { plan, nodes, upToDateNodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
+}
+
+/** Makes the `noout` steps manual if the token cannot set the flag, and returns the warning about the flag. */
+async function planNoout({ nodes }: RollingPlan, { probe }: LiveState, isSet: boolean): Promise<Message[]> {
+  if (!nodes.some((node) => hasStep(node, 'set_noout'))) return [];
+  const privileges = await probe.privileges();
+  const isManual = privileges !== null && !hasPrivilege(privileges, '/', 'Sys.Modify');
+  if (isManual) makeNooutManual({ nodes, noout: null });
+  if (isSet) return [messages.nooutSetExternally.message()];
+  return isManual ? [messages.manualNoout.message()] : [];
 }
 
 /** Returns the failed health checks and missing privileges that prevent a plan from starting now. */
@@ -167,8 +157,12 @@ export async function findStartBlockers(
     ({ path, privileges }) => granted !== null && !hasPrivilege(granted, path, privileges),
   );
   return [
-    // A busy HA resource does not block the start. It settles within seconds, and the run waits for it.
-    ...waitReasons.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
+    // The run's first step waits for a busy HA resource, and pauses until a user has accepted an unknown Ceph error.
+    ...waitReasons
+      .map(({ message }) => message)
+      .filter(
+        ({ code }) => code !== gateMessages.haBusy.code && code !== gateMessages.cephErrorToAccept.code,
+      ),
     ...missing
       .filter((row) => row === missing.find(({ privileges }) => privileges === row.privileges))
       .map((row) =>
@@ -208,40 +202,4 @@ function orderNodes(
   const master = haRows.find(({ type }) => type === 'master')?.node;
   all.sort((a, b) => Number(a === master) - Number(b === master) || compareNatural(a, b));
   return (requested ?? all).filter((name) => !offNodes.includes(name));
-}
-
-interface StepInputs {
-  readonly mode: RollingPlan['mode'];
-  readonly shutdownPolicy: string | null;
-  readonly ceph: Ceph | null;
-  readonly canSetFlags: boolean;
-}
-
-function planSteps(name: string, { guests }: GuestPlan, inputs: StepInputs): NodeState {
-  const node: NodeState = { name, steps: [], guests, isMaintenanceRequested: false, reboot: null };
-  scheduleSteps(node, 'check', 'drain', 'reboot', 'recover', 'return_guests');
-  if (inputs.mode === 'update') scheduleSteps(node, 'update');
-  if (guests.some(({ action }) => action === 'shutdown')) scheduleSteps(node, 'stop_guests');
-  if (guests.some(({ action }) => action === 'ha') && inputs.shutdownPolicy !== 'migrate')
-    scheduleSteps(node, 'enter_maintenance', 'leave_maintenance');
-  if (inputs.ceph?.osds?.some((group) => (group.node ?? name) === name) === true)
-    scheduleSteps(node, 'set_noout', 'clear_noout');
-  for (const step of node.steps) if (step.kind.endsWith('_noout')) step.isManual = !inputs.canSetFlags;
-  return node;
-}
-
-/** Counts the pending updates. Returns `null` if none were found but only the Proxmox packages could be checked. */
-function countPending({ pending, pendingScope }: NodeUpdates): number | null {
-  return pendingScope === 'all' || pending.length > 0 ? pending.length : null;
-}
-
-function updateWarnings(
-  { node, reboot, pendingScope, pending }: NodeUpdates,
-  mode: RollingPlan['mode'],
-): Message[] {
-  const isCurrent = mode === 'update' && pendingScope === 'all' && pending.length === 0;
-  return [
-    ...(reboot === 'pinned' ? [messages.kernelPinned.message({ node })] : []),
-    ...(isCurrent ? [messages.nothingPending.message({ node })] : []),
-  ];
 }

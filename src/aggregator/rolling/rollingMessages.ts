@@ -19,14 +19,19 @@ export const gateMessages = defineMessages('rollingGate', {
   haDisarmed: 'HA is disarmed.',
   haMasterNotReady: 'HA has no active master.',
   lrmNotReady: 'The local resource manager on {node} is not ready. Its status is "{status}".',
+  lrmSilent: 'HA has not reported from {node} yet.',
   haBusy: 'HA is still processing {sid} (state: {state}).',
   newAlarm: 'A new critical alarm was raised for {subject}: {summary}',
   taskRunning: 'A task of type "{type}" is running on {node}.',
   packagesIncomplete:
     'The installation of {packages} on {node} has not finished. If it was interrupted, run "dpkg --configure -a" on the node.',
+  systemDiskFull:
+    'The system disk of {node} has only {free} free, and {required} is required. Free up space, for example with "apt clean" and "apt autoremove".',
 
   cephUnknown: 'The health of Ceph is unknown. {error}',
   cephError: 'Ceph reports an error: {check}',
+  cephErrorToAccept:
+    'Ceph reports an error: {check}. If it does not affect I/O, resume the run to accept it.',
   cephWarning: 'Ceph reports a warning: {check}',
   cephDaemonsDown: 'Some Ceph daemons are not running: {check}',
   cephRecovering: '{count} Ceph placement {count:group is|groups are} not active and clean.',
@@ -39,6 +44,8 @@ export const previewMessages = defineMessages('rollingPreview', {
     '{cluster} has only one node, so its guests cannot be migrated. Update and reboot the node manually instead.',
   twoNodes:
     '{cluster} has two nodes and will lose quorum when one of them reboots. Add a quorum device or a third node first.',
+  quorumDeviceDisconnected:
+    'The quorum device of {cluster} is not connected, so the cluster will lose quorum when a node reboots. Reconnect the device first.',
   alreadyActive:
     'A rolling update of {cluster}, started by {actor}, is already in progress. Wait for it to finish, or cancel it.',
   nodeRepeated: '{node} is listed more than once. List each node once.',
@@ -47,13 +54,33 @@ export const previewMessages = defineMessages('rollingPreview', {
 
   existingAlarm: 'This critical alarm for {subject} is already active and will not pause the run: {summary}',
   existingCephWarning: 'This Ceph warning is already active and will not pause the run: {check}',
+  unknownCephError:
+    'The run will pause before its first change until you accept this unrecognized Ceph error: {check}',
   nooutSetExternally: 'The Ceph flag "noout" is already set. The run will leave it set.',
   manualNoout:
-    'The API token lacks Sys.Modify on /, so you will have to set and clear the Ceph flag "noout" in a terminal for each node.',
+    'The API token lacks Sys.Modify on /, so you will have to set the Ceph flag "noout" in a terminal before the first node, and clear it after the last.',
   externalCeph: 'Storage {storage} is on an external Ceph cluster, so its health cannot be checked.',
   nodeOff: '{node} is marked as intentionally off and will be skipped.',
   maintenanceNeeded:
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would move guests back before the reboot. To avoid these steps, set the HA shutdown policy to "migrate".',
+  maintenanceForRebalancing:
+    'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, automatic rebalancing would move guests onto the drained node.',
+  maintenanceForFailover:
+    'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, the shutdown policy "failover" would assign stopped guests to other nodes during the boot.',
+  maintenanceForUpdate:
+    'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would keep guests on the node during the update.',
+  stoppedBeforeUpdate:
+    '{guests} will be down for the whole update of {node}, because HA would keep trying to move {count:it|them} in maintenance mode.',
+  refreshFailed:
+    'The last package list refresh on {node} failed, so updates may be missing. Check its repositories, and the output of "apt update".',
+  refreshOld:
+    'Proxmox last refreshed the package lists on {node} {days} days ago, so updates may be missing. Check the output of "apt update".',
+  refreshUnknown:
+    'No package list refresh was found for {node}, so updates may be missing. Check the output of "apt update".',
+  systemDiskUnknown:
+    'The free space on the system disk of {node} is unknown. Check it before you install the updates.',
+  noProxmoxUpdates:
+    'No Proxmox updates are pending on {node}. It is included because checking its other packages requires Sys.Modify.',
   nothingPending: 'No updates are pending on {node} as of its last package list refresh.',
   kernelPinned: '{node} appears to have a pinned kernel, so a reboot will not activate the newest one.',
 
@@ -73,10 +100,6 @@ export const previewMessages = defineMessages('rollingPreview', {
 
 /** What a rolling update is doing, why it has paused, and what it has left behind. */
 export const rollingMessages = defineMessages('rolling', {
-  vm: 'VM {vmid}',
-  container: 'CT {vmid}',
-  namedGuest: '{guest} ({name})',
-
   migrating: 'Migrating {guest} to {node}.',
   shuttingDown: 'Shutting down {guest}.',
   starting: 'Starting {guest}.',
@@ -116,6 +139,8 @@ export const rollingMessages = defineMessages('rolling', {
     '{guest} cannot be migrated off {node}, and shutting it down was not part of the preview. Move or shut down the guest, then resume. {reason}',
   restartNotPreviewed:
     'Migrating {guest} requires a restart, which was not shown in the preview. Resume to allow the restart.',
+  bootStartNotPreviewed:
+    '{guests} {count:is|are} stopped and may start when {node} boots, which was not shown in the preview. Resume to allow that, or turn off "Start at boot" first.',
   newRisk:
     'Migrating {guest} to {node} involves a risk that was not shown in the preview. Resume to accept the risk. {reason}',
   cannotReturn:
@@ -138,5 +163,13 @@ export const rollingMessages = defineMessages('rolling', {
   guestMoved: '{guest} is on {current} instead of {node}.',
   guestMayHaveMoved: '{guest} might not have been migrated back to {node}.',
   guestStopped: '{guest} on {node} is not running.',
+  guestStateChanged: '{guest} on {node} was {before} before the run, and is now {status}.',
+  guestRemoved: 'Guest {vmid} was on {node} before the run, and no longer exists.',
+  guestsUnchecked:
+    'The cluster could not be read, so its guests were not compared with the start of the run.',
+  nodeGuestsUnchecked: 'The state of the guests on {node} could not be read.',
+  cephDaemonsOutdated:
+    'Ceph {installed} is installed on {node}, but these daemons still run {running}: {daemons}. Restart them as the Ceph upgrade guide describes.',
+  cephVersionsUnchecked: 'Cannot determine whether the Ceph daemons on {node} run the installed version.',
   guestMayBeStopped: '{guest} on {node} might not be running.',
 });

@@ -5,14 +5,14 @@ import type { FleetCollector } from '../collector.ts';
 import type { RollingRecord } from '../store/rollingRepository.ts';
 import { pauseRun } from './advanceRun.ts';
 import { rollingMessages } from './rollingMessages.ts';
-import { parseRunState } from './rollingState.ts';
+import { parseRunState, updatingNode } from './rollingState.ts';
 import { toBlockedRollingUpdate } from './rollingView.ts';
 import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 
 /** Runs one worker per rolling update across all aggregator processes, using leases. */
 
 export interface RollingSchedulerOptions extends Omit<RollingWorkerOptions, 'onDidSave'> {
-  readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setBlockedRollingUpdate'>;
+  readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setRollingUpdate'>;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
 }
@@ -81,7 +81,10 @@ export class RollingScheduler {
     }
     for (const { key } of collector.readers) {
       const record = records.find(({ cluster }) => cluster === key);
-      collector.setBlockedRollingUpdate(key, record && toBlockedRollingUpdate(record, clock.now()));
+      collector.setRollingUpdate(key, {
+        blockedRollingUpdate: record && toBlockedRollingUpdate(record, clock.now()),
+        updatingNode: (record && updatingNode(parseRunState(record))) ?? undefined,
+      });
     }
     return records.length > 0;
   }

@@ -13,6 +13,7 @@ import type { IntentService } from '../changes/intentService.ts';
 import { requireWrites, writeBlocker } from '../changes/intentSettings.ts';
 import { runEngineMessages } from '../changes/runs/runEngineMessages.ts';
 import type { RollingRecord } from '../store/rollingRepository.ts';
+import { readGuestGroups } from './guestChanges.ts';
 import { type RollingCluster, readLiveState } from './liveState.ts';
 import { findStartBlockers, planRollingUpdate } from './planRollingUpdate.ts';
 import { applyControl, type RollingControl } from './rollingControl.ts';
@@ -96,6 +97,7 @@ export class RollingService {
       always_reboot: plan.alwaysReboot,
       shutdown_policy: shutdownPolicy,
       nodes,
+      up_to_date_nodes: planned.upToDateNodes,
       can_start: blockers.length === 0,
       blockers,
       warnings,
@@ -124,13 +126,18 @@ export class RollingService {
     if (existingRun !== null) return existingRun;
     requireWrites(await intent.settings(), cluster);
     const plan = await this.#requireStartable(cluster, previewId, allowed);
-    const state = initialState(plan, actor, uuid);
+    const initialGuests = await readGuestGroups(
+      cluster.api,
+      await readOrReject(cluster, readLiveState(cluster.api)),
+    );
+    const state: RollingRunState = { ...initialState(plan, actor, uuid), initialGuests };
     const entry = await journal.begin({
       ...auditFields(actor, 'start', cluster.key, uuid),
       details: {
         mode: plan.mode,
         nodes: plan.nodes.map(({ name }) => name),
         allow_shutdown: state.allowedShutdowns,
+        accepted: state.accepted,
       },
     });
     const nowMs = clock.now();
@@ -154,7 +161,8 @@ export class RollingService {
   /** Pauses, resumes or cancels a run, or confirms or skips its current step. */
   async control(found: RollingRecord, actor: IntentActor, control: RollingControl): Promise<RollingRecord> {
     const { store, journal, clock } = this.#options;
-    const { action, ...details } = control;
+    const { action, ...step } = control;
+    const details = action === 'resume' ? { accepted: parseRunState(found).pause?.accepts ?? [] } : step;
     const uuid = found.run_uuid;
     const applyToRecord = (record: RollingRecord): string => {
       const state = parseRunState(record);

@@ -1,5 +1,4 @@
 import type { Message } from '../../base/messageCatalog.ts';
-import { plainText } from '../../base/text.ts';
 import {
   type PlannedGuest,
   type RollingMode,
@@ -7,7 +6,7 @@ import {
   rollingStepKinds,
 } from '../../contract/rolling/rollingPreview.ts';
 import type { Leftover, RollingGuest } from '../../contract/rolling/rollingUpdate.ts';
-import { rollingMessages } from './rollingMessages.ts';
+import { guestLabel } from '../changes/guestLabel.ts';
 
 /**
  * The stored state of a rolling update. It is one JSON document, so that each transition is one compare-and-set. Later
@@ -31,7 +30,7 @@ export interface GuestState extends PlannedGuest {
 
 export interface NodeState {
   readonly name: string;
-  readonly steps: StepState[];
+  steps: StepState[];
   guests: GuestState[];
   /** Whether the user has been asked to enable maintenance mode, and has not disabled it since. */
   isMaintenanceRequested: boolean;
@@ -63,7 +62,16 @@ export interface RollingPlan {
   accepted: string[];
 }
 
+/** The guests of one node that have one status. Grouping keeps the document of a large cluster small. */
+export interface GuestGroup {
+  readonly node: string;
+  readonly status: string;
+  readonly vmids: number[];
+}
+
 export interface RollingRunState extends RollingPlan {
+  /** All guests at the start of the run. Release 0.3.0 did not store them. */
+  readonly initialGuests?: readonly GuestGroup[];
   /** Who started the run. */
   readonly actor: string;
   /** The API key that authorizes the run. It belongs to the user who started or last resumed it. */
@@ -104,6 +112,38 @@ export function currentStep({ nodes }: RollingPlan): { node: NodeState; step: St
   return null;
 }
 
+/** Returns the node that must not receive guests, from the start of its drain until it has recovered, or `null`. */
+export function updatingNode(plan: RollingPlan): string | null {
+  const current = currentStep(plan);
+  if (current === null || current.step.kind === 'check') return null;
+  return rollingStepKinds.indexOf(current.step.kind) > rollingStepKinds.indexOf('recover')
+    ? null
+    : current.node.name;
+}
+
+/** Returns whether a node has a step of this kind. */
+export function hasStep({ steps }: NodeState, kind: RollingStepKind): boolean {
+  return steps.some((step) => step.kind === kind);
+}
+
+/** Leaves `noout` to a user, who is asked to set it before the first remaining node and to clear it after the last. */
+export function makeNooutManual({ nodes, noout }: Pick<RollingRunState, 'nodes' | 'noout'>): void {
+  const remaining = nodes
+    .flatMap(({ steps }) => steps)
+    .filter(({ kind, state }) => kind.endsWith('_noout') && (state === 'pending' || state === 'active'));
+  const needless = remaining.slice(noout === 'set' ? 0 : 1, -1);
+  for (const step of remaining) step.isManual = true;
+  for (const node of nodes) node.steps = node.steps.filter((step) => !needless.includes(step));
+}
+
+/** Returns the step that sets `noout` for a node's reboot, which may belong to an earlier node. */
+export function nooutStepFor({ nodes }: RollingPlan, node: NodeState): StepState | undefined {
+  const steps = nodes.flatMap((other) => other.steps);
+  const rebootIndex = steps.findIndex((step) => step.kind === 'reboot' && node.steps.includes(step));
+  const latest = steps.slice(0, rebootIndex).findLast(({ kind }) => kind.endsWith('_noout'));
+  return latest?.kind === 'set_noout' ? latest : undefined;
+}
+
 /** Returns whether a user may skip a step. Skipping any other step could harm guests or block the next node. */
 export function isSkippable({ kind, state }: StepState): boolean {
   return state === 'active' && (kind === 'update' || kind === 'return_guests');
@@ -121,15 +161,11 @@ export function scheduleSteps(node: NodeState, ...kinds: readonly RollingStepKin
 }
 
 /** Returns the message parameters that identify a guest. `guest` is a label such as `VM 101 (web-1)`. */
-export function guestParams({ vmid, kind, name }: Pick<GuestState, 'vmid' | 'kind' | 'name'>): {
+export function guestParams(guest: Pick<GuestState, 'vmid' | 'kind' | 'name'>): {
   readonly guest: string;
   readonly vmid: number;
 } {
-  const guest = (kind === 'qemu' ? rollingMessages.vm : rollingMessages.container)({ vmid });
-  return {
-    vmid,
-    guest: name === null ? guest : rollingMessages.namedGuest({ guest, name: plainText(name, 80) }),
-  };
+  return { vmid: guest.vmid, guest: guestLabel(guest) };
 }
 
 /** Returns a new copy of a run's stored state. */

@@ -142,8 +142,8 @@ export class RollingWorker {
     save: () => Promise<void>,
   ): Promise<void> {
     const { journal } = this.#options;
-    state.leftovers = await findLeftovers(state, cluster);
     state.result = currentStep(state) === null ? 'succeeded' : 'cancelled';
+    state.leftovers = await findLeftovers(state, cluster);
     state.wait = null;
     await save();
     const entry = await journal.begin({

@@ -10,8 +10,6 @@ export interface WaitReason {
   readonly message: Message;
   /** The keys that are added to `plan.accepted` if the user resumes the run. Unknown health cannot be accepted. */
   readonly accepts?: readonly string[];
-  /** Whether the check was inconclusive, as opposed to failed. Only the Ceph outage check sets it. */
-  readonly isUnknown?: boolean;
 }
 
 export function waitFor(message: Message): WaitReason {

@@ -1,7 +1,9 @@
 import type { Guest } from '../../contract/model/guest.ts';
+import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import { routes } from '../../contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../contract/stream.ts';
 import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
+import { checkOutage, type OutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
@@ -26,6 +28,8 @@ export interface FleetRoutesOptions {
   /** Used to determine which guests went down with an offline node. */
   readonly alarms: AlarmEngine | undefined;
   readonly addTaskActors: AddTaskActors;
+  /** Reads the live inputs of the outage check. Returns `null` for an unknown cluster. */
+  readonly readOutageInputs: (cluster: string) => Promise<OutageInputs | null>;
   /** The maximum data age for `GET /fleet`. */
   readonly maxAgeMs: number;
   /** How long `GET /fleet` waits for a cluster. A late cluster is reported with the age of its data. */
@@ -89,9 +93,21 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     return predictFailure(snapshot, body.nodes, await readDownVmids(alarms, snapshot));
   });
 
-  registrar.route(routes.maintenanceReadiness, async ({ body }) =>
-    maintenanceReadiness(await loadSnapshot(body.cluster, [body.node]), body.node),
-  );
+  const checkLiveOutage = async (cluster: string, node: string): Promise<OutageCheck> => {
+    const inputs = await options.readOutageInputs(cluster);
+    if (inputs === null) throw unknownCluster();
+    return checkOutage(inputs, node);
+  };
+
+  registrar.route(routes.outageCheck, ({ params }) => checkLiveOutage(params.cluster, params.node));
+
+  registrar.route(routes.maintenanceReadiness, async ({ body: { cluster, node } }) => {
+    const [snapshot, check] = await Promise.all([
+      loadSnapshot(cluster, [node]),
+      checkLiveOutage(cluster, node),
+    ]);
+    return maintenanceReadiness(snapshot, node, check);
+  });
 
   registrar.route(routes.explainPlacement, async ({ body }) =>
     explainPlacement(

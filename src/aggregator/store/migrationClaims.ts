@@ -16,6 +16,20 @@ export function migrationClaims(db: Kysely<StoreSchema>) {
   return {
     releaseMigration,
 
+    /** Returns the unfinished steps that hold a claim in a cluster. */
+    listActiveMigrations: (cluster: string): Promise<IntentRunItemRow[]> =>
+      db
+        .selectFrom('migration_claims as claim')
+        .innerJoin('intent_run_items as item', (join) =>
+          join
+            .onRef('item.run_uuid', '=', 'claim.run_uuid')
+            .onRef('item.item_index', '=', 'claim.item_index'),
+        )
+        .selectAll('item')
+        .where('claim.cluster', '=', cluster)
+        .where('item.ended_at_ms', 'is', null)
+        .execute(),
+
     /** Claims a guest for a step. Returns `null` on success, otherwise the step that holds the claim. */
     async claimMigration(
       cluster: string,

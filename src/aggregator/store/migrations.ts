@@ -26,6 +26,7 @@ import { placementInputTable } from './migrations/021PlacementInputs.ts';
 import { rollingUpdateTable } from './migrations/022RollingUpdates.ts';
 import { kernelObservationTable } from './migrations/023KernelObservations.ts';
 import { leaseTable } from './migrations/024Leases.ts';
+import { nodeOutageTable } from './migrations/025NodeOutages.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -56,6 +57,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '022RollingUpdates': { up: rollingUpdateTable },
     '023KernelObservations': { up: kernelObservationTable },
     '024Leases': { up: leaseTable },
+    '025NodeOutages': { up: nodeOutageTable },
   };
 }
 

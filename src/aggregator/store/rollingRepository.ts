@@ -43,6 +43,10 @@ export function rollingRepository(db: Kysely<StoreSchema>) {
 
     listActive: (): Promise<RollingRecord[]> => all.where('ended_at_ms', 'is', null).execute(),
 
+    /** Returns the runs that are unfinished or have ended since a given time. */
+    listSince: (sinceMs: number): Promise<RollingRecord[]> =>
+      all.where((eb) => eb('ended_at_ms', 'is', null).or('ended_at_ms', '>=', sinceMs)).execute(),
+
     /** Returns runs newest first. */
     list(
       scope: ClusterLimit & {

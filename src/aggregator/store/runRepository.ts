@@ -10,6 +10,7 @@ import type {
 } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 import { migrationClaims } from './migrationClaims.ts';
+import { outageClaims } from './outageClaims.ts';
 import { type RedactText, redactJson } from './redactStoredTexts.ts';
 
 /** Stores runs, their items and their events. */
@@ -81,6 +82,7 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
 
   return {
     ...migrationClaims(db),
+    ...outageClaims(db),
 
     /** Creates a run with its first event. Returns `false` and writes nothing if the ID already exists. */
     async create(run: RunRecord, items: readonly RunItemRecord[], firstEvent: RunEvent): Promise<boolean> {

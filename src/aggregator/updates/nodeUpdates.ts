@@ -37,6 +37,7 @@ export function unknownNodeUpdates(node: string, error: FleetError | null): Node
     runningKernel: null,
     newestKernel: null,
     bootedAtMs: null,
+    systemDiskFreeBytes: null,
     reboot: 'unknown',
     pendingScope: 'unknown',
     pending: [],
@@ -97,7 +98,7 @@ export async function readNodeUpdates(
 function parseStatus(
   response: unknown,
   nowMs: number,
-): Pick<NodeUpdates, 'managerVersion' | 'runningKernel' | 'bootedAtMs'> | null {
+): Pick<NodeUpdates, 'managerVersion' | 'runningKernel' | 'bootedAtMs' | 'systemDiskFreeBytes'> | null {
   const status = pveNodeStatus.safeParse(response).data;
   if (status === undefined) return null;
   const truncate = (text: string | undefined) =>
@@ -106,6 +107,7 @@ function parseStatus(
     managerVersion: truncate(status.pveversion?.split('/')[1]),
     runningKernel: truncate(status.kversion?.split(' ')[1]),
     bootedAtMs: status.uptime === null ? null : nowMs - status.uptime * 1000,
+    systemDiskFreeBytes: status.rootfs?.avail ?? null,
   };
 }
 

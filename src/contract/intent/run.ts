@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { outageRiskSchema } from '../model/nodeOutage.ts';
 import { operationNames } from '../operate/operationNames.ts';
 import { plainLine } from '../plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
@@ -63,6 +64,8 @@ export const runItemSchema = z.object({
   message: lenientText,
   /** Not in proxbox-api: the verified outcome. */
   outcome: outcomeSchema,
+  /** Not in proxbox-api: the risks that were found before a reboot or shutdown of a node. */
+  risks: z.array(outageRiskSchema).optional().catch(undefined),
   proxmox_upid: lenientText,
   deletion_request_id: lenientNumber,
   /** From 0 to 1 while the task reports progress, otherwise `null`. */

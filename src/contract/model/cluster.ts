@@ -242,6 +242,8 @@ export const clusterSchema = z.object({
   configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
   /** `null` if the cluster does not use Ceph. */
   ceph: cephSchema.nullable().catch(null).default(null),
+  /** The node that a rolling update has taken out of service. */
+  updatingNode: z.string().optional().catch(undefined),
   /** Present while a rolling update is paused, or has been waiting for a long time. */
   blockedRollingUpdate: z
     .object({

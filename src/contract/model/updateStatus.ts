@@ -26,6 +26,8 @@ const nodeUpdatesSchema = z.object({
   /** The newest installed kernel. */
   newestKernel: lenientText,
   bootedAtMs: lenientNumber,
+  /** The available space on the root file system. */
+  systemDiskFreeBytes: lenientNumber,
   /**
    * `needed`: a newer kernel is installed. `pinned`: the node has booted since a newer kernel was installed, and still
    * runs the old one. Proxmox does not report pins, so a pinned node counts as `needed` until such a boot is observed.

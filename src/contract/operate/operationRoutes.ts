@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { runSchema } from '../intent/run.ts';
 import { lenientText, openEnum } from '../lenient.ts';
+import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
 import { drainPlanSchema } from './drain.ts';
@@ -14,13 +15,16 @@ import { restoreRoutes } from './restore.ts';
 /** Maximum number of steps in one request. */
 export const maxSteps = 1_000;
 
-/** Describes the options of all guest operations for the OpenAPI document. */
+/** Describes the options of the guest and node operations for the OpenAPI document. */
 const optionDocs = guestOperationNames
   .flatMap((operation) =>
     Object.entries(declarationOf(operation).options).map(
       ([option, { description, isOptional }]) =>
         `- \`${operation}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${description}`,
     ),
+  )
+  .concat(
+    `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
   )
   .join('\n');
 
@@ -83,6 +87,10 @@ export const stepCheckSchema = z.object({
   verdict: openEnum(['ready', 'skipped', 'refused']),
   reason: lenientText,
   message: lenientText,
+  /** For a reboot or shutdown of a node: all of its risks, whether they are accepted or not. */
+  risks: z.array(outageRiskSchema).optional(),
+  /** Side effects that the user should know before confirming the step, as sentences. */
+  notes: z.array(z.string()).optional().catch(undefined),
 });
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 

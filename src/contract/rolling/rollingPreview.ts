@@ -89,6 +89,8 @@ export const rollingPreviewSchema = z.object({
   shutdown_policy: lenientText,
   /** In the order of the run. */
   nodes: lenientRows(plannedNodeSchema),
+  /** The nodes that are left out because they need no update. Listing them in the request's `nodes` includes them. */
+  up_to_date_nodes: lenientRows(z.string()),
   /** Whether there are no blockers. */
   can_start: z.boolean().catch(false),
   blockers: lenientRows(rollingMessageSchema),

@@ -17,7 +17,9 @@ export const rollingPreviewRequestSchema = z.strictObject({
     .min(1)
     .max(200)
     .optional()
-    .describe('The nodes in the order of the run. Default: all nodes by name, with the HA master last.'),
+    .describe(
+      'The nodes in the order of the run. Default: the nodes that are not up to date, by name, with the HA master last.',
+    ),
   always_reboot: z
     .boolean()
     .optional()

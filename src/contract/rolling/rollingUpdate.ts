@@ -68,9 +68,19 @@ export const manualStepSchema = z.object({
 });
 export type ManualStep = z.infer<typeof manualStepSchema>;
 
-/** A temporary change that the run has not reverted. */
+/** A temporary change that the run has not reverted, or another difference from the start of the run. */
 export const leftoverSchema = z.object({
-  kind: openEnum(['ceph_flag', 'maintenance', 'node_down', 'guest_moved', 'guest_stopped']),
+  kind: openEnum([
+    'ceph_flag',
+    'maintenance',
+    'node_down',
+    'guest_moved',
+    'guest_stopped',
+    'guest_started',
+    'guest_removed',
+    'ceph_daemons',
+    'unchecked',
+  ]),
   /** For a guest, the node that it came from. */
   node: lenientText,
   vmid: lenientNumber,

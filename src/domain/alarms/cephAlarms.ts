@@ -15,6 +15,8 @@ import {
   externalState,
   healthCheckState,
   internalCephStorages,
+  isSecurityProblem,
+  securityState,
   unknownState,
 } from '../states/cephStates.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
@@ -42,11 +44,13 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
   const { ceph } = entry.record;
   if (ceph === null) return [];
   const blocked = blockedState(ceph, source.offlineNodes(entry.id));
+  const security = securityState(ceph);
   return [
     ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
     ...degradedAlarms(input, ceph),
     ...(blocked === null ? noRedundancyAlarms(input, ceph) : []),
     ...healthCheckAlarms(input, ceph, blocked !== null),
+    ...(security === null ? [] : [cephAlarm(input, 'cephWarning', security, 'AUTH_INSECURE')]),
     ...unknownHealthAlarms(input, ceph),
     ...ceph.storages
       .filter(({ isExternal }) => isExternal === true)
@@ -187,6 +191,7 @@ function isAboutToLeave(node: ClusterNode): boolean {
 /** Returns one alarm for each health check that no other alarm covers. */
 function healthCheckAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm[] {
   return (ceph.status?.checks ?? []).flatMap((check) => {
+    if (isSecurityProblem(check)) return [];
     const category = categoryOf(check);
     if (category === 'redundancy' || category === 'manager' || (category === 'blocking' && isBlocked))
       return [];

@@ -1,5 +1,10 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
+import {
+  type ClusterSnapshot,
+  offlineNodeNames,
+  shuttingDownNodeNames,
+} from '../../ha/prediction/clusterSnapshot.ts';
+import { outageRiskMessages } from '../../ha/prediction/outageRiskMessages.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { guestsDownByCluster } from '../alarms/alarmOrder.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
@@ -27,6 +32,15 @@ export function predictFailure(
   const guests = snapshot.guests.map((guest) =>
     down.has(guest.vmid) && offline.includes(guest.node ?? '') ? { ...guest, status: 'running' } : guest,
   );
-  const prediction = whatIf({ ...snapshot, guests }, [...failedNodes, ...offline]);
-  return { ...prediction, failedNodes: [...new Set(failedNodes)] };
+  const shuttingDown = shuttingDownNodeNames(snapshot).filter((node) => !failedNodes.includes(node));
+  const prediction = whatIf({ ...snapshot, guests }, [...failedNodes, ...offline, ...shuttingDown]);
+  return {
+    ...prediction,
+    failedNodes: [...new Set(failedNodes)],
+    isExact: prediction.isExact && shuttingDown.length === 0,
+    missingInputs: [
+      ...shuttingDown.map((node) => outageRiskMessages.countedAsFailed({ node })),
+      ...prediction.missingInputs,
+    ],
+  };
 }

@@ -36,6 +36,9 @@ export const cephStateMessages = defineMessages('cephState', {
 
   check: '{code}: {message}',
   checkExplanation: 'Ceph reports {code}: {message}.',
+  insecureKeys: 'Ceph uses insecure keys',
+  insecureKeysExplanation: 'Ceph reports outdated CephX keys or settings ({codes}). I/O is not affected.',
+  insecureKeysNextStep: 'Finish updating all nodes, then rotate the keys as the Ceph release notes describe.',
   harmlessExplanation: 'This does not affect I/O.',
   mutedExplanation: 'This health check is muted in Ceph.',
   unknownCheckExplanation:

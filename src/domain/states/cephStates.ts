@@ -148,6 +148,19 @@ function canLoseNode(ceph: Ceph, offline: readonly string[]): boolean {
   );
 }
 
+/** Returns whether a check is reported by {@link securityState}. */
+export function isSecurityProblem(check: CephCheck): boolean {
+  return !check.isMuted && categoryOf(check) === 'security';
+}
+
+/** Returns one warning for all checks about outdated CephX keys, or `null` if there are none. */
+export function securityState({ status }: Ceph): StateView | null {
+  const codes = status?.checks.filter(isSecurityProblem).map(({ code }) => code) ?? [];
+  if (codes.length === 0) return null;
+  const explanation = messages.insecureKeysExplanation({ codes: codes.join(', ') });
+  return stateView(messages.insecureKeys, 'warn', 'database', explanation, messages.insecureKeysNextStep());
+}
+
 /** Returns the state for one health check. A harmless or muted one is neutral. */
 export function healthCheckState(check: CephCheck): StateView {
   const category = categoryOf(check);
@@ -159,7 +172,12 @@ export function healthCheckState(check: CephCheck): StateView {
       : category === 'unknown'
         ? messages.unknownCheckExplanation()
         : null;
-  const tone = check.severity === 'error' ? 'fail' : category === 'unknown' ? 'unknown' : 'warn';
+  const tone =
+    check.severity === 'error' && category !== 'security'
+      ? 'fail'
+      : category === 'unknown'
+        ? 'unknown'
+        : 'warn';
   const params = { code: check.code, message: check.message };
   return stateView(
     messages.check.message(params),

@@ -6,6 +6,8 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   rebootTitle: 'Rolling reboot of {cluster}',
   ready: 'Ready to start. No guest downtime is expected.',
   readyWithDowntime: 'Ready to start. Downtime is expected for {count} {count:guest|guests}.',
+  nothingToUpdate: 'No node needs an update.',
+  upToDateNodes: 'Up to date and left out: {nodes}.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',
   allChangesReverted:

@@ -126,6 +126,12 @@ export function previewWarnings({ can_start: canStart, warnings }: RollingPrevie
 /** Returns the result of a preview in one sentence. */
 export function previewVerdict(preview: RollingPreview): string {
   if (!preview.can_start) return messages.cannotStart();
+  if (preview.nodes.length === 0) return messages.nothingToUpdate();
   const count = guestsWithDowntime(preview).length;
   return count === 0 ? messages.ready() : messages.readyWithDowntime({ count });
+}
+
+/** Returns the sentence that names the nodes that need no update, or `null` if there are none. */
+export function upToDateText({ up_to_date_nodes: nodes }: RollingPreview): string | null {
+  return nodes.length === 0 ? null : messages.upToDateNodes({ nodes: nodes.map(nameText).join(', ') });
 }

@@ -34,6 +34,9 @@ const harmlessCodes: ReadonlySet<string> = new Set([
 
 const harmlessFlags: ReadonlySet<string> = new Set(['noout', 'noscrub', 'nodeep-scrub', 'notieragent']);
 
+/** Outdated CephX keys. An upgraded cluster reports some as errors until its keys are rotated. I/O is not affected. */
+const securityPattern = /^AUTH_INSECURE_/;
+
 /** Checks that report missing daemons or copies. Ceph has one `OSD_…_DOWN` code for each bucket type. */
 const redundancyPattern = /^(OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED)$/;
 
@@ -94,14 +97,26 @@ const problemPattern =
  * The effect of a health check. `manager` means that no Ceph manager is running, so placement group states are
  * outdated. `unknown` means that the check's code is not recognized.
  */
-export type CheckCategory = 'harmless' | 'redundancy' | 'blocking' | 'manager' | 'problem' | 'unknown';
+export type CheckCategory =
+  | 'harmless'
+  | 'security'
+  | 'redundancy'
+  | 'blocking'
+  | 'manager'
+  | 'problem'
+  | 'unknown';
 
 /** Returns what a check means for guests. An error is never harmless. */
-export function categoryOf({ code, severity, flags }: CephCheck): CheckCategory {
+export function categoryOf({
+  code,
+  severity,
+  flags,
+}: Pick<CephCheck, 'code' | 'severity'> & { readonly flags: readonly string[] }): CheckCategory {
   if (redundancyPattern.test(code)) return 'redundancy';
   if (blockingCodes.has(code)) return 'blocking';
   if (code === 'MGR_DOWN') return 'manager';
   const hasHarmlessFlags = flags.length > 0 && flags.every((flag) => harmlessFlags.has(flag));
   if (harmlessCodes.has(code) || hasHarmlessFlags) return severity === 'warning' ? 'harmless' : 'problem';
+  if (securityPattern.test(code)) return 'security';
   return problemCodes.has(code) || problemPattern.test(code) ? 'problem' : 'unknown';
 }

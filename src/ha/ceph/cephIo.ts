@@ -220,7 +220,7 @@ export class CephIo {
 }
 
 /** Describes a problem that Ceph reports and this version cannot interpret. Returns `null` if there is none. */
-function explainUnknownProblem({ status }: Ceph): string | null {
+export function explainUnknownProblem({ status }: Ceph): string | null {
   if (status === null || status.health === 'ok') return null;
   if (status.checks.length === 0) return cephMessages.unexplainedHealth();
   const check = status.checks.find((candidate) => !candidate.isMuted && categoryOf(candidate) === 'unknown');

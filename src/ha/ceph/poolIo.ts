@@ -50,9 +50,12 @@ export class PoolIo {
     const pgs = this.#pgs;
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
       return blockingVerdict(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
+    // The placement group states stand still while the manager is being replaced, but the monitors count the OSDs.
+    if (pool.minSize !== null && osdsUp !== null && osdsUp < pool.minSize)
+      return blockingVerdict(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
     if (pgs?.inTransition === 0) return ioContinues;
-    // The PG states are inconclusive, so fall back to the number of running OSDs.
-    if (pool.minSize !== null && (this.#currentCopies.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
+    // The PG states are inconclusive, so fall back to the number of copies on running OSDs.
+    if (pool.minSize !== null && (this.#currentCopies.get(pool) ?? pool.minSize) < pool.minSize)
       return blockingVerdict(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
     return unknownVerdict(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
   }

@@ -5,6 +5,7 @@ import { checkDiskCopy } from './checkDiskCopy.ts';
 import { checkHaRules } from './checkHaRules.ts';
 import { checkMemory } from './checkMemory.ts';
 import { checkNetworks } from './checkNetworks.ts';
+import { checkPendingOutage } from './checkPendingOutage.ts';
 import { checkQemu } from './checkQemu.ts';
 import { checkReplicas } from './checkReplicas.ts';
 import { checkStorages } from './checkStorages.ts';
@@ -33,7 +34,7 @@ export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
   const { guest, target } = query;
   if (target.isOnline === false)
     return [finding('blocker', 'nodeState', messages.nodeOffline({ node: target.name }))];
-  const findings: PlacementFinding[] = [];
+  const findings = checkPendingOutage(query);
   if (target.isInMaintenance === true)
     findings.push(finding('blocker', 'nodeState', messages.nodeInMaintenance({ node: target.name })));
   if (guest.requirements === null) findings.push(finding('unknown', 'config', messages.configNotLoaded()));

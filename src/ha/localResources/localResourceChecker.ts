@@ -5,12 +5,14 @@ import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import { type ClusterStorage, freeBytesOf } from '../../contract/model/storage.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
+import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
 import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
 import { dataLossMs } from './checkReplicas.ts';
 import { expectedMemoryBytes } from './expectedMemory.ts';
 import type {
   GuestRequirements,
+  PendingOutage,
   PlacementMode,
   PlacementNode,
   PlacementQuery,
@@ -35,7 +37,10 @@ export class LocalResourceChecker {
 
   constructor({ cluster, guests, nodes, storages = [] }: CheckedSnapshot) {
     this.#guests = guestsBySid(guests);
-    this.#nodes = nodes.map((node) => toPlacementNode(node, storages));
+    const shuttingDown = shuttingDownNodeNames({ nodes });
+    const outageOf = (name: string): PendingOutage | null =>
+      shuttingDown.includes(name) ? 'shuttingDown' : name === cluster?.updatingNode ? 'updating' : null;
+    this.#nodes = nodes.map((node) => ({ ...toPlacementNode(node, storages), outage: outageOf(node.name) }));
     this.#nodeByName = new Map(this.#nodes.map((node) => [node.name, node]));
     const nowMs = cluster?.freshness.lastSuccessMs ?? null;
     this.#failedAtMs = new Map(nodes.map((node) => [node.name, node.offlineSinceMs ?? nowMs]));

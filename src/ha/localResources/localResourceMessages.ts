@@ -6,6 +6,8 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   moreReasons: '{count} more {count:reason is|reasons are} not shown.',
   unknownSourceNode: 'another node',
   nodeOffline: '{node} is offline.',
+  nodeUpdating: 'A rolling update has taken {node} out of service and may reboot it.',
+  nodeShuttingDown: '{node} is shutting down.',
   nodeInMaintenance: '{node} is in maintenance mode.',
 
   storagesMissing: 'The storages on {node} were not reported.',

@@ -37,11 +37,15 @@ export interface PlacementStorage extends NodeStorage {
   readonly content?: readonly string[];
 }
 
+/** Why a node that is still online is about to go down. */
+export type PendingOutage = 'shuttingDown' | 'updating';
+
 /** A node. A property that is `null` was not reported, and one that is omitted is not checked. */
 export interface PlacementNode extends Partial<NodeCapabilities> {
   readonly name: string;
   readonly isOnline?: boolean | null;
   readonly isInMaintenance?: boolean | null;
+  readonly outage?: PendingOutage | null;
   readonly storages?: readonly PlacementStorage[] | null;
   /** The number of logical CPUs. */
   readonly cpuCount?: number | null;

@@ -25,6 +25,13 @@ export function offlineNodeNames({ nodes }: ClusterSnapshot): string[] {
   return nodes.filter(({ online }) => online === false).map(({ name }) => name);
 }
 
+/** Returns the names of the nodes that are still online, but have started to shut down. */
+export function shuttingDownNodeNames({ nodes }: Pick<ClusterSnapshot, 'nodes'>): string[] {
+  return nodes.flatMap(({ name, online, shutdownSinceMs }) =>
+    online === true && shutdownSinceMs !== null ? name : [],
+  );
+}
+
 /** Converts rules and groups to configuration file sections. Rules of an unknown type are omitted. */
 export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
   readonly rules: Section[];

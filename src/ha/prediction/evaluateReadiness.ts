@@ -1,8 +1,8 @@
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
+import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import type { DrainMigrations } from './drainMigrations.ts';
-import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
 import { hasMemoryShortage } from './memoryShortage.ts';
@@ -20,7 +20,8 @@ type ReadinessFacts = Omit<MaintenanceReadiness, 'verdict' | 'reasons'>;
  */
 export function evaluateReadiness(
   facts: ReadinessFacts,
-  { cluster, guests, resources: haResources }: ClusterSnapshot,
+  check: OutageCheck,
+  { cluster, nodes, guests, resources: haResources }: ClusterSnapshot,
   isComplete: boolean,
   { risks, redirectableSids }: Pick<DrainMigrations, 'risks' | 'redirectableSids'>,
 ): Pick<MaintenanceReadiness, 'verdict' | 'reasons'> {
@@ -31,28 +32,18 @@ export function evaluateReadiness(
   const withOutcome = (outcome: ResourceOutcome['outcome']): readonly ResourceOutcome[] =>
     resources.filter((resource) => resource.outcome === outcome);
 
-  if (quorum.remainsQuorate === false)
-    blockers.push(
-      cluster.mode === 'standalone'
-        ? readinessMessages.standalone({ node })
-        : cluster.quorum.state === 'notQuorate'
-          ? readinessMessages.noQuorum()
-          : readinessMessages.losesQuorum({
-              node,
-              votes: quorum.votesAfter ?? '?',
-              needed: quorum.neededVotes ?? '?',
-            }),
-    );
-  const storage = powerOffConcerns({ cluster }, node, facts);
-  blockers.push(...storage.blockers);
-  uncertainties.push(...storage.uncertainties);
+  if (nodes.length === 1 && quorum.remainsQuorate === false)
+    blockers.push(readinessMessages.standalone({ node }));
+  const concerns = powerOffConcerns({ cluster }, check, facts.frozen);
+  blockers.push(...concerns.blockers);
+  uncertainties.push(...concerns.uncertainties);
   for (const { sid, reason } of withOutcome('stuck')) {
     // A drain can pick another target only before maintenance mode. After that, HA keeps retrying its own choice.
     if (redirectableSids.has(sid) && drain.state === 'inUse')
       warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
     else blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
   }
-  warnings.push(...risks, ...storage.warnings);
+  warnings.push(...risks, ...concerns.warnings);
   const waiting = withOutcome('waits');
   if (waiting.length > 0)
     blockers.push(
@@ -64,7 +55,6 @@ export function evaluateReadiness(
     blockers.push(readinessMessages.disarmed());
   if (drain.state === 'failed') blockers.push(readinessMessages.offlineBeforeDrained({ node }));
 
-  if (quorum.remainsQuorate === null) uncertainties.push(failoverStepMessages.quorumUnknown());
   const unknown = withOutcome('unknown');
   if (unknown.length > 0)
     uncertainties.push(

@@ -6,6 +6,7 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { compareCodeUnits } from '../haRecords.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { quorumMargin } from '../quorumMargin.ts';
+import { checkOutage, toOutageInputs } from './checkOutage.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { DrainMigrations } from './drainMigrations.ts';
 import { drainProgress } from './drainProgress.ts';
@@ -16,7 +17,6 @@ import { guestCaveats, isPlacementConfigMissing, missingOrStaleInputs } from './
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { startCaveats } from './predictStarts.ts';
-import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
 import { simulateDrain } from './simulateRounds.ts';
@@ -26,8 +26,14 @@ import { predictTargetLoads } from './targetLoads.ts';
 /**
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
  * cannot, which guests stop, and how many votes remain. Missing data is reported, never guessed.
+ *
+ * @param check the result for live data. Default: the result for the snapshot.
  */
-export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: string): MaintenanceReadiness {
+export function maintenanceReadiness(
+  reportedSnapshot: ClusterSnapshot,
+  node: string,
+  check = checkOutage(toOutageInputs(reportedSnapshot), node),
+): MaintenanceReadiness {
   const snapshot = {
     ...reportedSnapshot,
     resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
@@ -41,7 +47,8 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
   const migrations = new DrainMigrations(localResources, snapshot);
   const { outcomes, isStable, ignoredRules } = predictOutcomes(snapshot, node, migrations);
   if (!isStable) inputCaveats.push(predictionMessages.endlessMoves());
-  const quorum = quorumAfter(snapshot, new Set([node]));
+  const { quorum } = check;
+  const stoppedNodes = [node, ...check.shuttingDownNodes];
   if (quorum.remainsQuorate === null) inputCaveats.push(missingDataMessages.votesIncomplete());
   const remainingGuests = findRemainingGuests(snapshot, node, outcomes);
   // A drain also migrates the guests that HA leaves behind.
@@ -52,7 +59,7 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
   const migrated = new Set(
     drainBlocker(snapshot, node) === null ? departingGuests.map(({ sid }) => sid) : [],
   );
-  const outage = createOutagePredictor(snapshot)([node], migrated);
+  const outage = createOutagePredictor(snapshot)(stoppedNodes, migrated);
   const missingInputs = [
     ...inputCaveats,
     ...outage.caveats,
@@ -68,7 +75,7 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
     isExact: missingInputs.length === 0,
     missingInputs,
     drain: drainProgress(snapshot, node),
-    quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
+    quorum: { ...quorum, marginAfter: quorumMarginWithout(snapshot, stoppedNodes, quorum) },
     resources: affected,
     remainingGuests,
     ceph: outage.ceph,
@@ -78,7 +85,7 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
-  return { ...facts, ...evaluateReadiness(facts, snapshot, inputCaveats.length === 0, migrations) };
+  return { ...facts, ...evaluateReadiness(facts, check, snapshot, inputCaveats.length === 0, migrations) };
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {
@@ -243,17 +250,17 @@ function isGuestActive({ status, template }: Guest): boolean {
 }
 
 /**
- * Returns how many more voters can fail once this node is off, or `null` if a remaining voter's votes were not
+ * Returns how many more voters can fail once these nodes are off, or `null` if a remaining voter's votes were not
  * reported.
  */
-function quorumMarginWithoutNode(
+function quorumMarginWithout(
   { nodes, cluster: { quorum } }: ClusterSnapshot,
-  node: string,
+  stoppedNodes: readonly string[],
   { votesAfter, neededVotes }: WhatIf['quorum'],
 ): number | null {
   if (votesAfter === null || neededVotes === null) return null;
   const voters = nodes.flatMap(({ name, online, votes }) =>
-    online === true && name !== node ? [votes] : [],
+    online === true && !stoppedNodes.includes(name) ? [votes] : [],
   );
   if (quorum.device.state === 'connected') voters.push(quorum.device.votes);
   const knownVotes = voters.filter((votes) => votes !== null);

@@ -1,14 +1,22 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
 /** Predicts quorum after node failures, and recognizes the quorate side of a network partition. */
+
+/** The part of a cluster's state that determines its quorum. */
+export interface VoteSnapshot {
+  readonly cluster: Pick<Cluster, 'quorum' | 'mode'>;
+  readonly nodes: readonly Pick<ClusterNode, 'name' | 'online' | 'votes'>[];
+}
 
 /**
  * Calculates the votes that remain after nodes fail. The required votes do not change, because corosync does not
  * lower them when nodes leave. The result is unknown if a vote count was not reported or a node is not in the
  * cluster.
  */
-export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<string>): WhatIf['quorum'] {
+export function quorumAfter(snapshot: VoteSnapshot, offline: ReadonlySet<string>): WhatIf['quorum'] {
   const { quorum, mode } = snapshot.cluster;
   const { votes, neededVotes } = quorum;
   const unknown = { votesBefore: votes, votesAfter: null, neededVotes, remainsQuorate: null };

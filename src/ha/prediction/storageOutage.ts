@@ -1,12 +1,14 @@
 import type { CephPrediction, CephStorage, FrozenGuest } from '../../contract/model/ceph.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import type { OutageCheck, OutageRisk } from '../../contract/model/nodeOutage.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { categoryOf } from '../ceph/cephChecks.ts';
 import { cephIoOf } from '../ceph/cephIo.ts';
-import { cephMessages } from '../ceph/cephMessages.ts';
 import { isBlockExpected, reasonsFor, worstVerdict } from '../ceph/ioVerdict.ts';
 import { formatNames, sanitizeName } from '../checks/formatNames.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
+import { outageRiskMessages } from './outageRiskMessages.ts';
 import { storageOutageMessages } from './storageOutageMessages.ts';
 
 /** Predicts how stopping nodes affects Ceph and the guests that use it. HA itself does not check storage. */
@@ -139,42 +141,42 @@ export interface PowerOffConcerns {
   readonly warnings: readonly string[];
 }
 
-/**
- * Explains what powering off a node does to Ceph. Shared by the readiness check, the drain plan and the reboot prompt.
- */
+/** Sorts the risks of powering off a drained node by severity, and adds the guests that will freeze. */
 export function powerOffConcerns(
   { cluster }: Pick<Snapshot, 'cluster'>,
-  name: string,
-  { ceph, frozen }: Pick<StorageOutage, 'ceph' | 'frozen'>,
+  { node, risks }: Pick<OutageCheck, 'node' | 'risks'>,
+  frozen: readonly FrozenGuest[],
 ): PowerOffConcerns {
-  const node = sanitizeName(name);
   const hasDaemons = [cluster.ceph?.monitors, cluster.ceph?.osds].some((daemons) =>
-    daemons?.some((daemon) => daemon.node === name),
+    daemons?.some((daemon) => daemon.node === node),
   );
+  // Outgoing migrations are part of the drain.
+  const remaining = risks.filter(({ code }) => code !== outageRiskMessages.outgoingMigration.code);
+  const textOf = ({ text }: OutageRisk): string => text;
   return {
-    blockers: [
-      ...reasonsFor(ceph, 'blocks', 'unsafe').map((reason) => cephMessages.waitForCeph({ node, reason })),
-      ...describeFrozen(frozen),
-    ],
-    uncertainties: reasonsFor(ceph, 'unknown').map((reason) => cephMessages.effectUnknown({ node, reason })),
+    blockers: [...remaining.filter(({ certain }) => certain).map(textOf), ...describeFrozen(frozen)],
+    uncertainties: remaining.filter(({ certain }) => !certain).map(textOf),
     warnings:
-      hasDaemons && cluster.ceph?.status?.health === 'error'
-        ? [storageOutageMessages.hasErrors({ node })]
+      hasDaemons &&
+      cluster.ceph?.status?.checks.some(
+        (check) => check.severity === 'error' && !check.isMuted && categoryOf(check) !== 'security',
+      )
+        ? [storageOutageMessages.hasErrors({ node: sanitizeName(node) })]
         : [],
   };
 }
 
 /**
- * Returns every concern and caveat about Ceph for powering off a node, most severe first.
+ * Returns every concern and caveat about powering off a node, most severe first.
  *
  * @param migratedSids the IDs of the guests that leave the node first.
  */
 export function powerOffWarnings(
   snapshot: Snapshot,
-  node: string,
+  check: Omit<OutageCheck, 'quorum'>,
   migratedSids?: ReadonlySet<string>,
 ): string[] {
-  const outage = createOutagePredictor(snapshot)([node], migratedSids);
-  const { blockers, uncertainties, warnings } = powerOffConcerns(snapshot, node, outage);
+  const outage = createOutagePredictor(snapshot)([check.node, ...check.shuttingDownNodes], migratedSids);
+  const { blockers, uncertainties, warnings } = powerOffConcerns(snapshot, check, outage.frozen);
   return [...blockers, ...uncertainties, ...warnings, ...reasonsFor(outage.ceph, 'continues')];
 }

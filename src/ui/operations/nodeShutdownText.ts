@@ -1,9 +1,10 @@
+import type { OutageRisk } from '../../contract/model/nodeOutage.ts';
 import type { NodeOperation } from '../../contract/operate/nodeOperations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
+import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
 import { createOutagePredictor, powerOffWarnings } from '../../ha/prediction/storageOutage.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
@@ -14,14 +15,27 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
 const shutdownTimeoutSeconds = 180;
 
-/** Returns the sentences that describe what a reboot or shutdown of a node does to its guests, to Ceph and to quorum. */
+/**
+ * Returns the sentences that describe what a reboot or shutdown of a node does to its guests, to Ceph and to quorum.
+ *
+ * @param liveRisks the result of the aggregator's check, which is more recent than the model.
+ */
 export function nodeShutdownLines(
   model: FleetModel,
   clusterId: string,
   node: string,
   operation: NodeOperation,
+  liveRisks?: readonly OutageRisk[],
 ): string[] {
-  const quorum = predictQuorum(model, clusterId, node);
+  const snapshot = clusterSnapshotOf(model, clusterId);
+  const check = snapshot && checkOutage(toOutageInputs(snapshot), node);
+  const risks = liveRisks ?? check?.risks ?? [];
+  const predicted = predictQuorum(model, clusterId, node);
+  const quorumRisk = risks.find(({ kind }) => kind === 'quorum');
+  const quorum =
+    quorumRisk !== undefined && predicted?.remainsQuorate === true
+      ? { remainsQuorate: quorumRisk.certain ? false : null, text: quorumRisk.text }
+      : predicted;
   const counts = { managed: 0, notManaged: 0, unknown: 0 };
   for (const id of model.index(clusterId).guestsOn(node)) {
     const guest = model.guest(id);
@@ -32,11 +46,13 @@ export function nodeShutdownLines(
   }
   const { managed, notManaged, unknown } = counts;
   const fencing = model.cluster(clusterId)?.fencing.state;
-  const snapshot = clusterSnapshotOf(model, clusterId);
   const ceph = snapshot === null ? null : createOutagePredictor(snapshot)([node]).ceph;
-  const cephWarnings = snapshot === null ? [] : powerOffWarnings(snapshot, node);
+  const cephWarnings =
+    snapshot === null || check === null
+      ? []
+      : powerOffWarnings(snapshot, { ...check, risks: risks.filter(({ kind }) => kind.startsWith('ceph_')) });
   const canFailOver =
-    expectedBlockReasons(ceph).length === 0 &&
+    !risks.some(({ kind, certain, temporary }) => kind === 'ceph_io' && certain && !temporary) &&
     quorum?.remainsQuorate !== false &&
     quorum !== null &&
     fencing !== 'disarmed' &&

@@ -6,6 +6,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { expectedBlockReasons, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
+import { outageRiskMessages } from '../../ha/prediction/outageRiskMessages.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
@@ -20,11 +21,21 @@ export interface BlockedCause {
 /**
  * Returns the root cause of a predicted problem: quorum, then Ceph, then HA, then a single guest. Returns `null`
  * if none of them applies.
+ *
+ * @param shuttingDownNodes other nodes that the prediction counts as offline.
  */
 export function blockedCause(
   snapshot: ClusterSnapshot,
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
+  shuttingDownNodes: readonly string[] = [],
 ): BlockedCause | null {
+  if (
+    shuttingDownNodes.length > 0 &&
+    (quorum.remainsQuorate === false || expectedBlockReasons(ceph).length > 0)
+  ) {
+    const params = nodeListParams(shuttingDownNodes);
+    return { reason: outageRiskMessages.shuttingDown(params), nextStep: messages.waitForNodes(params) };
+  }
   if (quorum.remainsQuorate === false) return quorumCause(snapshot, quorum.votesAfter);
   const [reason] = expectedBlockReasons(ceph);
   if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300), ceph?.io === 'blocks');

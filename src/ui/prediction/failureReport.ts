@@ -6,6 +6,7 @@ import { stateView } from '../../domain/states/states.ts';
 import { reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { shuttingDownNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
@@ -50,7 +51,11 @@ export function failureReport(
     ...failureVerdict(
       prediction,
       areGuestsKnown(snapshot, prediction, downVmids),
-      blockedCause(snapshot, prediction),
+      blockedCause(
+        snapshot,
+        prediction,
+        shuttingDownNodeNames(snapshot).filter((node) => !prediction.failedNodes.includes(node)),
+      ),
     ),
     offlineNodes: prediction.alreadyOffline,
     reasons: [

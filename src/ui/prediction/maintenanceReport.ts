@@ -1,7 +1,9 @@
 import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
+import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { type BlockedCause, blockedCause } from './blockedCause.ts';
@@ -27,9 +29,20 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  * result for the Maintenance page.
  *
  * @param name the display name of the cluster.
+ * @param liveCheck the aggregator's result for the live cluster.
  */
-export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
-  const prediction = maintenanceReadiness(snapshot, node);
+export function maintenanceReport(
+  snapshot: ClusterSnapshot,
+  name: string,
+  node: string,
+  liveCheck?: OutageCheck,
+): PredictionReport {
+  const localCheck = checkOutage(toOutageInputs(snapshot), node);
+  // The live result is polled, so the stream can show a failure first.
+  const isLocalWorse = localCheck.risks.some(({ certain }) => certain) && liveCheck?.risks.length === 0;
+  const check = liveCheck === undefined || isLocalWorse ? localCheck : liveCheck;
+  const prediction = maintenanceReadiness(snapshot, node, check);
+  const shuttingDown = check.shuttingDownNodes.filter((other) => other !== node);
   const remainingGuests = remainingGuestRows(prediction);
   const rows = withFrozenGuests(
     [...prediction.resources.map(outcomeRow), ...remainingGuests],
@@ -47,7 +60,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
       node: plainText(node, 60),
       cluster: plainText(name, 60),
     }),
-    verdict: maintenanceVerdict(prediction, blockedCause(snapshot, prediction)),
+    verdict: maintenanceVerdict(prediction, blockedCause(snapshot, prediction, shuttingDown)),
     offlineNodes: offlineNodeNames(snapshot),
     tiles: maintenanceTiles(prediction),
     reasons: [

@@ -1,18 +1,22 @@
 import * as z from 'zod';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
+import { routes } from '../../contract/routes.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { downVmids } from '../../domain/prediction/predictFailure.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
 import { pageText } from '../pages/pageText.ts';
 import { withRelatedProblems } from '../text/displayedState.ts';
 import { failureReport } from './failureReport.ts';
@@ -25,6 +29,8 @@ import type { PredictionMode } from './predictionReport.ts';
 
 /** How long changes are collected before the prediction is recalculated. */
 const refreshDelayMs = 1_000;
+/** How often the Maintenance page asks the aggregator to check the live cluster. */
+const outageCheckIntervalMs = 15_000;
 
 /** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
 export interface PredictionParams {
@@ -54,12 +60,21 @@ export function openPredictionPage(pageKey: string, services: PageServices): Pag
 class PredictionPage extends BasePage implements PageController {
   #params: PredictionParams;
   readonly #services: PageServices;
+  readonly #outageCheck: PagePoller<OutageCheck | null>;
   #timer: Disposable | null = null;
 
   constructor(params: PredictionParams, services: PageServices) {
     super();
     this.#params = params;
     this.#services = services;
+    this.#outageCheck = this.disposables.add(
+      new PagePoller({
+        read: () => this.#readOutageCheck(),
+        intervalMs: () => outageCheckIntervalMs,
+        onChange: () => this.changed.fire(),
+        clock: services.clock,
+      }),
+    );
     this.disposables.add(
       services.model.onDidChange((change) => {
         if (this.#isAffectedBy(change)) this.#scheduleRefresh();
@@ -82,9 +97,11 @@ class PredictionPage extends BasePage implements PageController {
         ...connectingContent(model, clusterId, this.#services.clock.now()),
       };
     const name = clusterDisplayName(model, entry);
+    const { value: check, error } = this.#outageCheck;
+    const liveCheck = error === null && check !== null && check.node === nodes[0] ? check : undefined;
     const report =
       mode === 'maintenance'
-        ? maintenanceReport(snapshot, name, nodes[0] ?? '')
+        ? maintenanceReport(snapshot, name, nodes[0] ?? '', liveCheck)
         : failureReport(snapshot, name, nodes, downVmids(model, clusterId));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
@@ -118,7 +135,22 @@ class PredictionPage extends BasePage implements PageController {
     const others = nodes.filter((node) => node !== value);
     const toggled = others.length < nodes.length ? others : [...nodes, value];
     this.#params = { ...this.#params, nodes: mode === 'maintenance' ? [value] : toggled };
+    this.#outageCheck.refreshIfVisible();
     this.changed.fire();
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#outageCheck.setVisible(isVisible && this.#params.mode === 'maintenance');
+  }
+
+  async #readOutageCheck(): Promise<OutageCheck | null> {
+    const {
+      clusterId,
+      nodes: [node],
+    } = this.#params;
+    const entry = this.#services.model.clusterEntry(clusterId);
+    if (entry === undefined || node === undefined) return null;
+    return asFleetConnection(entry.connection).read(routes.outageCheck, { cluster: entry.record.key, node });
   }
 
   override dispose(): void {

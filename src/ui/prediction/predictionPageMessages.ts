@@ -156,6 +156,7 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
   standalone: 'This node is standalone, so no other node can take over its guests.',
   planDowntime: 'Schedule downtime for all guests on the node.',
   noQuorum: 'The cluster already has no quorum.',
+  waitForNodes: 'Wait until {nodes} {count:is|are} back online.',
   restoreQuorum: 'Restore quorum first.',
   noQuorumNodesOffline: '{nodes} {count:is|are} already offline, so too few votes would remain for quorum.',
   noQuorumDeviceDisconnected: 'The quorum device is disconnected, so too few votes would remain for quorum.',

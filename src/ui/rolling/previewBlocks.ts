@@ -11,6 +11,7 @@ import {
   previewWarnings,
   quorumText,
   stepLabels,
+  upToDateText,
 } from '../../domain/text/rollingLabels.ts';
 import { bannerBlock, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -85,7 +86,8 @@ function verdict(preview: RollingPreview): Banner {
       ({ quorum, ceph }) => quorum.remains_quorate === true && (ceph === 'available' || ceph === 'not_used'),
     );
   const reason = joinSentences(
-    messages.scope({ count: nodes.length }),
+    nodes.length === 0 ? null : messages.scope({ count: nodes.length }),
+    upToDateText(preview),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
     warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),
   );

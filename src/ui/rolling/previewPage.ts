@@ -33,7 +33,8 @@ export class PreviewPage extends BasePage implements PageController {
   readonly #clusterId: string;
   readonly #onRun: (address: RunAddress) => void;
   readonly #expanded = new Map<string, boolean>();
-  readonly #excluded = new Set<string>();
+  /** The nodes that are left out, or `null` until the user changes the aggregator's selection. */
+  #excluded: Set<string> | null = null;
   #choice: RollingChoice;
   #result: { readonly preview: RollingPreview } | { readonly failure: string } | 'loading' | null = null;
   /** The node order from the last preview that excluded no nodes. */
@@ -113,7 +114,10 @@ export class PreviewPage extends BasePage implements PageController {
     if (name === 'progress' && preview?.active_run_uuid != null)
       return this.#onRun({ connectionId: entry.connection.id, runUuid: preview.active_run_uuid });
     if (name === 'mode') this.#choice = rollingChoiceNames.find((choice) => choice === value) ?? this.#choice;
-    if (name === 'node' && !this.#excluded.delete(value)) this.#excluded.add(value);
+    if (name === 'node') {
+      this.#excluded ??= new Set(preview?.up_to_date_nodes);
+      if (!this.#excluded.delete(value)) this.#excluded.add(value);
+    }
     if (name === 'risks') this.#acceptsRisks = !this.#acceptsRisks;
     await this.#load();
   }
@@ -147,7 +151,7 @@ export class PreviewPage extends BasePage implements PageController {
       .map(
         (node): ActionButton => ({
           label: messages.includeNode({ node: nameText(node) }),
-          isChecked: !this.#excluded.has(node),
+          isChecked: !(this.#excluded?.has(node) ?? this.#preview?.up_to_date_nodes.includes(node)),
           action: { kind: 'input', name: 'node', value: node },
         }),
       );
@@ -171,14 +175,14 @@ export class PreviewPage extends BasePage implements PageController {
         ),
       ];
     const scope = { model: this.#services.model, clusterId: this.#clusterId, expanded: this.#expanded };
-    return previewBlocks(scope, result.preview, [...this.#excluded].sort(compareNatural));
+    return previewBlocks(scope, result.preview, [...(this.#excluded ?? [])].sort(compareNatural));
   }
 
   #startRejection(): string | null {
     const preview = this.#preview;
     if (this.#isStarting) return messages.starting();
     if (preview === null) return this.#result === 'loading' ? messages.checking() : messages.previewFailed();
-    return preview.can_start ? null : previewVerdict(preview);
+    return preview.can_start && preview.nodes.length > 0 ? null : previewVerdict(preview);
   }
 
   async #load(): Promise<void> {
@@ -186,8 +190,7 @@ export class PreviewPage extends BasePage implements PageController {
     const connection = entry === undefined ? undefined : this.#host.poller.connection(entry.connection.id);
     if (entry === undefined || connection === undefined) return;
     const generation = ++this.#generation;
-    const nodes =
-      this.#excluded.size === 0 ? null : this.#allNodes().filter((node) => !this.#excluded.has(node));
+    const nodes = this.#excluded && this.#allNodes().filter((node) => !this.#excluded?.has(node));
     this.#result = nodes?.length === 0 ? { failure: messages.noNodeSelected() } : 'loading';
     this.changed.fire();
     if (this.#result !== 'loading') return;

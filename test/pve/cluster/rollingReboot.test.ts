@@ -79,6 +79,14 @@ function defineTests(lab: Lab): void {
             rollingUpdateSchema,
             await aggregator.ok('GET', `/rolling-updates/${uuid}`),
           );
+          // The documented roles cannot change the flag, so the suite acts as the user.
+          const manualStep = current.manual_step?.step;
+          if (manualStep === 'set_noout' || manualStep === 'clear_noout') {
+            await pve.write('PUT', '/cluster/ceph/flags/noout', {
+              value: Number(manualStep === 'set_noout'),
+            });
+            return null;
+          }
           const isPast =
             current.ended_at !== null || (current.current !== null && current.current.node !== node);
           const isDone = isPast && current.nodes.find((other) => other.node === node)?.state === 'done';
@@ -89,7 +97,10 @@ function defineTests(lab: Lab): void {
     } finally {
       if (run?.ended_at == null) await aggregator.send('POST', `/rolling-updates/${uuid}/cancel`);
     }
-    assert.deepEqual([run?.state, run?.reason, run?.leftovers], ['succeeded', null, []]);
+    assert.deepEqual(
+      [run?.state, run?.reason, run?.manual_step, run?.leftovers],
+      ['succeeded', null, null, []],
+    );
     assert.deepEqual(
       run?.nodes.map(({ node, steps }) => [node, steps.map(({ kind }) => kind)]),
       preview.nodes.map(({ node, steps }) => [node, steps.map(({ kind }) => kind)]),

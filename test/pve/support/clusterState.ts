@@ -85,3 +85,28 @@ export async function listBridges(pve: Proxmox, node: string): Promise<string[]>
   const rows = await pve.get<{ iface: string }[]>(`/nodes/${node}/network`, { type: 'any_bridge' });
   return rows.map(({ iface }) => iface);
 }
+
+export interface CephStatus {
+  readonly osdmap: { readonly num_osds: number; readonly num_up_osds: number };
+  readonly pgmap: { readonly pgs_by_state: readonly { readonly state_name: string }[] };
+  readonly health: { readonly checks: object };
+}
+
+/** Returns whether a storage uses the cluster's own Ceph. */
+export async function usesCeph(pve: Proxmox): Promise<boolean> {
+  const storages = await pve.get<{ type: string; monhost?: string }[]>('/storage');
+  return storages.some(({ type, monhost }) => type === 'rbd' && monhost === undefined);
+}
+
+/** Waits until all Ceph daemons are running and all placement groups are clean, if the cluster has Ceph. */
+export async function waitForCleanCeph(pve: Proxmox): Promise<void> {
+  if (!(await usesCeph(pve))) return;
+  await pve.until('Ceph to recover', async () => {
+    const { osdmap, pgmap, health } = await pve.get<CephStatus>('/cluster/ceph/status');
+    return (
+      osdmap.num_up_osds === osdmap.num_osds &&
+      !Object.keys(health.checks).some((code) => /_DOWN$|^PG_/.test(code)) &&
+      pgmap.pgs_by_state.every(({ state_name: state }) => state.startsWith('active+clean'))
+    );
+  });
+}

@@ -8,6 +8,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'audit_open',
     'kernel_observations',
     'leases',
+    'node_outages',
     'plugin_endpoints',
     'acknowledgements',
     'silences',

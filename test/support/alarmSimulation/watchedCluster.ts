@@ -10,6 +10,7 @@ import { type HistoryRecorder, recordHistory } from '../../../src/aggregator/his
 import { createMemoryHistory } from '../../../src/aggregator/history/memoryHistory.ts';
 import { createFleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
 import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
+import type { Notice } from '../../../src/aggregator/notifications/noticeKinds.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
 import { delay } from '../../../src/base/clock.ts';
@@ -84,7 +85,7 @@ export class WatchedCluster {
   readonly #world: World;
   readonly #reader: PveClusterReader;
   /** An operator's own access to the cluster, which the aggregator does not see. */
-  readonly #operator: InProcessEndpoint;
+  readonly operatorApi: InProcessEndpoint;
 
   constructor(options: WatchedClusterOptions = {}) {
     const { seed = 1, nodes = 3, guests = 9, ha = 3, release = '9.2', addressing = 'everyNode' } = options;
@@ -128,7 +129,7 @@ export class WatchedCluster {
       firstNode: [apis.slice(0, 1)],
       loadBalancer: [apis],
     }[addressing];
-    this.#operator = endpointFor(apis, new FaultRegistry());
+    this.operatorApi = endpointFor(apis, new FaultRegistry());
     this.#reader = createReader(
       backends.map((group, index) => endpointFor(group, this.faults, index)),
       clock,
@@ -161,13 +162,13 @@ export class WatchedCluster {
   }
 
   /** Adds a notification channel with the default settings. */
-  async startNotifying(): Promise<void> {
+  async startNotifying(listNotices = async (): Promise<readonly Notice[]> => []): Promise<void> {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
       alarms: this.engine,
       polling: createFleetPolling(this.collector, clock, () => pollIntervalMs),
       store: transientOutboxStore,
-      listPendingRequests: async () => [],
+      listNotices,
       clock,
       logger,
       random: this.random.fork('notifier').next,
@@ -227,7 +228,7 @@ export class WatchedCluster {
 
   /** Sends a write, through the aggregator or as an operator who uses Proxmox directly. */
   post(sender: 'aggregator' | 'operator', path: string, params: PveParams = {}): Promise<unknown> {
-    return (sender === 'aggregator' ? this.#reader.endpoints : this.#operator).write('POST', path, params);
+    return (sender === 'aggregator' ? this.#reader.endpoints : this.operatorApi).write('POST', path, params);
   }
 
   /** Advances time in steps of five seconds, and calls `observe` after each. */

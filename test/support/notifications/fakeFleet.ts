@@ -1,8 +1,11 @@
 import type { AlarmFeed } from '../../../src/aggregator/alarms/alarmFeed.ts';
+import {
+  approvalNotices,
+  type PendingApprovalRequest,
+} from '../../../src/aggregator/notices/approvalNotice.ts';
 import type { Channel } from '../../../src/aggregator/notifications/channels/channel.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import type { OutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
-import type { PendingApprovalRequest } from '../../../src/aggregator/notifications/pendingApprovalPoller.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { Emitter } from '../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../src/base/lifecycle.ts';
@@ -104,7 +107,7 @@ export class FakeFleet {
         },
       },
       store: { ...store, claim: whileAlive(store.claim), save: whileAlive(store.save) },
-      listPendingRequests: async () => this.requests,
+      listNotices: async () => approvalNotices(this.requests, this.#clock.now()),
       openChannel: ({ name }) => {
         const channel = channelOf(name);
         return {

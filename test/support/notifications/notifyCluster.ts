@@ -16,7 +16,7 @@ export async function notifyCluster({
     alarms: engine,
     polling: createFleetPolling(collector, clock, () => 5_000),
     store: transientOutboxStore,
-    listPendingRequests: async () => [],
+    listNotices: async () => [],
     openChannel: () => channel,
     clock,
     logger,

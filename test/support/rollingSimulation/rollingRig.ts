@@ -3,11 +3,13 @@ import type { AuditJournal } from '../../../src/aggregator/audit/auditJournal.ts
 import type { ClusterApi } from '../../../src/aggregator/changes/clusterAccess.ts';
 import type { IntentActor } from '../../../src/aggregator/changes/intentActor.ts';
 import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
+import { listNotices } from '../../../src/aggregator/notices/listNotices.ts';
 import { createClusterLookup } from '../../../src/aggregator/rolling/rollingClusters.ts';
 import type { RollingControl } from '../../../src/aggregator/rolling/rollingControl.ts';
 import { RollingService } from '../../../src/aggregator/rolling/rollingService.ts';
 import { createRollingUpdateBlocker } from '../../../src/aggregator/rolling/rollingUpdateBlocker.ts';
 import { toWireRollingUpdate } from '../../../src/aggregator/rolling/rollingView.ts';
+import { readWorkInProgress } from '../../../src/aggregator/rolling/workInProgress.ts';
 import { readPredictionSnapshot } from '../../../src/aggregator/serve/readPredictionSnapshot.ts';
 import { createInMemoryKernelObservationStore } from '../../../src/aggregator/updates/pinnedKernel.ts';
 import type { RollingPreview } from '../../../src/contract/rolling/rollingPreview.ts';
@@ -17,13 +19,14 @@ import type { SimCeph } from '../../../src/simulator/world/cephModel.ts';
 import type { ClusterSpec } from '../../../src/simulator/world/clusterSpec.ts';
 import { ceph, local, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { GuestSpec } from '../../../src/simulator/world/guestSpec.ts';
-import type { SimNode } from '../../../src/simulator/world/model.ts';
+import type { SimNode, Timings } from '../../../src/simulator/world/model.ts';
 import { installUpdates } from '../../../src/simulator/world/packages.ts';
 import type { ReceivedWrite } from '../../../src/simulator/world/world.ts';
 import { actorNamed, lostResponse, settingsWith } from '../../unit/aggregator/changes/fakeCluster.ts';
 import { KillSwitch } from '../../unit/aggregator/changes/killableProcess.ts';
 import { MemoryJournal, MemoryStore } from '../../unit/aggregator/changes/memoryStore.ts';
 import { WatchedCluster, type WatchedClusterOptions } from '../alarmSimulation/watchedCluster.ts';
+import { SecondAggregator } from './secondAggregator.ts';
 
 /** A test rig that runs rolling updates on a simulated cluster. */
 
@@ -34,6 +37,8 @@ export interface RigOptions
   readonly hasCeph?: boolean;
   readonly guests?: readonly Omit<GuestSpec, 'name'>[];
   readonly spec?: Partial<ClusterSpec>;
+  /** The simulator runs at four times the real speed, so HA fences a node after 15 seconds. */
+  readonly timings?: Partial<Timings>;
 }
 
 /** The aggregator's default for the time between two checks of a gate. */
@@ -49,6 +54,7 @@ export class RollingRig {
   readonly writes: ReceivedWrite[] = [];
   readonly operator = actorNamed('operator');
   readonly revokedActors = new Set<string>();
+  readonly second: SecondAggregator;
   writesEnabled = true;
   /** Whether Proxmox executes the next write, but its reply is lost. */
   losesNextReply = false;
@@ -58,7 +64,7 @@ export class RollingRig {
   #processCount = 0;
   readonly #kernels = createInMemoryKernelObservationStore();
 
-  private constructor({ nodes = 3, hasCeph = false, guests = [], spec, ...options }: RigOptions) {
+  private constructor({ nodes = 3, hasCeph = false, guests = [], spec, timings, ...options }: RigOptions) {
     const shared = hasCeph ? ceph : nfs;
     this.cluster = new WatchedCluster({
       ...options,
@@ -87,9 +93,11 @@ export class RollingRig {
     });
     for (const pool of this.cluster.actualState.ceph?.pools ?? [])
       Object.assign(pool, { pgCount: Math.min(pool.pgCount, 8) });
+    Object.assign(this.cluster.actualState.timings, timings);
     this.journal = new MemoryJournal(this.cluster.clock);
     this.cluster.live.writes.event((write) => this.writes.push(write));
     this.service = this.startProcess();
+    this.second = new SecondAggregator(this);
   }
 
   /** Returns a rig whose collector has read the cluster. */
@@ -134,7 +142,8 @@ export class RollingRig {
     this.#processCount += 1;
     const { intentCluster } = cluster;
     const api: ClusterApi = {
-      get: (path) => intentCluster.api.get(path),
+      ...intentCluster.api,
+      readWorkInProgress: () => readWorkInProgress(store, 'sim'),
       write: async (method, path, params) => {
         const reply = await intentCluster.api.write(method, path, params);
         if (!this.losesNextReply) return reply;
@@ -173,6 +182,23 @@ export class RollingRig {
     intent.cleanup.start();
     void this.service.continueRuns();
     return this.service;
+  }
+
+  /** Adds a channel that gets the alarms and the notices. */
+  startNotifying(): Promise<void> {
+    return this.cluster.startNotifying(() => listNotices(this.store, this.cluster.clock.now()));
+  }
+
+  /** The status and the kind of each event that the channel has received. */
+  get notified(): string[] {
+    return this.cluster.notifications.flatMap(({ status, events }) =>
+      events.map(({ incident }) => `${status} ${incident.alarm.kind}`),
+    );
+  }
+
+  /** Reboots a node as an administrator would in Proxmox. */
+  rebootDirectly(node: string): void {
+    this.cluster.command((world, nowMs) => world.shutDownNode(node, 'reboot', nowMs));
   }
 
   /** Kills the newest process before or right after one of its next calls to the store or to Proxmox. */
@@ -240,8 +266,7 @@ export class RollingRig {
     const words = command.split(' ');
     if (words[0] === 'apt') installUpdates(this.node(node).packages);
     else if (words[0] === 'ceph') this.ceph.flags = words[2] === 'set' ? ['noout'] : [];
-    else if (words[0] === 'systemctl')
-      this.cluster.command((world, nowMs) => world.shutDownNode(node, 'reboot', nowMs));
+    else if (words[0] === 'systemctl') this.rebootDirectly(node);
     else
       this.cluster.command((world, nowMs) =>
         world.setNodeMaintenance(words[4] ?? '', words[3] === 'enable', nowMs),

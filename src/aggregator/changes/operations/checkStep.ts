@@ -1,16 +1,21 @@
+import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
+import { decideOutage, describeRisks } from '../outage/outageGuard.ts';
+import { outageMessages } from '../outage/outageMessages.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -41,6 +46,7 @@ export type ConflictBlocker = (cluster: string, step: GuardedStep) => Promise<St
 export interface CheckOptions {
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
+  readonly clock: Clock;
   readonly settings: ReadIntentSettings;
   readonly withStoreRetry: RetryOnStoreOutage;
   readonly conflictBlocker?: ConflictBlocker;
@@ -61,7 +67,10 @@ export async function checkStep(
   { cluster, actor, settings, withStoreRetry, conflictBlocker }: CheckOptions,
 ): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
-  const { api } = cluster;
+  const api: ClusterApi = {
+    ...cluster.api,
+    readWorkInProgress: () => withStoreRetry(async () => cluster.api.readWorkInProgress?.() ?? null),
+  };
   const [currentActor, currentSettings] = await withStoreRetry(() =>
     Promise.all([actor.refresh(), settings()]),
   );
@@ -148,7 +157,7 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
     const checkResult = await checkStep(step, options);
     results[index] =
       'subject' in checkResult
-        ? { verdict: 'ready', reason: null, message: null }
+        ? await checkEffects(step, checkResult.subject, options)
         : {
             verdict: checkResult.status === 'failed' ? 'refused' : 'skipped',
             reason: checkResult.reason,
@@ -156,6 +165,23 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
           };
   });
   return results;
+}
+
+/** Returns the result for a step whose preconditions hold, with its risks and side effects. */
+async function checkEffects(
+  { operation, options }: ParsedStep,
+  subject: Subject,
+  checkOptions: CheckOptions,
+): Promise<StepCheck> {
+  const notes = operation.notes && (await orNull(operation.notes(subject, checkOptions.cluster.api)));
+  const ready: StepCheck = { verdict: 'ready', reason: null, message: null, ...(notes && { notes }) };
+  if (operation.outage === undefined) return ready;
+  const { risks, isEnforced, refusal } = await decideOutage(operation.outage(subject, options), checkOptions);
+  if (refusal !== null)
+    return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };
+  if (isEnforced || risks.length === 0) return { ...ready, risks };
+  const message = outageMessages.willProceed({ risks: describeRisks(risks) });
+  return { ...ready, risks, reason: riskNotAccepted, message };
 }
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */

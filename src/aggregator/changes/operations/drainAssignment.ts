@@ -43,6 +43,7 @@ export class DrainAssignment {
   readonly #rules: LiveHaRules;
   readonly #snapshot: ClusterSnapshot | null;
   readonly #node: string;
+  readonly #willRefill: boolean;
   readonly #guests: AssessedGuests;
   /** The decisions for guests that move along with an earlier one. */
   readonly #partnerDecisions = new Map<string, DrainDecision>();
@@ -50,8 +51,18 @@ export class DrainAssignment {
   readonly #nodeBySid = new Map<string, string>();
   #simulation: ReturnType<typeof simulateDrain> | undefined;
 
-  /** @param snapshot the cluster state, used to predict which target node HA would select. */
-  constructor(rules: LiveHaRules, node: string, snapshot: ClusterSnapshot | null, guests: AssessedGuests) {
+  /**
+   * @param snapshot the cluster state, used to predict which target node HA would select.
+   * @param willRefill whether HA would rebalance its guests back onto the emptied node.
+   */
+  constructor(
+    rules: LiveHaRules,
+    node: string,
+    snapshot: ClusterSnapshot | null,
+    guests: AssessedGuests,
+    willRefill: boolean,
+  ) {
+    this.#willRefill = willRefill;
     this.#guests = guests;
     this.#rules = rules;
     this.#node = node;
@@ -66,7 +77,8 @@ export class DrainAssignment {
     const candidates = rankTargets(targets.map((target) => this.#check(sid, target)));
     const [best] = candidates;
     if (best === undefined) return { action: 'shutdown', target: null, reason: messages.noOtherNode() };
-    if (blockersOf(best.findings).length === 0) return this.#migrate(sid, best);
+    if (blockersOf(best.findings).length === 0)
+      return this.#avoidRefill(sid, candidates) ?? this.#migrate(sid, best);
     // In maintenance mode, HA no longer moves the guest back.
     const afterMaintenance = candidates
       .map((candidate) => ({
@@ -76,8 +88,7 @@ export class DrainAssignment {
       .filter(({ findings }) => blockersOf(findings).length === 0);
     const reason = explainBlockers(candidates);
     if (afterMaintenance.length > 0) return this.#delegateToHa(sid, afterMaintenance, candidates, reason);
-    if (candidates.some(({ findings }) => blockersOf(findings).every(isAvoidable)))
-      return { action: 'undecided', target: null, reason };
+    if (candidates.some(isBlockedOnlyForNow)) return { action: 'undecided', target: null, reason };
     return candidates.some(canRelocate)
       ? { action: 'undecided', target: null, reason: joinSentences(messages.relocateOrShutDown(), reason) }
       : { action: 'shutdown', target: null, reason };
@@ -128,6 +139,19 @@ export class DrainAssignment {
       return { action: 'undecided', target: null, possible_target: node, reason: summarize(risks) };
     const reason = summarize(findings.filter(isRiskOrUnknown)) || null;
     return this.#assign(sid, candidate, { action: 'migrate', target: node, reason });
+  }
+
+  /** Leaves an HA guest to maintenance mode if it would be rebalanced, unless HA would select an unsafe target. */
+  #avoidRefill(sid: string, candidates: readonly Candidate[]): DrainDecision | null {
+    if (!this.#willRefill || this.#rules.constraints(sid) === null) return null;
+    const eligible = candidates.filter(({ findings }) => blockersOf(findings).length === 0);
+    const decision = this.#delegateToHa(
+      sid,
+      eligible,
+      candidates,
+      messages.haRebalances({ node: this.#node }),
+    );
+    return decision.action === 'maintenance' ? decision : null;
   }
 
   /** Leaves the migration to HA maintenance mode. HA tries only one target node, so only that node is checked. */
@@ -187,6 +211,13 @@ function asPartnerFinding(vmid: number, found: PlacementFinding): PlacementFindi
 /** Whether a blocker depends on other guests or is lifted by maintenance mode, and so does not justify a shutdown. */
 function isAvoidable({ topic }: PlacementFinding): boolean {
   return topic === 'haPartner' || topic === 'storageSpace' || topic === 'haFailback';
+}
+
+/** Whether a node could take the guest later, such as after its update. */
+function isBlockedOnlyForNow({ query, findings }: Candidate): boolean {
+  return blockersOf(findings).every(
+    (found) => isAvoidable(found) || (found.topic === 'nodeState' && query.target.outage != null),
+  );
 }
 
 /** Returns whether HA could move a VM to a node by restarting it, because only its live migration is blocked. */

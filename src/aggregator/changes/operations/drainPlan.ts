@@ -1,15 +1,18 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
+import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
 import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { type ReadableCluster, readOutageInputs } from '../outage/readOutageInputs.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readHaOptions } from '../probe/haOptions.ts';
 import { DrainAssignment } from './drainAssignment.ts';
 import { LiveHaRules } from './liveHaRules.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
@@ -38,15 +41,24 @@ const retryWindowMs = 15_000;
  * cluster cannot be read, and with a 409 {@link ChangeRejectedError} for an offline node.
  */
 export async function planDrain(
-  api: ClusterApi,
+  cluster: ReadableCluster,
   node: string,
   clock: Clock,
   snapshot: ClusterSnapshot | null,
 ): Promise<DrainPlan | null> {
-  return (await assessDrain(api, node, clock, snapshot))?.plan ?? null;
+  const plan = (await assessDrain(cluster.api, node, clock, snapshot))?.plan;
+  if (plan === undefined) return null;
+  const check = checkOutage(await readOutageInputs(cluster, clock), node);
+  const migrated = new Set(plan.steps.filter(({ action }) => action !== 'shutdown').map(sidOf));
+  const risks =
+    snapshot === null ? check.risks.map(({ text }) => text) : powerOffWarnings(snapshot, check, migrated);
+  return { ...plan, warnings: [...risks, ...plan.warnings] };
 }
 
-/** Like {@link planDrain}, but also returns the guests that were not assessed because they are locked or unreadable. */
+/**
+ * Like {@link planDrain}, without the risks of powering off the node. Also returns the guests that were not assessed
+ * because they are locked or unreadable.
+ */
 export async function assessDrain(
   api: ClusterApi,
   node: string,
@@ -74,7 +86,11 @@ export async function assessDrain(
         : [];
     }),
   );
-  const assignment = new DrainAssignment(rules, node, snapshot, assessed);
+  const willRefill =
+    found.maintenance !== true &&
+    facts.ha.resources?.length !== 0 &&
+    (await readHaOptions(api))?.rebalances === true;
+  const assignment = new DrainAssignment(rules, node, snapshot, assessed, willRefill);
   const steps = running.map((guest): DrainStep => {
     const { vmid, name, kind } = guest;
     const found = migrations.get(vmid);
@@ -101,12 +117,11 @@ export async function assessDrain(
     }
     return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid)) };
   });
-  const migrated = steps.filter(({ action }) => action !== 'shutdown').map(sidOf);
   const plan = {
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action)),
     stopped: guestsOnNode.length - running.length,
-    warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node, new Set(migrated)),
+    warnings: willRefill ? [migrationCheckMessages.haRebalances({ node })] : [],
   };
   const undetermined = [...migrations].filter(
     ([, found]) => typeof found === 'string' || found.lock !== null,

@@ -33,6 +33,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   noOtherNode: 'No other nodes are available.',
   relocateOrShutDown:
     'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',
+  haRebalances:
+    'Automatic rebalancing will move HA guests back to {node} unless the node is in maintenance mode.',
   haTargetUnknown: 'Cannot determine whether HA will move the guest when the node enters maintenance mode.',
   haTargetUnsafe: 'HA will select {node} as the target when maintenance mode is enabled. {reason}',
 });

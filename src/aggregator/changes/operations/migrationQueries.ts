@@ -65,7 +65,13 @@ export async function readMigrationQueries(
     source: nodes.find(({ name }) => name === guest.node) ?? null,
     nodes,
   } as const;
-  return nodes.filter(({ name }) => targets.includes(name)).map((target) => ({ ...shared, target }));
+  const queries = nodes
+    .filter(({ name }) => targets.includes(name))
+    .map(async (node) => {
+      const outage = node.isOnline === false ? null : await probe.pendingOutage(node.name);
+      return { ...shared, target: { ...node, outage } };
+    });
+  return Promise.all(queries);
 }
 
 async function readRequirements(

@@ -1,5 +1,6 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import type { OutageRequest } from '../outage/outageGuard.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import type { OperationCall } from './sendOperationCall.ts';
 import type { Subject, SubjectKind } from './subject.ts';
@@ -77,6 +78,10 @@ export interface Operation<Target extends Subject, Options> {
     api: ClusterApi,
     users?: readonly string[],
   ): StepBlocker | null | Promise<StepBlocker | null>;
+  /** For an operation that powers off a node: returns what the outage check must allow just before the call. */
+  outage?(subject: Target, options: Options): OutageRequest;
+  /** Returns the side effects that a user should know before confirming the operation, as sentences. */
+  notes?(subject: Target, api: ClusterApi): Promise<string[]>;
   /** Builds the call. */
   call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
   /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */

@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { SentRecord } from '../runs/sentRecord.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
 import type { CallResult, PendingVerification, TaskContext, TaskJob, WaitState } from '../tasks/taskJob.ts';
 import { taskProgress } from '../tasks/taskLog.ts';
@@ -18,7 +19,6 @@ import {
 import { operationStepMessages } from './operationStepMessages.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { sendDelete } from './sendDelete.ts';
-import type { SentRecord } from './sentRecord.ts';
 import type { Subject, SubjectRef } from './subject.ts';
 
 /** Adapts an operation to the `TaskJob` interface, so that the task runner can verify its result. */

@@ -228,8 +228,11 @@ export class OperationService {
       actor,
       steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
     );
+    // Powering off a node needs no options, so none of its checks is skipped.
     const parsed = steps.map((step) =>
-      step.options === undefined ? withOptions(step, undefined) : parseStep(step),
+      step.options === undefined && operationByName(step.operation).outage === undefined
+        ? withOptions(step, undefined)
+        : parseStep(step),
     );
     return checkSteps(parsed, { ...this.#options, cluster, actor, withStoreRetry: (work) => work() });
   }
@@ -243,7 +246,7 @@ export class OperationService {
     node: string,
     snapshot: ClusterSnapshot | null,
   ): Promise<DrainPlan> {
-    const plan = await mapReadErrors(cluster, planDrain(cluster.api, node, this.#options.clock, snapshot));
+    const plan = await mapReadErrors(cluster, planDrain(cluster, node, this.#options.clock, snapshot));
     if (plan !== null) return plan;
     throw new ChangeRejectedError(
       404,

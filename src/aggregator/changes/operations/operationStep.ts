@@ -1,12 +1,16 @@
-import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { claimOutage, describeRisks, type OutageDecision } from '../outage/outageGuard.ts';
+import { outageMessages } from '../outage/outageMessages.ts';
 import { finishItem, runAudited } from '../runs/auditedItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
+import { parseSentRecord, type SentRecord, unsentRecord } from '../runs/sentRecord.ts';
 import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
@@ -16,7 +20,6 @@ import { OperationJob } from './operationJob.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { type OperationCall, sendOperationCall } from './sendOperationCall.ts';
-import { parseSentRecord, type SentRecord, unsentRecord } from './sentRecord.ts';
 import type { Subject } from './subject.ts';
 import type { VmidAllocator } from './vmidAllocator.ts';
 
@@ -25,10 +28,12 @@ import type { VmidAllocator } from './vmidAllocator.ts';
 export interface StepOptions extends RunControl, CheckOptions {
   readonly runUuid: string;
   readonly journal: AuditJournal;
-  readonly clock: Clock;
+  readonly store: IntentStore;
   readonly taskRunner: TaskRunner;
   readonly vmids: VmidAllocator;
 }
+
+class OutdatedCheckError extends Error {}
 
 /** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
 export async function executeOperationStep(
@@ -46,30 +51,51 @@ export async function executeOperationStep(
   }
   const { subject } = checkResult;
   const { kind, vmid, node, name } = subject;
+  const request = step.operation.outage?.(subject, step.options);
+  const decision = request && (await claimOutage(request, queued, options.store.runs, options));
+  const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(initialRecord(decision)) };
+  if (decision?.refusal != null) {
+    const message = `${decision.refusal} ${changeServiceMessages.stepChangedNothing()}`;
+    return finishItem(item, clock, 'failed', riskNotAccepted, message);
+  }
   // Checking may have taken longer than the lease.
   await options.assertOwnership();
-  const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(unsentRecord) };
+  const risks = decision?.risks.map(({ kind, text }) => ({ kind, text, accepted: decision.isEnforced }));
   const auditFields = {
     action: `operate_${step.name}`,
     target: subject.target,
-    details: { node, name, options: step.options },
+    details: { node, name, options: step.options, ...(risks && { risks }) },
   };
   return runAudited(item, auditFields, options, (onTask, update) => {
     const { cluster, isStopped, isCancelled } = options;
     const context = { cluster, isStopped, isCancelled, onTask };
-    return send(step, subject, options, context, (record) => update({ sent_json: JSON.stringify(record) }));
+    return send(step, subject, decision, options, context, (record) =>
+      update({ sent_json: JSON.stringify(record) }),
+    );
   });
+}
+
+function initialRecord(decision: OutageDecision | undefined): SentRecord {
+  return { ...unsentRecord, outage: decision && { risks: decision.risks, isEnforced: decision.isEnforced } };
+}
+
+/** Adds the risks with which a call was sent to its result. */
+function withRisks(result: ChangeResult, { outage }: SentRecord): ChangeResult {
+  if (outage === undefined || outage.risks.length === 0) return result;
+  const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
+  return { ...result, message: `${result.message} ${format({ risks: describeRisks(outage.risks) })}` };
 }
 
 async function send(
   { operation, options }: ParsedStep,
   subject: Subject,
+  decision: OutageDecision | undefined,
   { clock, taskRunner, vmids }: StepOptions,
   context: TaskContext,
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
   const { cluster } = context;
-  let record: SentRecord = { ...unsentRecord, statusBefore: subject.status ?? null };
+  let record: SentRecord = { ...initialRecord(decision), statusBefore: subject.status ?? null };
   const reservations: Disposable[] = [];
   const reserveVmid = async (): Promise<number> => {
     const reservation = await vmids.reserve(cluster);
@@ -92,13 +118,21 @@ async function send(
       record: () => record,
       isRecovery: false,
     });
-    return await taskRunner.run(job, () => sendOperationCall(cluster, call), {
+    const sendIfCurrent = (): Promise<unknown> =>
+      decision?.isOutdated() === true
+        ? Promise.reject(new OutdatedCheckError())
+        : sendOperationCall(cluster, call);
+    const result = await taskRunner.run(job, sendIfCurrent, {
       ...context,
       onSending(sent) {
         record = { ...record, ...sent };
         return saveRecord(record);
       },
     });
+    return withRisks(result, record);
+  } catch (error) {
+    if (!(error instanceof OutdatedCheckError)) throw error;
+    return { ...notSentResult(), message: outageMessages.checkOutdated() };
   } finally {
     for (const reservation of reservations) reservation.dispose();
   }
@@ -133,5 +167,5 @@ export function recoverStep(
           sent: { sentMs, earlierTasks },
         }
       : { state: 'accepted', upid: isOwnTask ? upid : null, isAdopted: false };
-  return taskRunner.finish(job, dispatch, context);
+  return taskRunner.finish(job, dispatch, context).then((result) => withRisks(result, record));
 }

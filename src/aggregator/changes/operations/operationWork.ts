@@ -81,10 +81,13 @@ function withMigrationLock(
 ): ItemExecutor {
   return async (item, control) => {
     const { vmid } = item;
-    if (item.op !== 'migrate' || vmid === null) return executeItem(item, control);
+    if (migrationTargetOf(item) === null || vmid === null) return executeItem(item, control);
     const holder = await control.withStoreRetry(() => claims.claimMigration(cluster.key, vmid, item));
     if (holder !== null) {
-      const { code, message } = alreadyMigratingBlocker(vmid);
+      const { code, message } =
+        item.op === 'migrate'
+          ? alreadyMigratingBlocker(vmid)
+          : { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
       // Retry only for a drain or the same target. Otherwise, the guest would be migrated a second time.
       const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameTarget

@@ -12,6 +12,7 @@ import {
 } from '../guest/guestParams.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import { outageFindings } from '../preflight/outageFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
@@ -52,7 +53,7 @@ export async function prepareCreate(
     );
   else if (!(await probe.isVmidFree(vmid)))
     findings.push(blocked('vmid_taken', planFindingMessages.vmidTakenByHiddenGuest({ vmid }), 'vmid'));
-  findings.push(...nodeFindings(facts, node, true));
+  findings.push(...nodeFindings(facts, node, true), ...(await outageFindings(probe, node)));
   if (name === null)
     findings.push(
       blocked('name_missing', planFindingMessages.nameMissing(), kind === 'lxc' ? 'hostname' : 'name'),

@@ -18,5 +18,6 @@ export const preflightMessages = defineMessages('preflight', {
   forCloning: 'cloning',
   vmCannotStart: 'The VM will not start on {node}. {reason}',
   forNewGuest: 'a new guest',
+  nodeOutOfService: '{reason} Wait until the node is back in service, or choose another node.',
   forOperation: 'this operation',
 });

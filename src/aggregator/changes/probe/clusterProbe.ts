@@ -3,7 +3,9 @@ import { compareNatural } from '../../../base/text.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/replication.ts';
 import { zfsPoolCondition } from '../../../contract/model/zfsPoolCondition.ts';
+import type { PendingOutage } from '../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { readReplications } from '../../../pve/clusterRecords.ts';
 import { readZfsCache, readZfsPools, zfsCachePath } from '../../../pve/nodeDisks.ts';
 import { type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
@@ -24,6 +26,7 @@ import { type ClusterFacts, isZfsStorage, type StorageFacts, toClusterFacts } fr
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { type GuestState, readGuestState, readGuestStatus, supportsFeature } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
+import { isShuttingDown } from './nodeActivity.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
 import { isVmidFree, readNextVmid } from './vmidAvailability.ts';
 
@@ -79,6 +82,17 @@ export class ClusterProbe {
         throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidClusterStatus());
       const storages = resources.some(isZfsStorage) ? await this.#getOptional('/storage') : [];
       return toClusterFacts({ status, resources, storages, haResources, haGroups, haRules, managerStatus });
+    });
+  }
+
+  /** Returns why an online node must not receive guests; `null` if no reason is found. Rejects if the store fails. */
+  pendingOutage(node: string): Promise<PendingOutage | null> {
+    return this.#memoize(`outage ${node}`, async () => {
+      const work = await this.#memoize('work', async () => this.#api.readWorkInProgress?.());
+      if (work?.updatingNode === node) return 'updating';
+      const isGoingDown =
+        work?.shuttingDownNodes.includes(node) || (await orNull(isShuttingDown(this.#api, node)));
+      return isGoingDown === true ? 'shuttingDown' : null;
     });
   }
 

@@ -11,6 +11,7 @@ export const clusterProbeMessages = defineMessages('clusterProbe', {
   invalidHaStatus: 'the HA status has an unexpected format',
   invalidResponse: 'the response from {path} has an unexpected format',
   invalidTaskLog: 'the task log has an unexpected format',
+  invalidNodeStatus: 'The status of the node has an unexpected format.',
   invalidTaskList: 'the task list has an unexpected format',
   haResourcesUnreadable: 'the HA resources cannot be read',
   noFreeVmid: 'Proxmox returned no free VMID',

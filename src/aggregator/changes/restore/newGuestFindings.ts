@@ -1,6 +1,7 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
+import { outageFindings } from '../preflight/outageFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { type NewGuestOptions, newGuestCall } from './restoreCall.ts';
@@ -27,6 +28,7 @@ export async function newGuestFindings(
   const [facts, isFree, ...checkResults] = await Promise.all([
     readRestoreFacts(probe, target.node),
     probe.isVmidFree(vmid),
+    outageFindings(probe, target.node),
     missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
     restorePrivilegeFindings(check, newGuestCall(backup, target, options), isPrivileged(backup)),
     settingFindings(check),

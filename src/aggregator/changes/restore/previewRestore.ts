@@ -41,7 +41,7 @@ export async function previewRestore(
   const nodesWithAccess = locations.map(({ node }) => node).sort();
   const node =
     (request.overwrite === true ? original?.node : request.node) ??
-    suggestNode(facts, nodesWithAccess, original?.node);
+    (await suggestNode(probe, nodesWithAccess, original?.node));
   if (node === undefined)
     throw new ChangeRejectedError(
       409,
@@ -85,17 +85,21 @@ export async function previewRestore(
 }
 
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */
-function suggestNode(
-  { nodes }: ClusterFacts,
+async function suggestNode(
+  probe: ClusterProbe,
   nodesWithAccess: readonly string[],
   originalNode: string | null | undefined,
-): string | undefined {
+): Promise<string | undefined> {
+  const { nodes } = await probe.facts();
+  const outages = await Promise.all(nodesWithAccess.map((node) => probe.pendingOutage(node)));
+  const isGoingDown = (name: string): boolean => outages[nodesWithAccess.indexOf(name)] !== null;
   const freeBytes = ({ memoryBytes, memoryUsedBytes }: ClusterFacts['nodes'][number]): number =>
     (memoryBytes ?? 0) - (memoryUsedBytes ?? 0);
   return nodes
     .filter(({ name }) => nodesWithAccess.includes(name))
     .sort(
       (a, b) =>
+        Number(isGoingDown(a.name)) - Number(isGoingDown(b.name)) ||
         Number(a.maintenance === true) - Number(b.maintenance === true) ||
         Number(b.name === originalNode) - Number(a.name === originalNode) ||
         freeBytes(b) - freeBytes(a),

@@ -5,6 +5,7 @@ import type { AuditCompletion } from '../../audit/auditJournal.ts';
 import { pick, seconds } from '../../database/rowMapping.ts';
 import type { OverallResult, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
+import { parseSentRecord } from './sentRecord.ts';
 
 /** Converts stored runs to API replies, events and audit log results. */
 
@@ -23,7 +24,9 @@ export function toWireRun({ run, items }: RunWithItems): IntentRun {
 }
 
 function toWireItem(item: RunItemRecord): RunItem {
+  const risks = parseSentRecord(item.sent_json)?.outage?.risks;
   return {
+    ...(risks && { risks }),
     ...pick(item, 'netbox_id', 'op', 'name', 'node', 'status', 'reason', 'message', 'outcome'),
     ...pick(item, 'deletion_request_id', 'progress'),
     index: item.item_index,
@@ -40,7 +43,7 @@ const migrationOptions = z.object({ target: z.string() });
 
 /** Returns the node that an item migrates its guest to; `null` for any other item. */
 export function migrationTargetOf({ op, options_json: json }: RunItemRecord): string | null {
-  return op === 'migrate'
+  return op === 'migrate' || op === 'migrate_with_ha' || op === 'relocate_with_ha'
     ? (migrationOptions.safeParse(JSON.parse(json ?? 'null')).data?.target ?? null)
     : null;
 }

@@ -57,6 +57,9 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
     { state: 'ok', subject: 'configuration', message: checkMessages.valid({ file: options.config }) },
     ...(options.offline ? [] : await checkConnections(config)),
   ];
+  // Without a store, the aggregator changes nothing.
+  if (config.store !== null && !config.enforceNodeSafety)
+    results.push({ state: 'warning', subject: 'node safety', message: checkMessages.nodeSafetyOff() });
   report(
     results.map((result) => ({ ...result, message: scrubText(result.message, secrets) })),
     options,

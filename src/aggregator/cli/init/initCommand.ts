@@ -123,6 +123,7 @@ function buildFileContents(
     config: {
       secretsFile: path.basename(files.secrets),
       store: files.sqlite === null ? { postgresEnv: 'POSTGRES_URL' } : { sqlite: files.sqlite },
+      enforceNodeSafety: true,
       ...(channel === null ? {} : { notifications: { channels: [channel.config] } }),
       clusters: [
         {

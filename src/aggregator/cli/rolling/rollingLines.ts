@@ -21,6 +21,7 @@ import {
   rollingTitle,
   runStateLabels,
   stepLabels,
+  upToDateText,
 } from '../../../domain/text/rollingLabels.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
@@ -36,7 +37,7 @@ function warningLines(warnings: readonly RollingMessage[]): string[] {
 export function previewLines(preview: RollingPreview): string[] {
   return [
     rollingTitle(preview.mode, nameText(preview.cluster)),
-    previewVerdict(preview),
+    joinSentences(previewVerdict(preview), upToDateText(preview)),
     ...preview.blockers.map((blocker) => messages.problem({ text: messageText(blocker) })),
     ...warningLines(previewWarnings(preview)),
     ...preview.nodes.flatMap((node, index) => [

@@ -2,7 +2,8 @@ import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Ceph } from '../../../contract/model/ceph.ts';
-import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { Cluster } from '../../../contract/model/cluster.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
 import {
   buildCeph,
   type CephFailure,
@@ -22,6 +23,15 @@ const publishDelayMs = 1_000;
 
 /** A prediction uses a status of at most this age. */
 const predictionMaxAgeMs = 3_000;
+
+/** The fields of a cluster's records that determine whether and where Ceph is read. */
+export interface ObservedRecords {
+  readonly clusters: readonly (Partial<Pick<Cluster, 'missingReadPrivileges'>> & {
+    readonly sections: { readonly status: Pick<Cluster['sections']['status'], 'state' | 'error'> };
+  })[];
+  readonly nodes: readonly Pick<ClusterNode, 'name' | 'ip' | 'online' | 'local'>[];
+  readonly storages: CephInput['storages'];
+}
 
 export interface CephPollerOptions {
   readonly get: CephGet;
@@ -74,10 +84,7 @@ export class CephPoller implements Disposable {
    *
    * @param source identifies the endpoint that requests go to.
    */
-  observe(
-    { clusters: [cluster], nodes, storages }: Pick<FleetRecords, 'clusters' | 'nodes' | 'storages'>,
-    source: string,
-  ): void {
+  observe({ clusters: [cluster], nodes, storages }: ObservedRecords, source: string): void {
     const cephStorages = new Map(
       storages.filter(isCephStorage).map(({ name, type, content }) => [name, { name, type, content }]),
     );

@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { capitalize, plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { type Incident, type IncidentEvent, incidentKey } from '../incident.ts';
+import { isSingleEvent } from '../noticeKinds.ts';
 import { testKind } from '../notificationRules.ts';
 import { guestList } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
@@ -12,7 +13,7 @@ import type { HttpReceiver } from './httpReceiver.ts';
 const alertsPath = '/api/v2/alerts';
 /** How long an alert stays active unless it is resent. It is long enough that alerts survive an aggregator restart. */
 const alertLifetimeMs = 3_600_000;
-/** How long a resolved alert keeps being resent, and how long a test alert lasts. */
+/** How long a resolved alert keeps being resent, and how long a test alert or a single event lasts. */
 const shortLifetimeMs = 300_000;
 
 interface Alert {
@@ -42,7 +43,7 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
       body: JSON.stringify(alerts),
     });
   const activeAlert = ({ alarm, startedAtMs }: Incident): Alert => {
-    const lifetimeMs = alarm.kind === testKind ? shortLifetimeMs : alertLifetimeMs;
+    const lifetimeMs = alarm.kind === testKind || isSingleEvent(alarm) ? shortLifetimeMs : alertLifetimeMs;
     const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs);
     resolvedAlerts.delete(alertKey(alert));
     return alert;

@@ -7,6 +7,7 @@ import { isCephNotInstalled } from '../../collect/ceph/cephRequests.ts';
 import { isNooutSet, readCephStatus } from '../cephGate.ts';
 import { readLiveState } from '../liveState.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
+import { makeNooutManual } from '../rollingState.ts';
 import { nooutCommand } from '../shellCommands.ts';
 import { authorize, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { pauseIfPersistent, type WaitReason } from '../waitReason.ts';
@@ -76,8 +77,10 @@ async function changeFlag(context: StepContext, value: boolean): Promise<StepRes
       message: error.message,
     });
     if (!isUnknown) state.noout = before;
-    step.isManual = requiresManualStep;
-    if (requiresManualStep) return { kind: 'replanned' };
+    if (requiresManualStep) {
+      makeNooutManual(state);
+      return { kind: 'replanned' };
+    }
     return {
       kind: 'pause',
       message: messages.flagFailed.message({ error: redactText(formatProxmoxError(error.message)) }),

@@ -2,21 +2,29 @@ import { summarize } from '../../../ha/localResources/checkPlacement.ts';
 import type { PlacementFinding } from '../../../ha/localResources/placementQuery.ts';
 import { assessMigration, blockersOf, findingsOf } from '../../changes/operations/migrationTargets.ts';
 import { isRisk } from '../../changes/operations/targetRanking.ts';
+import { readHaOptions } from '../../changes/probe/haOptions.ts';
 import { startOperation } from '../childOperation.ts';
 import { busyNodeWaitReason, type GateInput, healthWaitReasons, outageWaitReason } from '../gates.ts';
-import { type LiveState, type RollingCluster, readActiveVmids, readShutdownPolicy } from '../liveState.ts';
+import { isInMaintenance, type LiveState, readActiveVmids } from '../liveState.ts';
+import { maintenanceReason } from '../maintenanceMode.ts';
 import { planGuests, restartKey } from '../planGuests.ts';
-import { rollingMessages as messages, previewMessages } from '../rollingMessages.ts';
+import { gateMessages, rollingMessages as messages, previewMessages } from '../rollingMessages.ts';
 import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../rollingState.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+import { explainFullDisk } from '../updateChecks.ts';
 import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
 
 /** The steps that move, stop and bring back the guests of a node. They use each guest's current location. */
+
+/** How long an idle HA may take to bring a guest back. After that, a rule or rebalancing is keeping it elsewhere. */
+const haReturnTimeoutMs = 2 * 60_000;
 
 /** Checks the preconditions, and drops the previewed guests that are no longer running on the node. */
 export const check: Step = async (context) => {
   const waitReason = await outageWaitReason(await readGateInput(context));
   if (waitReason !== null) return waitReason;
+  const fullDisk = explainFullDisk(await context.cluster.readUpdates(context.node.name), context.state.mode);
+  if (fullDisk !== null) return pauseIfPersistent(fullDisk);
   const active = await readActiveVmids(context.cluster.api, context.node.name);
   context.node.guests = context.node.guests.filter(({ vmid }) => active.has(vmid));
   return { kind: 'done' };
@@ -42,7 +50,7 @@ export const drain: Step = async (context) => {
       restartKey(unaccepted),
     );
   const guest = remainingGuests.find(({ action }) => action === 'migrate');
-  if (guest?.target == null) return finishDrain(context, remainingGuests);
+  if (guest?.target == null) return finishDrain(context, input.liveState, remainingGuests);
   const findings = await checkTarget(input, guest, node.name, guest.target);
   if (!Array.isArray(findings)) return findings;
   if (blockersOf(findings).length > 0) return replan(context, [guest.vmid]);
@@ -58,14 +66,25 @@ export const drain: Step = async (context) => {
 
 /** Shuts down the guests that cannot move. It comes last before the reboot, so that their downtime is short. */
 export const stopGuests: Step = async (context) => {
-  const { cluster, state, node } = context;
+  const { cluster, node } = context;
   const input = await readGateInput(context);
   const active = await readActiveVmids(cluster.api, node.name);
   recordDepartures(node, input.liveState, active);
-  const guest = node.guests.find(
+  return (await shutDownNext(context, input, node.guests, active)) ?? { kind: 'done' };
+};
+
+/** Shuts down the first of these guests that is running and may be shut down. Returns `null` if there is none. */
+export async function shutDownNext(
+  context: StepContext,
+  input: GateInput,
+  guests: readonly GuestState[],
+  active: ReadonlySet<number>,
+): Promise<StepResult | null> {
+  const { cluster, state, node } = context;
+  const guest = guests.find(
     ({ vmid, action }) => action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid),
   );
-  if (guest === undefined) return { kind: 'done' };
+  if (guest === undefined) return null;
   const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
   if (waitReason !== null) return waitReason;
   const message = messages.shuttingDown.message(guestParams(guest));
@@ -75,7 +94,7 @@ export const stopGuests: Step = async (context) => {
     message,
     trackGuestOperation(guest, 'evacuating'),
   );
-};
+}
 
 /** Starts the guests that were shut down, then migrates the others back. HA brings its own guests back. */
 export const returnGuests: Step = async (context) => {
@@ -102,7 +121,12 @@ export const returnGuests: Step = async (context) => {
       messages.starting.message(params),
       trackGuestOperation(guest, 'returning'),
     );
-  if (guest.action === 'ha') return waitFor(messages.haReturning.message(params));
+  if (guest.action === 'ha') {
+    if (cluster.clock.now() - (context.step.startedMs ?? 0) < haReturnTimeoutMs)
+      return waitFor(messages.haReturning.message(params));
+    guest.state = 'not_returned';
+    return { kind: 'replanned' };
+  }
   const findings = await checkTarget(input, guest, location, node.name);
   if (!Array.isArray(findings)) return findings;
   // The storages of a node that has just booted may not be reported yet.
@@ -176,21 +200,30 @@ async function replan({ cluster, state, node }: StepContext, vmids: readonly num
 
 /** Schedules the steps for the guests that are still running on the node. */
 async function finishDrain(
-  { cluster, node }: StepContext,
+  context: StepContext,
+  liveState: LiveState,
   remainingGuests: readonly GuestState[],
 ): Promise<StepResult> {
-  if (remainingGuests.some(({ action }) => action === 'shutdown')) scheduleSteps(node, 'stop_guests');
-  if (remainingGuests.some(({ action }) => action === 'ha') && !(await reliesOnShutdownPolicy(cluster, node)))
-    scheduleSteps(node, 'enter_maintenance', 'leave_maintenance');
+  if (remainingGuests.some(({ action }) => action === 'shutdown')) scheduleSteps(context.node, 'stop_guests');
+  const awaitsHa =
+    context.node.isMaintenanceRequested && remainingGuests.some(({ action }) => action === 'ha');
+  if (awaitsHa || (await lacksMaintenanceMode(context, liveState)))
+    scheduleSteps(context.node, 'enter_maintenance', 'leave_maintenance');
   return { kind: 'done' };
 }
 
-/** Returns whether HA will move its guests when the node reboots, so that they may stay until then. */
-export async function reliesOnShutdownPolicy({ api }: RollingCluster, node: NodeState): Promise<boolean> {
-  return !node.isMaintenanceRequested && (await readShutdownPolicy(api)) === 'migrate';
+/** Returns whether the node needs maintenance mode and is not in it. */
+export async function lacksMaintenanceMode(
+  { cluster, state, node }: StepContext,
+  liveState: LiveState,
+): Promise<boolean> {
+  return (
+    !isInMaintenance(liveState, node.name) &&
+    maintenanceReason(node, state.mode, liveState.facts, await readHaOptions(cluster.api)) !== null
+  );
 }
 
-/** Runs the placement check for one target. Returns a wait reason if the guest is locked. */
+/** Runs the placement check for one target. Returns a wait reason if the guest is locked or the target is going down. */
 async function checkTarget(
   { cluster, liveState }: GateInput,
   guest: GuestState,
@@ -203,9 +236,10 @@ async function checkTarget(
     { vmid, kind, node, status: 'running' },
     { probe: liveState.probe, target },
   );
-  return lock === null
-    ? targets.flatMap((candidate) => findingsOf(candidate))
-    : waitFor(messages.guestLocked.message({ ...guestParams(guest), lock }));
+  if (lock !== null) return waitFor(messages.guestLocked.message({ ...guestParams(guest), lock }));
+  return targets.some(({ query }) => query.target.outage === 'shuttingDown')
+    ? waitFor(gateMessages.nodeShuttingDown.message({ node: target }))
+    : targets.flatMap((candidate) => findingsOf(candidate));
 }
 
 function migrate(

@@ -1,6 +1,8 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import type { NodeUpdates } from '../../../contract/model/updateStatus.ts';
-import { isNooutSet, readCephStatus } from '../cephGate.ts';
+import { formatGuests, readBootGuests } from '../../changes/outage/stoppedGuests.ts';
+import { readRunningTasks, readUptime } from '../../changes/probe/nodeActivity.ts';
+import { isNooutSet, needsCephRestart, readCephStatus, readOutdatedDaemons } from '../cephGate.ts';
 import { releaseOperation, startOperation } from '../childOperation.ts';
 import {
   busyNodeWaitReason,
@@ -11,17 +13,19 @@ import {
 import {
   hasRebooted,
   isInMaintenance,
+  type LiveState,
   readActiveVmids,
   readLiveState,
-  readRunningTaskTypes,
-  readUptime,
 } from '../liveState.ts';
+import { guestsToStopFirst } from '../maintenanceMode.ts';
+import { bootKey } from '../planGuests.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
-import { guestParams, scheduleSteps } from '../rollingState.ts';
+import { guestParams, makeNooutManual, nooutStepFor, scheduleSteps } from '../rollingState.ts';
 import { maintenanceCommand, rebootCommand, upgradeCommand } from '../shellCommands.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
-import { waitFor } from '../waitReason.ts';
-import { recordDepartures, reliesOnShutdownPolicy } from './guestSteps.ts';
+import { explainStaleLists, runsIntendedKernel } from '../updateChecks.ts';
+import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
+import { lacksMaintenanceMode, recordDepartures, shutDownNext } from './guestSteps.ts';
 
 /** The steps that update and reboot a node, and switch its maintenance mode. */
 
@@ -34,6 +38,8 @@ export const enterMaintenance: Step = async (context) => {
   const input = await readGateInput(context);
   const active = await readActiveVmids(cluster.api, node.name);
   recordDepartures(node, input.liveState, active);
+  const shutdown = await shutDownNext(context, input, guestsToStopFirst(node, input.liveState.facts), active);
+  if (shutdown !== null) return shutdown;
   if (isInMaintenance(input.liveState, node.name)) {
     node.isMaintenanceRequested = true;
     const guest = node.guests.find(({ vmid, action }) => action === 'ha' && active.has(vmid));
@@ -83,7 +89,11 @@ export const update: Step = async (context) => {
   const isSkipped = state.request.action === 'skip';
   const problem = isSkipped ? null : explainUnfinishedUpdate(updates);
   if (problem !== null) return { kind: 'manual', manual, message: problem };
-  if (!state.alwaysReboot && (updates.reboot === 'notNeeded' || updates.reboot === 'pinned')) {
+  const needsReboot =
+    state.alwaysReboot ||
+    !runsIntendedKernel(updates) ||
+    (state.usesCeph && needsCephRestart(await readOutdatedDaemons(cluster), node.name));
+  if (!needsReboot) {
     if (updates.reboot === 'pinned') warnAboutKernel(context, updates);
     const message = messages.rebootNotNeeded.message({ node: node.name });
     for (const step of node.steps)
@@ -91,8 +101,10 @@ export const update: Step = async (context) => {
         Object.assign(step, { state: 'skipped', message });
   }
   if (!isSkipped) {
+    const staleLists = explainStaleLists(updates, cluster.clock.now());
+    if (staleLists !== null) state.warnings.push(staleLists);
     const message = updates.pendingScope === 'all' ? messages.updated : messages.updatedProxmoxOnly;
-    return { kind: 'done', message: message.message({ node: node.name }) };
+    return { kind: 'done', message: staleLists ?? message.message({ node: node.name }) };
   }
   state.warnings.push(messages.updateSkipped.message({ node: node.name }));
   return { kind: 'skipped', message: messages.skippedByUser.message({ actor: state.request.actor }) };
@@ -125,9 +137,13 @@ export const reboot: Step = async (context) => {
       kind: 'manual',
       manual: { command: rebootCommand, instruction: messages.rebootManually.message(params) },
     };
+  // The gates have paused for each unknown Ceph check until a user accepted it.
+  const options = {
+    accept_risks: state.accepted.some((key) => key.startsWith('ceph ')) ? ['ceph_health'] : [],
+  };
   return startOperation(
     context,
-    { operation: 'reboot_node', node: node.name },
+    { operation: 'reboot_node', node: node.name, options },
     messages.rebooting.message(params),
     () => {
       node.reboot = { requestedMs: cluster.clock.now(), uptimeSeconds, status: 'requested' };
@@ -141,7 +157,7 @@ export const recover: Step = async (context) => {
   const [waitReason] = await healthWaitReasons(await readGateInput(context));
   if (waitReason !== undefined) return waitReason;
   if (node.reboot === null) return { kind: 'done' };
-  if ((await readRunningTaskTypes(cluster.api, node.name)).includes('startall'))
+  if ((await readRunningTasks(cluster.api, node.name)).some(({ type }) => type === 'startall'))
     return waitFor(gateMessages.taskRunning.message({ node: node.name, type: 'startall' }));
   const updates = await cluster.readUpdates(node.name);
   if (updates.reboot === 'needed' || updates.reboot === 'pinned') warnAboutKernel(context, updates);
@@ -152,29 +168,50 @@ export const recover: Step = async (context) => {
 async function findRebootBlocker(context: StepContext): Promise<StepResult | null> {
   const { cluster, state, node } = context;
   const input = await readGateInput(context);
-  const waitReason = (await outageWaitReason(input)) ?? (await busyNodeWaitReason(cluster, node.name));
+  const waitReason = (await healthWaitReasons(input))[0] ?? (await busyNodeWaitReason(cluster, node.name));
   if (waitReason !== null) return waitReason;
-  const needsNoout = node.steps.some(({ kind }) => kind === 'set_noout');
-  if (needsNoout && isNooutSet(await readCephStatus(cluster, input.liveState.facts)) === false) {
+  const nooutStep = nooutStepFor(state, node);
+  if (nooutStep !== undefined && isNooutSet(await readCephStatus(cluster, input.liveState.facts)) === false) {
     state.noout = null;
     scheduleSteps(node, 'set_noout');
+    if (nooutStep.isManual) makeNooutManual(state);
     return { kind: 'pause', message: messages.nooutCleared.message() };
   }
-  const isDelegatedToHa = await reliesOnShutdownPolicy(cluster, node);
+  // The reads above can take many seconds, so the cluster is read again. The guests are listed afterward, so that a
+  // migration is seen either in progress or by its result.
+  const latest = await readGateInput(context);
+  const outageReason = await outageWaitReason(latest);
+  if (outageReason !== null) return outageReason;
+  const active = await readActiveVmids(cluster.api, node.name);
+  // Without maintenance mode, HA moves these guests because of the shutdown policy.
   const canRemainOnNode = (vmid: number): boolean =>
-    isDelegatedToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
-  if (![...(await readActiveVmids(cluster.api, node.name))].every(canRemainOnNode)) {
+    !node.isMaintenanceRequested && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
+  if (![...active].every(canRemainOnNode) || (await lacksMaintenanceMode(context, latest.liveState))) {
     scheduleSteps(node, 'drain');
     return { kind: 'replanned' };
   }
-  // Corosync lists a node that has just crashed as online for several seconds.
-  await Promise.all(
-    input.liveState.facts.nodes
-      .filter(({ online }) => online === true)
-      .map(({ name }) => readUptime(cluster.api, name)),
+  return unexpectedBootGuests(context, latest.liveState, active);
+}
+
+/** Returns a reason to pause if the boot would start guests that a user has stopped since the preview. */
+async function unexpectedBootGuests(
+  { state, node }: StepContext,
+  { probe }: LiveState,
+  active: ReadonlySet<number>,
+): Promise<WaitReason | null> {
+  // The previews of release 0.3.0 named no such guests.
+  if (state.initialGuests === undefined) return null;
+  const guests = await readBootGuests(
+    probe,
+    node.name,
+    ({ vmid }) =>
+      !active.has(vmid) &&
+      !state.accepted.includes(bootKey({ vmid })) &&
+      !node.guests.some((guest) => guest.vmid === vmid),
   );
-  // The reads above can take many seconds, so the health is checked once more.
-  return (await healthWaitReasons(await readGateInput(context)))[0] ?? null;
+  if (guests.length === 0) return null;
+  const params = { node: node.name, count: guests.length, guests: formatGuests(guests) };
+  return pauseIfPersistent(messages.bootStartNotPreviewed.message(params), ...guests.map(bootKey));
 }
 
 function explainUnfinishedUpdate({

@@ -21,7 +21,7 @@ import { showMultiQuickPick } from '../../quickPick.ts';
 import { rowIdsOf, UserFacingError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
-import { checkClusterAccess } from './clusterAccess.ts';
+import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { preflightSteps } from './preflight.ts';
 import { openSshTerminal } from './sshTerminal.ts';
@@ -86,22 +86,12 @@ export async function runNodeOperation(
     model.clusterIdOf(id) === clusterId ? (model.node(id)?.name ?? []) : [],
   );
   const nodes = [...new Set([node, ...others])];
-  if (warning !== null) {
-    await preflightSteps(chosen, title, [{ operation, node, options: {} }]);
-    const effects = nodeShutdownLines(views.services.model, clusterId, node, operation);
-    const isConfirmed = await requestConfirmation({
-      kind: 'typed',
-      title: `${title} ${node}`,
-      prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
-      expected: node,
-      mismatchMessage: operationCommandMessages.nodeNameMismatch(),
-    });
-    if (!isConfirmed) return;
-  }
+  const options = warning === null ? {} : await confirmPowerOff(model, chosen, operation);
+  if (options === undefined) return;
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: nodes.map((name) => ({ operation, node: name })),
+    steps: nodes.map((name) => ({ operation, node: name, options })),
     concurrency: Math.min(nodes.length, maxConcurrentWakeUps),
     progressTitle,
     targetLabel:
@@ -110,6 +100,42 @@ export async function runNodeOperation(
         : operationCommandMessages.nodeCount({ count: nodes.length }),
     isCancellable: nodes.length > 1,
   });
+}
+
+/** Asks the user to accept any risks and to type the node's name. Returns the step's options, or `undefined` on cancel. */
+async function confirmPowerOff(
+  model: FleetModel,
+  chosen: ClusterAccess & { readonly node: string; readonly clusterId: string },
+  operation: NodeOperation,
+): Promise<{ readonly accept_risks?: readonly string[] } | undefined> {
+  const { node, clusterId } = chosen;
+  const { title } = operationLabels[operation];
+  const [check] = await preflightSteps(chosen, title, [{ operation, node, options: {} }]);
+  const risks = check?.risks ?? [];
+  const areRisksAccepted =
+    risks.length === 0 ||
+    (await requestConfirmation({
+      kind: 'modal',
+      title: operationCommandMessages.powerOffUnsafe({ node }),
+      detail: risks.map(({ text }) => plainText(text, 400)).join('\n'),
+      button: operationCommandMessages.acceptRisks({ count: risks.length }),
+    }));
+  if (!areRisksAccepted) return undefined;
+  const effects = [
+    ...nodeShutdownLines(model, clusterId, node, operation, check?.risks),
+    ...(check?.notes ?? []).map((note) => plainText(note, 600)),
+  ];
+  const isConfirmed = await requestConfirmation({
+    kind: 'typed',
+    title: `${title} ${node}`,
+    prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
+    expected: node,
+    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
+  });
+  if (!isConfirmed) return undefined;
+  // An aggregator before 0.4.0 reports no risks, and rejects the option.
+  const isOlderAggregator = check?.verdict === 'ready' && check.risks === undefined;
+  return isOlderAggregator ? {} : { accept_risks: [...new Set(risks.map(({ kind }) => kind))] };
 }
 
 /** Shows the drain plan for a node. After confirmation, migrates the guests that can move and shuts down the rest. */

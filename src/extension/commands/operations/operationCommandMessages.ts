@@ -23,6 +23,8 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   protectedClusterPrompt: '{cluster} is protected. Type {cluster} to continue.',
   clusterNameMismatch: 'The cluster name does not match.',
   typeNodeName: 'Type {node} to continue.',
+  powerOffUnsafe: 'It is not safe to take {node} offline now.',
+  acceptRisks: 'Accept {count:Risk|Risks}',
   nodeNameMismatch: 'The node name does not match.',
   createProtectedBackup: 'Create Protected Backup',
   oneNodeAtATime:

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
+import { assessDrain, planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
 import { localResourceMessages } from '../../../../src/ha/localResources/localResourceMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -23,7 +23,7 @@ describe('a drain plan', () => {
   it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });
-    const plan = await planDrain(cluster.api, 'pve1', new FakeClock(), null);
+    const plan = (await assessDrain(cluster.api, 'pve1', new FakeClock(), null))?.plan ?? null;
     assert.deepEqual(operations(plan), [
       [106, 'migrate', 'pve2'],
       [107, 'shutdown', null],
@@ -43,7 +43,7 @@ describe('a drain plan', () => {
     cluster.set('/nodes/pve1/qemu/106/migrate', { ...free, 'dependent-ha-resources': ['vm:107'] });
     cluster.set('/nodes/pve1/qemu/107/config', { digest: 'd', net0: 'virtio,bridge=vmbr1' });
     const target = async () =>
-      (await planDrain(cluster.api, 'pve1', new FakeClock(), null))?.steps.find(({ vmid }) => vmid === 106)
+      (await planDrain(cluster, 'pve1', new FakeClock(), null))?.steps.find(({ vmid }) => vmid === 106)
         ?.target;
     assert.equal(await target(), 'pve2');
     cluster.set('/nodes/pve2/network?type=any_bridge', [{ iface: 'vmbr0' }]);
@@ -58,7 +58,7 @@ describe('a drain plan', () => {
       ...nodes.map((name) => ({ type: 'node', name, online: Number(name !== 'pve3') })),
     ]);
     cluster.set('/nodes/pve1/qemu/107/migrate', { ...free, local_resources: ['usb0'] });
-    const plan = await planDrain(cluster.api, 'pve1', new FakeClock(), null);
+    const plan = await planDrain(cluster, 'pve1', new FakeClock(), null);
     assert.equal(
       plan?.steps.find(({ vmid }) => vmid === 107)?.reason,
       [
@@ -74,7 +74,7 @@ describe('a drain plan', () => {
     const path = '/nodes/pve1/qemu/107/migrate';
     cluster.set(path, unresponsive);
     const requested = () => cluster.readPaths.filter((item) => item === path).length;
-    const once = planDrain(cluster.api, 'pve1', clock, null);
+    const once = planDrain(cluster, 'pve1', clock, null);
     await settle();
     assert.equal(requested(), 1);
     cluster.set(path, free);
@@ -83,7 +83,7 @@ describe('a drain plan', () => {
 
     cluster.set(path, unresponsive);
     const before = requested();
-    const never = planDrain(cluster.api, 'pve1', clock, null);
+    const never = planDrain(cluster, 'pve1', clock, null);
     await clock.advance(60_000);
     const plan = await never;
     assert.deepEqual(
@@ -95,7 +95,7 @@ describe('a drain plan', () => {
   });
 
   it('is rejected for an offline node', async () => {
-    await assert.rejects(planDrain(new FakeCluster().api, 'pve3', new FakeClock(), null), {
+    await assert.rejects(planDrain(new FakeCluster(), 'pve3', new FakeClock(), null), {
       reason: 'node_offline',
       status: 409,
     });

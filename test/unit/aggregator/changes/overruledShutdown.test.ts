@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { shutdown } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
 import { OperationJob } from '../../../../src/aggregator/changes/operations/operationJob.ts';
-import { unsentRecord } from '../../../../src/aggregator/changes/operations/sentRecord.ts';
+import { unsentRecord } from '../../../../src/aggregator/changes/runs/sentRecord.ts';
 import type { TaskContext } from '../../../../src/aggregator/changes/tasks/taskJob.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 

@@ -120,7 +120,12 @@ function checkCluster({
     'Ceph',
     failure.ceph?.io === readiness.ceph?.io && [io, io ?? 'continues'].includes(failure.ceph?.io),
   );
-  expect('Ceph warning', plan.warnings.length > 0 === (io === 'blocks'));
+  expect(
+    'Ceph warning',
+    plan.warnings.length > 0 ===
+      (readiness.quorum.remainsQuorate === false ||
+        (cephFacts !== null && isCephBlockedWithout('n1', cephFacts))),
+  );
   if (io === 'blocks') {
     expect(
       'Ceph blocker',

@@ -71,7 +71,9 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
     [`/nodes/${name}/capabilities/qemu/machines`]: ['8.2', node.qemu ?? '10.1', '9.0'].map((version) => ({
       id: `pc-q35-${version}`,
     })),
-    [`/nodes/${name}/status`]: { cpuinfo: { vendor, flags: 'fpu aes avx' } },
+    [`/nodes/${name}/tasks?source=all&typefilter=stopall&limit=5`]: [],
+    [`/nodes/${name}/tasks?source=active&limit=500`]: [],
+    [`/nodes/${name}/status`]: { uptime: 1_000, cpuinfo: { vendor, flags: 'fpu aes avx' } },
     [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowSeconds, arcsize: cacheGib * gib }],
     ...Object.fromEntries(
       unreachable.map((storage) => [`/nodes/${name}/storage?storage=${storage}`, [{ storage, active: 0 }]]),
@@ -176,6 +178,10 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
       })),
     ],
     '/cluster/ha/resources': managed.map((guest) => ({ state: 'started', ...resourceOf(guest) })),
+    '/cluster/resources?type=storage': nodes.flatMap(nodeRows),
+    '/cluster/ha/status/manager_status': {
+      manager_status: { node_status: Object.fromEntries(nodes.map(({ name }) => [name, 'online'])) },
+    },
     '/cluster/ha/rules': rules,
     '/storage': [
       { storage: 'tank', type: 'zfspool', pool: 'data/guests' },
@@ -222,7 +228,7 @@ export async function readSnapshotAndDrainPlan(
     1_000,
   );
   const snapshot = toClusterSnapshot(collector.records);
-  const plan = await planDrain(proxmox, description.nodes[0]?.name ?? '', clock, snapshot);
+  const plan = await planDrain({ api: proxmox }, description.nodes[0]?.name ?? '', clock, snapshot);
   collector.dispose();
   if (snapshot === null || plan === null) throw new Error('the cluster was not read');
   return { snapshot, plan };

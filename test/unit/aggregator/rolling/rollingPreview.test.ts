@@ -51,6 +51,10 @@ describe('the preview of a rolling update', () => {
     await assert.rejects(rig.startPreview(refused), { reason: 'rolling_update_blocked' });
     rig.cluster.command((world, nowMs) => world.setQdevice('connected', nowMs));
     assert.deepEqual((await rig.preview()).blockers, []);
+    rig.cluster.command((world, nowMs) => world.setQdevice('disconnected', nowMs));
+    assert.deepEqual(codesOf((await rig.preview()).blockers), [
+      previewMessages.quorumDeviceDisconnected.code,
+    ]);
   });
 
   it('refuses a Ceph pool that needs every node', async () => {

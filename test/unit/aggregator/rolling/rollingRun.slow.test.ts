@@ -45,7 +45,7 @@ describe('a rolling update', () => {
         { vmid: 102, node: 'n2', iso: localIso },
       ],
     });
-    await rig.cluster.startNotifying();
+    await rig.startNotifying();
     const atReboot: string[] = [];
     rig.cluster.live.writes.event(({ params }) => {
       if (params.command === 'reboot')
@@ -68,7 +68,11 @@ describe('a rolling update', () => {
     );
     assert.equal(wasStopped(rig, 100), false);
     assert.equal(wasStopped(rig, 102), true);
-    assert.deepEqual(rig.cluster.notifications, []);
+    await rig.cluster.run(15_000);
+    assert.deepEqual(
+      rig.notified.filter((event) => !event.endsWith('rollingUpdateWaiting')),
+      ['firing rollingUpdateEnded'],
+    );
     assert.equal(rig.journal.entries.filter(({ action }) => /noout|reboot/.test(action)).length, 9);
   });
 

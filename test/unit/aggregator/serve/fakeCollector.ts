@@ -122,7 +122,7 @@ export class FakeCollector implements FleetCollector {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
-  setBlockedRollingUpdate(): void {
+  setRollingUpdate(): void {
     // No test of the routes runs a rolling update.
   }
 

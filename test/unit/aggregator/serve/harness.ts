@@ -10,8 +10,10 @@ import {
   type ConfiguredKey,
   createConfiguredKeys,
 } from '../../../../src/aggregator/identity/apiKeys.ts';
+import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import { loopbackHosts } from '../../../../src/aggregator/serve/access/sameSite.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
+import { toOutageInputs } from '../../../../src/ha/prediction/checkOutage.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCollector, type FakeReader } from './fakeCollector.ts';
 
@@ -47,6 +49,10 @@ export function startTestServer(
   const collector = new FakeCollector(readers);
   const clock = new FakeClock();
   const aggregator = createAggregator({
+    readOutageInputs: async (key) => {
+      const snapshot = toClusterSnapshot(collector.records(key));
+      return snapshot && toOutageInputs(snapshot);
+    },
     collector,
     // The timeline has its own tests.
     history: {

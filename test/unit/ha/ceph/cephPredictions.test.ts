@@ -3,6 +3,7 @@ import { evaluateFailureTolerance } from '../../../../src/domain/states/failureT
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { cephIoOf } from '../../../../src/ha/ceph/cephIo.ts';
 import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
+import { checkOutage, toOutageInputs } from '../../../../src/ha/prediction/checkOutage.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../../../src/ha/prediction/maintenance.ts';
 import { powerOffWarnings } from '../../../../src/ha/prediction/storageOutage.ts';
@@ -221,7 +222,7 @@ describe('Ceph in predictions', () => {
     const snapshot = await snapshotOf({ checks: { RECENT_CRASH: {} } });
     assert.deepEqual([fateOf(snapshot, 'pve1'), whatIf(snapshot, ['pve1']).isExact], ['recovers', true]);
     assert.equal(toleranceOf(snapshot).tone, 'ok');
-    assert.deepEqual(powerOffWarnings(snapshot, 'pve1'), []);
+    assert.deepEqual(powerOffWarnings(snapshot, checkOutage(toOutageInputs(snapshot), 'pve1')), []);
   });
 
   it('fails the guests on a pool that blocks, and lists those that freeze elsewhere', async () => {
@@ -232,7 +233,10 @@ describe('Ceph in predictions', () => {
     assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephAnyNodeBadge));
     const readiness = maintenanceReadiness(snapshot, 'pve1');
     assert.equal(readiness.verdict, 'blocked');
-    assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1', new Set(['vm:101'])));
+    assert.deepEqual(
+      readiness.reasons.slice(0, 2),
+      powerOffWarnings(snapshot, checkOutage(toOutageInputs(snapshot), 'pve1'), new Set(['vm:101'])),
+    );
   });
 
   it('freezes the guests that a drain migrates, with and without HA', async () => {

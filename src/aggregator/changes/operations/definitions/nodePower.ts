@@ -1,4 +1,9 @@
+import type { NodeOperationOptions } from '../../../../contract/operate/nodeOperations.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
+import { outageMessages } from '../../outage/outageMessages.ts';
+import { bootWarnings, formatGuests, readBootGuests, stoppedHaGuests } from '../../outage/stoppedGuests.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readHaOptions } from '../../probe/haOptions.ts';
 import { type NodeSubject, nodes } from '../nodeSubject.ts';
 import type { Operation, StepBlocker } from '../operation.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
@@ -6,7 +11,7 @@ import type { OperationCall } from '../sendOperationCall.ts';
 
 /** The operations that reboot, shut down and wake a node. */
 
-type NodePowerOperation = Operation<NodeSubject, Readonly<Record<string, never>>>;
+type PowerOffOperation = Operation<NodeSubject, NodeOperationOptions<'reboot_node'>>;
 
 /** The timeout is long because a node first shuts down its guests, and may test its memory when it boots. */
 const timeoutMs = 15 * 60_000;
@@ -21,28 +26,50 @@ function offlineBlocker({ node, isOnline }: NodeSubject): StepBlocker | null {
     : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };
 }
 
-export const rebootNode: NodePowerOperation = {
-  subjectKind: nodes,
+/** @param failoverPolicies the HA shutdown policies with which HA recovers the node's guests elsewhere. */
+function powerOff(
+  command: 'reboot' | 'shutdown',
+  failoverPolicies: readonly string[],
+): Omit<PowerOffOperation, 'successMessage' | 'isInDesiredState'> {
+  return {
+    subjectKind: nodes,
+    taskTypes: [],
+    timeoutMs,
+    blocker: offlineBlocker,
+    outage: ({ node }, { accept_risks: acceptedRisks }) => ({ node, acceptedRisks }),
+    async notes({ node }, api) {
+      const probe = new ClusterProbe(api);
+      const [facts, options] = await Promise.all([probe.facts(), readHaOptions(api)]);
+      const isInMaintenance = facts.nodes.some(
+        ({ name, maintenance }) => name === node && maintenance === true,
+      );
+      const failsOver = !isInMaintenance && failoverPolicies.includes(options?.shutdownPolicy ?? '');
+      const displaced = failsOver ? stoppedHaGuests(facts, node) : [];
+      return [
+        ...bootWarnings(await readBootGuests(probe, node), node).map(({ text }) => text),
+        ...(displaced.length === 0
+          ? []
+          : [outageMessages.stoppedGuestsFailOver({ node, guests: formatGuests(displaced) })]),
+      ];
+    },
+    call: (node) => call(node, 'status', { command }),
+  };
+}
+
+export const rebootNode: PowerOffOperation = {
+  ...powerOff('reboot', ['failover']),
   successMessage: () => operationStepMessages.nodeRebooted(),
-  taskTypes: [],
-  timeoutMs,
   isInDesiredState: ({ isOnline, uptimeSeconds }, _options, _api, sent) =>
     sent !== null && isOnline === true && uptimeSeconds !== null && uptimeSeconds <= sent.elapsedSeconds,
-  blocker: offlineBlocker,
-  call: (node) => call(node, 'status', { command: 'reboot' }),
 };
 
-export const shutDownNode: NodePowerOperation = {
-  subjectKind: nodes,
+export const shutDownNode: PowerOffOperation = {
+  ...powerOff('shutdown', ['failover', 'conditional']),
   successMessage: () => operationStepMessages.nodeShutDown(),
-  taskTypes: [],
-  timeoutMs,
   isInDesiredState: ({ isOnline }) => isOnline === false,
-  blocker: offlineBlocker,
-  call: (node) => call(node, 'status', { command: 'shutdown' }),
 };
 
-export const wakeNode: NodePowerOperation = {
+export const wakeNode: Operation<NodeSubject, NodeOperationOptions<'wake_node'>> = {
   subjectKind: nodes,
   successMessage: () => operationStepMessages.nodePoweredOn(),
   taskTypes: [],

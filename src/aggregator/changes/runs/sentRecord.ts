@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
+import { outageRiskSchema } from '../../../contract/model/nodeOutage.ts';
 
 /** Defines the details that a run step saves about its Proxmox call, for crash recovery. */
 
@@ -11,6 +12,8 @@ const sentRecordSchema = z.object({
   statusBefore: z.string().nullable().default(null),
   /** The VMID that a clone creates. */
   newVmid: z.number().nullable().default(null),
+  /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */
+  outage: z.object({ risks: z.array(outageRiskSchema), isEnforced: z.boolean() }).optional(),
 });
 
 /** The saved details of a step's call, which let another process verify its result. */

@@ -1,0 +1,16 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts about the risks and side effects of rebooting or shutting down a node. */
+export const outageMessages = defineMessages('nodeOutage', {
+  refused: '{risks} Resolve this first, or repeat the step with the option "accept_risks": {kinds}.',
+  willProceed:
+    '{risks} The step will not be refused, because "enforceNodeSafety" is off and it has no "accept_risks" option.',
+  accepted: 'This risk was accepted: {risks}',
+  notAccepted: 'The step was sent despite this risk: {risks}',
+  checkOutdated: 'The step was delayed after its safety check, so it was not sent. Try again.',
+  startAtBoot:
+    '{guests} {count:is|are} stopped, but will start when {node} boots. To prevent this, turn off "Start at boot".',
+  mayStartAtBoot: 'Cannot determine whether {guests} will start when {node} boots.',
+  stoppedGuestsFailOver:
+    'If {node} is down for more than a minute, HA will assign {guests} to another node without moving any local disks. To prevent this, enable maintenance mode first.',
+});

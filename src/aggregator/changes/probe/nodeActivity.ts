@@ -1,0 +1,69 @@
+import * as z from 'zod';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { lrmState, parseHaStatusText, pveHaStatusRow } from '../../../pve/haStatus.ts';
+import { pveNodeStatus } from '../../../pve/nodeDetail.ts';
+import { pveTaskRow } from '../../../pve/tasks.ts';
+import { parsePveRows, pveNumber } from '../../../pve/values.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { clusterProbeMessages as messages } from './clusterProbeMessages.ts';
+
+/** Reads what a node is doing from the node itself. All functions reject with `HttpFailure`. */
+
+type Task = z.infer<typeof pveTaskRow>;
+
+/** How long a node may stay online after it has stopped its guests. */
+const shutdownSeconds = 2 * 60;
+/** The same while HA stops or migrates its own guests, which happens afterward. */
+const haShutdownSeconds = 60 * 60;
+
+const timeSchema = z.object({ time: pveNumber });
+
+function nodePath(node: string): string {
+  return `/nodes/${encodeURIComponent(node)}`;
+}
+
+async function readTasks(api: ClusterApi, node: string, query: string): Promise<readonly Task[]> {
+  const data = await api.get(`${nodePath(node)}/tasks?${query}`);
+  if (!Array.isArray(data)) throw new HttpFailure('unexpectedShape', node, messages.invalidTaskList());
+  return parsePveRows(pveTaskRow, data).rows;
+}
+
+/** Returns the tasks that are running on a node. */
+export async function readRunningTasks(api: ClusterApi, node: string): Promise<Task[]> {
+  return (await readTasks(api, node, 'source=active&limit=500')).filter(({ endtime }) => endtime === null);
+}
+
+/** Returns a node's uptime in seconds. */
+export async function readUptime(api: ClusterApi, node: string): Promise<number> {
+  const uptime = pveNodeStatus.safeParse(await api.get(`${nodePath(node)}/status`)).data?.uptime;
+  if (uptime == null) throw new HttpFailure('unexpectedShape', node, messages.invalidNodeStatus());
+  return uptime;
+}
+
+/**
+ * Returns whether a node has started to shut down, however that was requested. Every shutdown begins with a `stopall`
+ * task of `root@pam`. A bulk shutdown of guests by that user looks the same. Only the node's own clock is used.
+ */
+export async function isShuttingDown(api: ClusterApi, node: string): Promise<boolean> {
+  const task = (await readTasks(api, node, 'source=all&typefilter=stopall&limit=5')).find(
+    ({ type, user }) => type === 'stopall' && user === 'root@pam',
+  );
+  if (task?.starttime == null) return false;
+  // In this order, a slow response makes the boot seem later, so the previous shutdown never counts.
+  const uptime = await readUptime(api, node);
+  const now = timeSchema.safeParse(await api.get(`${nodePath(node)}/time`)).data?.time;
+  if (now == null) throw new HttpFailure('unexpectedShape', node, messages.invalidNodeStatus());
+  if (task.starttime <= now - uptime) return false;
+  const elapsed = now - (task.endtime ?? now);
+  return elapsed < shutdownSeconds || (elapsed < haShutdownSeconds && (await isLrmStopping(api, node)));
+}
+
+async function isLrmStopping(api: ClusterApi, node: string): Promise<boolean> {
+  const data = await api.get('/cluster/ha/status/current');
+  const lrm = parsePveRows(pveHaStatusRow, Array.isArray(data) ? data : []).rows.find(
+    (row) => row.type === 'lrm' && row.node === node,
+  );
+  return ['shuttingDown', 'restarting', 'maintenance'].includes(
+    lrmState(parseHaStatusText(lrm?.status ?? '')),
+  );
+}

@@ -1,0 +1,37 @@
+import * as z from 'zod';
+import { lenientFlag, lenientNumber, lenientRows, openEnum } from '../lenient.ts';
+
+/** The result of checking whether a node can be taken out of service. */
+
+/**
+ * - `quorum`: the cluster will lose quorum.
+ * - `ceph_io`: I/O on Ceph will block.
+ * - `ceph_health`: Ceph reports a problem that this version cannot interpret.
+ * - `migration`: a migration to or from the node will fail.
+ */
+export const outageRiskKinds = ['quorum', 'ceph_io', 'ceph_health', 'migration'] as const;
+export type OutageRiskKind = (typeof outageRiskKinds)[number];
+
+export const outageRiskSchema = z.object({
+  kind: openEnum(outageRiskKinds),
+  certain: z.boolean().catch(false).describe('`false` if the risk could not be ruled out for lack of data.'),
+  temporary: z.boolean().catch(false).describe('Whether the risk is expected to end without intervention.'),
+  code: z.string(),
+  params: z.record(z.string(), z.union([z.string(), z.number()])).catch({}),
+  text: z.string(),
+});
+export type OutageRisk = z.infer<typeof outageRiskSchema>;
+
+export const outageCheckSchema = z.object({
+  node: z.string(),
+  risks: z.array(outageRiskSchema).describe('Empty only if the node can safely be powered off now.'),
+  shuttingDownNodes: lenientRows(z.string()).describe('Nodes that are still online, but count as offline.'),
+  /** The votes without the node, and without those that are shutting down. */
+  quorum: z.object({
+    votesBefore: lenientNumber,
+    votesAfter: lenientNumber,
+    neededVotes: lenientNumber,
+    remainsQuorate: lenientFlag,
+  }),
+});
+export type OutageCheck = z.infer<typeof outageCheckSchema>;

@@ -1,0 +1,37 @@
+import { strict as assert } from 'node:assert';
+import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
+import { access, setConnections } from './support/access.ts';
+import { runCommand } from './support/scriptedCommands.ts';
+import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
+
+describe('rebooting a node that quorum needs', function () {
+  this.timeout(120_000);
+  const node = 'duo-n02';
+  let simulated: SimulatorConnection;
+
+  before(async () => {
+    await access();
+    simulated = await connectSimulator('risk', { clusters: ['duo'], nodes: 2, guests: 2, ha: 0, speed: 50 });
+    await showSimulator(simulated);
+    await runCommand('proxbox.intent.turnOnWrites', 'cluster:risk.duo', { typed: 'duo' });
+  });
+  after(async () => {
+    await setConnections([]);
+    await simulated.simulator.close();
+  });
+
+  it('takes an acceptance of the risk besides the name of the node', async () => {
+    const bootTime = () => simulated.simulator.world.cluster('duo').world.nodes.get(node)?.bootedAtMs;
+    const reboot = (...buttons: string[]) =>
+      runCommand('proxbox.node.reboot', `node:risk.duo/${node}`, { typed: node, buttons });
+    const before = bootTime();
+    const shown = await reboot();
+    assert.ok(
+      shown.some((text) => text.includes(operationCommandMessages.powerOffUnsafe({ node }))),
+      shown.join(),
+    );
+    assert.equal(bootTime(), before);
+    await reboot(operationCommandMessages.acceptRisks({ count: 1 }));
+    assert.notEqual(bootTime(), before);
+  });
+});
