@@ -4,7 +4,7 @@ import { access, setConnections } from './support/access.ts';
 import { runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
-describe('rebooting a node that quorum needs', function () {
+describe('rebooting a node that quorum and Ceph need', function () {
   this.timeout(120_000);
   const node = 'duo-n02';
   let simulated: SimulatorConnection;
@@ -20,7 +20,7 @@ describe('rebooting a node that quorum needs', function () {
     await simulated.simulator.close();
   });
 
-  it('takes an acceptance of the risk besides the name of the node', async () => {
+  it('takes an acceptance of the risks besides the name of the node', async () => {
     const bootTime = () => simulated.simulator.world.cluster('duo').world.nodes.get(node)?.bootedAtMs;
     const reboot = (...buttons: string[]) =>
       runCommand('proxbox.node.reboot', `node:risk.duo/${node}`, { typed: node, buttons });
@@ -31,7 +31,7 @@ describe('rebooting a node that quorum needs', function () {
       shown.join(),
     );
     assert.equal(bootTime(), before);
-    await reboot(operationCommandMessages.acceptRisks({ count: 1 }));
-    assert.notEqual(bootTime(), before);
+    const result = await reboot(operationCommandMessages.acceptRisks({ count: 2 }));
+    assert.notEqual(bootTime(), before, result.join());
   });
 });
