@@ -8,7 +8,7 @@ import { parsePveRows, pveText } from '../../../pve/values.ts';
 import { CephPoller, type ObservedRecords } from '../../collect/ceph/cephPoller.ts';
 import { computeQuorum } from '../../model/quorum.ts';
 import type { ClusterApi, IntentCluster, WorkInProgress } from '../clusterAccess.ts';
-import { isShuttingDown, readUptime } from '../probe/nodeActivity.ts';
+import { isShuttingDown, readTime, readUptime } from '../probe/nodeActivity.ts';
 import { mergeMigrations, readHaMigrations, readMigrationsFrom } from './readMigrations.ts';
 
 /** Reads the inputs of `checkOutage` from the live cluster and the store. */
@@ -63,12 +63,14 @@ export function withWorkInProgress(
 /** Corosync lists a node that has crashed as online for several seconds, so each node must respond itself. */
 async function readActivity(api: ClusterApi, name: string) {
   // Without Sys.Audit on the node, its task list silently omits other users' tasks. Its status is refused.
-  const [uptime, isStopping, migrations] = await Promise.all([
+  const [uptime, time, isStopping, migrations] = await Promise.all([
     orNull(readUptime(api, name)),
+    orNull(readTime(api, name)),
     orNull(isShuttingDown(api, name)),
     orNull(readMigrationsFrom(api, name)),
   ]);
-  const isConfirmed = uptime !== null && isStopping !== null;
+  // The time becomes unreadable several seconds before the task list shows a shutdown.
+  const isConfirmed = uptime !== null && isStopping !== null && (isStopping || time !== null);
   return { name, isStopping, isConfirmed, migrations: isConfirmed ? migrations : null };
 }
 

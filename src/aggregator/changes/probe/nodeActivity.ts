@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { lrmState, parseHaStatusText, pveHaStatusRow } from '../../../pve/haStatus.ts';
 import { pveNodeStatus } from '../../../pve/nodeDetail.ts';
 import { pveTaskRow } from '../../../pve/tasks.ts';
@@ -41,21 +42,40 @@ export async function readUptime(api: ClusterApi, node: string): Promise<number>
 }
 
 /**
+ * Returns a node's time in epoch seconds. On Proxmox VE 9.2, this fails from the first moment of a shutdown, because
+ * the route runs `timedatectl`.
+ */
+export async function readTime(api: ClusterApi, node: string): Promise<number> {
+  const time = timeSchema.safeParse(await api.get(`${nodePath(node)}/time`)).data?.time;
+  if (time == null) throw new HttpFailure('unexpectedShape', node, messages.invalidNodeStatus());
+  return time;
+}
+
+/**
  * Returns whether a node has started to shut down, however that was requested. Every shutdown begins with a `stopall`
  * task of `root@pam`. A bulk shutdown of guests by that user looks the same. Only the node's own clock is used.
  */
 export async function isShuttingDown(api: ClusterApi, node: string): Promise<boolean> {
-  const task = (await readTasks(api, node, 'source=all&typefilter=stopall&limit=5')).find(
-    ({ type, user }) => type === 'stopall' && user === 'root@pam',
-  );
+  const task = await readLatestSystemTask(api, node, 'stopall');
   if (task?.starttime == null) return false;
   // In this order, a slow response makes the boot seem later, so the previous shutdown never counts.
   const uptime = await readUptime(api, node);
-  const now = timeSchema.safeParse(await api.get(`${nodePath(node)}/time`)).data?.time;
-  if (now == null) throw new HttpFailure('unexpectedShape', node, messages.invalidNodeStatus());
+  const now = await orNull(readTime(api, node));
+  if (now === null)
+    return task.starttime > ((await readLatestSystemTask(api, node, 'startall'))?.starttime ?? 0);
   if (task.starttime <= now - uptime) return false;
   const elapsed = now - (task.endtime ?? now);
   return elapsed < shutdownSeconds || (elapsed < haShutdownSeconds && (await isLrmStopping(api, node)));
+}
+
+/** Returns the latest task of a type that a node runs at every boot or shutdown. */
+async function readLatestSystemTask(
+  api: ClusterApi,
+  node: string,
+  type: 'startall' | 'stopall',
+): Promise<Task | undefined> {
+  const tasks = await readTasks(api, node, `source=all&typefilter=${type}&limit=5`);
+  return tasks.find((task) => task.type === type && task.user === 'root@pam');
 }
 
 async function isLrmStopping(api: ClusterApi, node: string): Promise<boolean> {

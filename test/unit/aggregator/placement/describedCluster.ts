@@ -73,6 +73,7 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
     })),
     [`/nodes/${name}/tasks?source=all&typefilter=stopall&limit=5`]: [],
     [`/nodes/${name}/tasks?source=active&limit=500`]: [],
+    [`/nodes/${name}/time`]: { time: nowSeconds },
     [`/nodes/${name}/status`]: { uptime: 1_000, cpuinfo: { vendor, flags: 'fpu aes avx' } },
     [`/nodes/${name}/rrddata?timeframe=hour&cf=AVERAGE`]: [{ time: nowSeconds, arcsize: cacheGib * gib }],
     ...Object.fromEntries(

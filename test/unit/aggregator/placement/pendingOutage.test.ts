@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suggestPlacement } from '../../../../src/aggregator/changes/guided/suggestPlacement.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
 import { readPredictionSnapshot } from '../../../../src/aggregator/serve/readPredictionSnapshot.ts';
 import { predictFailure } from '../../../../src/domain/prediction/predictFailure.ts';
 import { RollingRig } from '../../../support/rollingSimulation/rollingRig.ts';
@@ -49,6 +50,17 @@ describe('placement', () => {
       [await placements(rig), await whatIfN3Fails(rig)],
       [{ drainTarget: 'n2', canCreate: true, migration: 'ready' }, [true, 'recovers']],
     );
+  });
+
+  it('recognizes a shutdown although the node no longer reports its time', async () => {
+    const rig = await startRig();
+    const { faults, intentCluster, actualState, clock } = rig.cluster;
+    const outage = () => rig.settle(new ClusterProbe(intentCluster.api).pendingOutage('n2'));
+    faults.set({ kind: '500', path: '/nodes/n2/time' });
+    rig.rebootDirectly('n2');
+    assert.equal(await outage(), 'shuttingDown');
+    actualState.tasks.start('n2', 'startall', '', clock.now() + 60_000);
+    assert.equal(await outage(), null);
   });
 
   it('excludes a node that is shutting down', async () => {

@@ -114,6 +114,15 @@ describe('a rolling update next to a second administrator', () => {
     assert.deepEqual([outcomeOf(run), rig.reboots], [[gateMessages.nodeShuttingDown.code], ['n3']]);
   });
 
+  it('does not reboot while another node fails to report its time, as at the start of a shutdown', async () => {
+    const rig = await waitingForUpdateOfN2({});
+    rig.cluster.faults.set({ kind: '500', path: '/nodes/n3/time' });
+    assert.deepEqual(
+      [outcomeOf(await rig.finish()), rig.reboots],
+      [[gateMessages.nodeStateUnknown.code], []],
+    );
+  });
+
   it('waits for an incoming migration, and moves that guest before the reboot', async () => {
     const rig = await waitingForUpdateOfN2({ guests: [{ vmid: 100, node: 'n1' }] });
     rig.cluster.command((world, nowMs) => world.migrateGuest(100, 'n2', nowMs));
