@@ -42,3 +42,13 @@ export function nodesAtRisk(storage: ClusterStorage, thresholds: Thresholds): re
   const mayFillUp = isNearlyFull(storage, thresholds) && !isPreallocated(storage);
   return mayFillUp || hasPoolProblem(storage, thresholds) ? storage.nodes : storage.unresponsiveNodes;
 }
+
+/** The fields of a storage that determine its free space. */
+export type StorageSpace = Pick<ClusterStorage, 'usedRatio' | 'maxBytes' | 'reservedBytes'>;
+
+/** Returns the space that is available for new data, or `null` if the usage was not reported. */
+export function freeBytesOf({ usedRatio, maxBytes, reservedBytes = 0 }: StorageSpace): number | null {
+  return maxBytes === null || usedRatio === null
+    ? null
+    : Math.max(0, maxBytes * (1 - usedRatio) - reservedBytes);
+}

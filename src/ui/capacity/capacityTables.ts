@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import { freeBytesOf } from '../../contract/model/storage.ts';
+import { freeBytesOf } from '../../contract/model/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
