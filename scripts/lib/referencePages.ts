@@ -8,6 +8,10 @@ import { runCommandLine } from '../../src/aggregator/cli/runCommandLine.ts';
 import { clusterMetrics } from '../../src/aggregator/metrics/clusterMetrics.ts';
 import { serverMetrics } from '../../src/aggregator/metrics/serverMetrics.ts';
 import { storageMetrics } from '../../src/aggregator/metrics/storageMetrics.ts';
+import { formatDuration } from '../../src/base/format.ts';
+import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
+import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
+import { noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
 
 /** Generates the reference pages of the manual from the extension's manifest, the programs' help and the metrics. */
 
@@ -42,6 +46,7 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
     commands: commandsPage(contributes),
     cli: await cliPage(),
     metrics: metricsPage(),
+    alarms: alarmsPage(),
   };
   return new Map(
     Object.entries(pages).map(([name, blocks]) => [
@@ -49,6 +54,46 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
       `${[notice, ...blocks].join('\n\n')}\n`,
     ]),
   );
+}
+
+const areaTitles: Readonly<Record<AlarmArea, string>> = {
+  ha: 'Quorum and HA',
+  nodes: 'Nodes',
+  guests: 'Guests',
+  storage: 'Storage',
+  ceph: 'Ceph',
+  replication: 'Replication',
+  backups: 'Backups',
+  monitoring: 'Monitoring',
+};
+
+function alarmsPage(): string[] {
+  const head = ['Kind', 'Name', 'Condition', 'Severity'];
+  const row = ([kind, { name, description, severities }]: [string, KindDescription]): string[] => [
+    `\`${kind}\``,
+    name,
+    description,
+    severities.join(' or '),
+  ];
+  return [
+    '# Alarm kinds',
+    '"Sent after" is how long an [alarm](../alarms.md) must last before [channels](../notifications.md) receive it.',
+    ...Object.entries(areaTitles).flatMap(([area, title]) => [
+      `## ${title}`,
+      table(
+        [...head, 'Sent after'],
+        alarmKindsIn(area as AlarmArea).map((kind) => [
+          ...row([kind, alarmKind(kind)]),
+          formatDuration(channelSettleTimeMs(kind)),
+        ]),
+      ),
+    ]),
+    '## Aggregator',
+    table(head, Object.entries(serverKinds).map(row)),
+    '## Notices',
+    'Notices are sent to channels at once, but are not listed as alarms.',
+    table(head, Object.entries(noticeKinds).map(row)),
+  ];
 }
 
 function metricsPage(): string[] {

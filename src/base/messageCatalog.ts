@@ -57,6 +57,11 @@ function render(parts: readonly TemplatePart[], params: MessageParams): string {
   return text;
 }
 
+/** Formats a template that is selected at run time. */
+export function renderTemplate(template: string, params: MessageParams): string {
+  return render(parseTemplate(template), params);
+}
+
 /** Creates the formatter for one template. Parameter values are inserted as they are, and never parsed. */
 export function defineMessage<const Template extends string>(
   code: string,

@@ -1,4 +1,5 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { noticeKinds } from '../../domain/alarms/kinds/serverKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
 /** Notices report work in the store to the channels. They have the form of an alarm, but are not listed as alarms. */
@@ -9,7 +10,7 @@ const endTexts = {
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
   unsafeNodeOutage: null,
-} as const;
+} as const satisfies Record<keyof typeof noticeKinds, unknown>;
 
 type NoticeKind = keyof typeof endTexts;
 export type Notice = FleetAlarm & { readonly kind: NoticeKind };

@@ -1,5 +1,5 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import { type AlarmKind, alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { alarmKind, isAlarmKind, outageRoleOf } from '../../domain/alarms/alarmKinds.ts';
 import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import { incidentKey } from './incident.ts';
 
@@ -20,47 +20,14 @@ const maxPlannedOutageMs = 30 * 60_000;
 /** The maximum delay between detecting a partition and detecting that the isolated nodes are offline. */
 const detectionSkewMs = 20_000;
 
-const kinds = (...list: AlarmKind[]): ReadonlySet<string> => new Set(list);
-
-const clusterOutageKinds = kinds('quorumLost', 'partitioned');
-const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
-/** Alarms about a node that precede or follow its outage. */
-const nodeKinds = kinds('nodeFailing', 'nodeUnresponsive', 'nodeWarning');
-/** Alarms that an outage causes briefly. If they outlast the failover, they are reported separately. */
-const transientEffectKinds = kinds(
-  'haStatusIncomplete',
-  'statusUnavailable',
-  'tasksUnavailable',
-  'storageUnavailable',
-  'nodeExhausted',
-  'cephUnknown',
-);
-/** Alarms that an outage causes elsewhere in its cluster while it lasts. Unlisted kinds are always sent. */
-const sideEffectKinds = kinds(
-  'masterUnresponsive',
-  'noVoteMargin',
-  'noFailureTolerance',
-  'finding',
-  'ruleViolated',
-  'ruleIgnored',
-  'replicationFailed',
-  'replicationStalled',
-  'replicationStale',
-  'replicationIncomplete',
-  'cephDegraded',
-  'cephNoRedundancy',
-  'cephWarning',
-  'cephNotice',
-);
-
 /** Whether an alarm reports the loss of a node or of quorum. */
 export function isOutage({ kind }: FleetAlarm): boolean {
-  return clusterOutageKinds.has(kind) || nodeOutageKinds.has(kind);
+  return outageRoleOf(kind) === 'clusterOutage' || outageRoleOf(kind) === 'nodeOutage';
 }
 
 /** Whether an alarm's events share a message with those of an outage in the same cluster. */
 export function isPartOfOutage(alarm: FleetAlarm): boolean {
-  return isOutage(alarm) || nodeKinds.has(alarm.kind) || alarm.kind === 'unreachable';
+  return isOutage(alarm) || outageRoleOf(alarm.kind) === 'nodeSymptom' || alarm.kind === 'unreachable';
 }
 
 /** Whether an active alarm still reports one of the guests of this cleared alarm as down. */
@@ -174,7 +141,7 @@ export class Outages {
       // An isolated node self-fences, and then only appears offline.
       if (alarm.kind === 'partitioned') return outage.kind !== 'plannedOutage';
       if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
-        return clusterOutageKinds.has(outage.kind);
+        return outageRoleOf(outage.kind) === 'clusterOutage';
       if (isPartOfOutage(alarm)) return isAboutOutageNode(alarm, outage);
       return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => includesGuest(outage, vmid));
     });
@@ -193,16 +160,19 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   // The guests affected by a flap were never reported, and repeated flaps must not hide a lasting problem.
   if (outage.isFlap && (hasGuestsDown(alarm) || !isFailingOver)) return false;
   if (isOutage(alarm)) return isSameOutage(alarm, outage, firstSeenMs, isFailingOver);
-  if (hasGuestsDown(alarm)) {
-    // Always report a resource in the error state, because HA will not recover it.
-    if (alarm.kind === 'resourceError' || alarm.guests.length === 0) return false;
+  if (outageRoleOf(alarm.kind) === 'guestOutage') {
+    if (alarm.guests.length === 0) return false;
     if (absentSinceMs === null && alarm.guests.every(({ vmid }) => includesGuest(cause, vmid))) return true;
     return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
   }
-  const isTransient = transientEffectKinds.has(alarm.kind);
-  if (!isTransient && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
+  const isTransient = outageRoleOf(alarm.kind) === 'transientEffect';
+  if (outageRoleOf(alarm.kind) === 'independent') return false;
   if (isAboutOutageNode(alarm, cause)) return true;
-  if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
+  if (
+    outageRoleOf(alarm.kind) === 'nodeSymptom' &&
+    outageRoleOf(cause.kind) === 'nodeOutage' &&
+    alarm.id.includes(' node:')
+  )
     return false;
   if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
   if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedOutageMs) return false;
@@ -236,7 +206,7 @@ function isSameOutage(
 
 /** Whether an alarm is about the node of an outage, or about a storage on it. IDs look like `kind node:prod/pve1`. */
 function isAboutOutageNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
-  return nodeOutageKinds.has(outage.kind) && id.split(' ')[1]?.split('/')[1] === outage.subject;
+  return outageRoleOf(outage.kind) === 'nodeOutage' && id.split(' ')[1]?.split('/')[1] === outage.subject;
 }
 
 function hasGuestsDown({ kind }: FleetAlarm): boolean {

@@ -1,6 +1,6 @@
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { type AlarmKind, alarmKind, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -14,38 +14,11 @@ import type { ClusterView } from './clusterTabView.ts';
 
 /** The alarm kinds that belong to each tab. */
 const alarmKindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
-  nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeUnresponsive', 'plannedOutage'],
-  guests: ['guestHalted', 'guestStopped'],
-  ha: [
-    'quorumLost',
-    'partitioned',
-    'quorumDeviceLost',
-    'resourceError',
-    'resourceStuck',
-    'haInactive',
-    'masterUnresponsive',
-    'ruleViolated',
-  ],
-  storage: [
-    'storageFull',
-    'storageUnavailable',
-    'thinMetadataFull',
-    'zfsPoolUnhealthy',
-    'diskFailing',
-    'diskWornOut',
-    'cephBlocked',
-    'cephError',
-    'cephDegraded',
-    'cephNoRedundancy',
-    'cephWarning',
-    'replicationFailed',
-    'replicationStalled',
-    'replicationStale',
-    'replicationUnknown',
-    'replicationIncomplete',
-    'replicationDisabled',
-  ],
-  backups: ['backupFailed', 'backupStalled', 'backupMissed', 'backupMissing', 'backupTooOld'],
+  nodes: alarmKindsIn('nodes'),
+  guests: alarmKindsIn('guests'),
+  ha: alarmKindsIn('ha'),
+  storage: alarmKindsIn('storage', 'ceph', 'replication'),
+  backups: alarmKindsIn('backups'),
   tasks: [],
 };
 

@@ -1,5 +1,5 @@
 import type { NodePartName } from '../../contract/model/nodeDetail.ts';
-import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { type AlarmKind, alarmKind, alarmKinds, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
 
 /** The tabs of the node page, in order. */
 export const nodeTabs = [
@@ -16,15 +16,8 @@ export type NodeTab = (typeof nodeTabs)[number];
 
 /** The kinds of alarms that relate to each tab. */
 export const alarmKindsByTab: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
-  guests: ['guestHalted', 'guestStopped', 'resourceError', 'resourceStuck'],
-  disks: [
-    'zfsPoolUnhealthy',
-    'thinMetadataFull',
-    'storageFull',
-    'storageUnavailable',
-    'diskFailing',
-    'diskWornOut',
-  ],
+  guests: alarmKinds.filter((kind) => alarmKind(kind).scope === 'guests'),
+  disks: alarmKindsIn('storage'),
 };
 
 /**

@@ -100,7 +100,6 @@ export const overviewMessages = defineMessages('overview', {
   cephError: 'Error',
   cephExternal: 'External',
   noGuests: 'This cluster has no guests.',
-  backupTooOld: 'Too old',
   noJobCount: '{count} not covered',
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
   backupsOk:

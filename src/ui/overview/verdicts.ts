@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -106,21 +106,14 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   return { label: capitalize(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
 }
 
-const backupProblems: Partial<Record<AlarmKind, string>> = {
-  backupFailed: backupStateMessages.failed(),
-  backupStalled: backupStateMessages.stalled(),
-  backupMissed: backupStateMessages.missed(),
-  backupMissing: backupStateMessages.missing(),
-  backupTooOld: messages.backupTooOld(),
-};
-
 /** Returns the most severe state of a cluster's backups. */
 export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: number): Verdict {
   const { entry, context, alarms, guests } = stats;
   if (context.staleReason !== null) return stale;
   for (const alarm of alarms) {
-    const label = backupProblems[alarm.kind];
-    if (label !== undefined) return { label, tone: 'warn', hint: staticHeadline(alarm) };
+    const { area, name, isInformational } = alarmKind(alarm.kind);
+    if (area === 'backups' && isInformational !== true)
+      return { label: name, tone: alarm.tone, hint: staticHeadline(alarm) };
   }
   if (guests?.total === 0) return notApplicable(messages.noGuests());
   const { backups } = entry.record;

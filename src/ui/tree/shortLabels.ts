@@ -1,6 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { alarmKind, shortAlarmLabel } from '../../domain/alarms/alarmKinds.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
@@ -8,14 +8,10 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
-import { briefAlarmMessages } from './briefAlarmMessages.ts';
 import type { DetailedFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 
 /** Short forms of alarms and states, for tree rows in which the full text does not fit. */
-
-const alarmFormats: Readonly<Record<AlarmKind, (params: { count: number; percent: string }) => string>> =
-  briefAlarmMessages;
 
 /**
  * Returns the short forms of an alarm's headline, longest first.
@@ -24,7 +20,7 @@ const alarmFormats: Readonly<Record<AlarmKind, (params: { count: number; percent
  */
 export function briefAlarmTexts({ kind, subject, params }: Alarm, count = 1): string[] {
   const { scope, hasGuestsDown } = alarmKind(kind);
-  const label = alarmFormats[kind]({ count, percent: String(params.percent ?? '') });
+  const label = shortAlarmLabel(kind, { percent: '', ...params, count });
   return scope === 'guests' && hasGuestsDown === true && subject !== null
     ? [treeMessages.subjectDown({ subject }), label]
     : [label];
@@ -50,7 +46,7 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
   [nodeStateMessages.rejoining.code, treeMessages.rejoining],
   [nodeStateMessages.starting.code, haResourceStateMessages.starting],
   [nodeStateMessages.noLrmStatus.code, treeMessages.noLrmStatus],
-  [nodeStateMessages.inMinority.code, briefAlarmMessages.quorumLost],
+  [nodeStateMessages.inMinority.code, () => shortAlarmLabel('quorumLost')],
   [stateMessages.notReported.code, commonMessages.unknown],
   [storageStateMessages.unavailableOnNodes.code, storageStateMessages.unavailable],
 ]);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { shortAlarmLabel } from '../../../src/domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
 import { capacityAlarmMessages } from '../../../src/domain/alarms/capacityAlarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../src/domain/alarms/connectivityAlarmMessages.ts';
@@ -14,7 +15,6 @@ import { storageStateMessages } from '../../../src/domain/states/storageStateMes
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
-import { briefAlarmMessages } from '../../../src/ui/tree/briefAlarmMessages.ts';
 import { treeMessages } from '../../../src/ui/tree/treeMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import {
@@ -171,7 +171,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
     begin: replaceCertificate(-0.5),
-    brief: messagePattern(briefAlarmMessages.certificateExpiry),
+    brief: new RegExp(shortAlarmLabel('certificateExpiry')),
     ...reportedAs(
       withSubject(certificate, dataProtectionAlarmMessages.certificateExpired({ age: '12h' })),
       messagePattern(dataProtectionAlarmMessages.certificateRejected),
@@ -196,7 +196,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a storage is full',
     begin: fill(1),
-    brief: messagePattern(briefAlarmMessages.storageFull, { percent: '100%' }),
+    brief: new RegExp(shortAlarmLabel('storageFull', { percent: '100%' })),
     ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
     explanation: inSequence(
       messagePattern(storageStateMessages.fullDisksExplanation),
@@ -207,7 +207,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a backup failed',
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
-    brief: messagePattern(briefAlarmMessages.backupFailed),
+    brief: new RegExp(shortAlarmLabel('backupFailed')),
     ...reportedAs(
       withSubject(
         dataProtectionAlarmMessages.backupOnNode({ node: 'px-02' }),
@@ -221,7 +221,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
-    brief: messagePattern(briefAlarmMessages.haInactive),
+    brief: new RegExp(shortAlarmLabel('haInactive')),
     ...reportedAs(
       anyOf(
         withAge(haAlarmMessages.disarmed()),

@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import { formatTimeWithSeconds } from '../../../../src/base/formatTime.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { StateView } from '../../../../src/contract/stateView.ts';
+import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
@@ -27,7 +28,6 @@ import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
-import { briefAlarmMessages } from '../../../../src/ui/tree/briefAlarmMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
@@ -131,7 +131,7 @@ describe('clusters tree', () => {
     const subject = dataProtectionAlarmMessages.certificate({ node: 'pve2' });
     assert.deepEqual(
       [row().tone, row().badgeLetter, row().description],
-      ['fail', 'E', briefAlarmMessages.certificateExpiry()],
+      ['fail', 'E', shortAlarmLabel('certificateExpiry')],
     );
     assertIncludes(
       (await fixture.tree.tooltip(row().id)).markdown,

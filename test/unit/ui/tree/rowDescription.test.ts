@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../../src/domain/alarms/alarmText.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
-import { briefAlarmMessages } from '../../../../src/ui/tree/briefAlarmMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { descriptionWidth, fitDescription } from '../../../../src/ui/tree/rowDescription.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
@@ -86,7 +86,7 @@ describe('the description of a tree row', () => {
   it('keeps the number of other alarms when it shortens a headline', () => {
     assert.equal(
       openTree({ storages }).tree.row(clusterId)?.description,
-      facts(briefAlarmMessages.storageFull({ percent: '100%' }), treeMessages.moreAlarmsShort({ count: 1 })),
+      facts(shortAlarmLabel('storageFull', { percent: '100%' }), treeMessages.moreAlarmsShort({ count: 1 })),
     );
   });
 

@@ -1,0 +1,97 @@
+import { areAllNodesOnline, dataProtectionProblem } from './commonProperties.ts';
+import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+
+const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
+
+const areBackupJobsKnown = (context: InputContext): boolean =>
+  context.cluster.backups?.isComplete === true && areAllNodesOnline(context);
+const backupJobInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: areBackupJobsKnown };
+
+/** The kinds of alarms about backups. */
+export const backupKinds = {
+  backupFailed: {
+    name: 'Backup failed',
+    description: "A guest's backup failed, and the guest has not been backed up to the same storage since.",
+    severities: ['warning'],
+    area: 'backups',
+    order: 310,
+    outageRole: 'independent',
+    inputs: { sections: [], isKnown: areBackupsKnown },
+    isUrgentWarning: true,
+    notification: { kind: 'backup', settleMs: 5_000 },
+  },
+  backupStalled: {
+    name: 'Backup stalled',
+    description:
+      "A task has run for at least 12 hours and twice as long as the node's longest successful backup, or for 24 hours if the node has none.",
+    severities: ['warning'],
+    area: 'backups',
+    order: 330,
+    outageRole: 'independent',
+    inputs: { sections: [], isKnown: areBackupsKnown },
+    ...dataProtectionProblem,
+  },
+  backupMissed: {
+    name: 'Backup missed',
+    description: 'A scheduled run did not start on a node that has guests of the job.',
+    severities: ['warning'],
+    area: 'backups',
+    order: 340,
+    outageRole: 'independent',
+    inputs: backupJobInputs,
+    ...dataProtectionProblem,
+  },
+  backupMissing: {
+    name: 'Backup missing',
+    description: 'A guest was backed up to the storage of its job, but that storage lists no backup of it.',
+    severities: ['warning'],
+    area: 'backups',
+    order: 350,
+    outageRole: 'independent',
+    inputs: {
+      ...backupJobInputs,
+      isKnown: (context, _recordId, jobId) =>
+        areBackupJobsKnown(context) &&
+        context.cluster.backups?.jobs?.every(
+          ({ id, state, isStorageChecked }) =>
+            id !== (jobId ?? id) || (isStorageChecked && state !== 'unknown'),
+        ) === true,
+    },
+    ...dataProtectionProblem,
+  },
+  backupTooOld: {
+    name: 'Backup too old',
+    description: 'The last backup of a guest in an enabled job is older than `backupAgeHours`.',
+    severities: ['warning'],
+    area: 'backups',
+    order: 360,
+    outageRole: 'independent',
+    inputs: backupJobInputs,
+    ...dataProtectionProblem,
+  },
+  backupWarning: {
+    name: 'Backup warning',
+    description: 'A backup completed with warnings. The alarm quotes them.',
+    severities: ['info'],
+    area: 'backups',
+    order: 520,
+    outageRole: 'independent',
+    inputs: { sections: [], coversOfflineNodes: true, isKnown: areBackupsKnown },
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
+  },
+  noBackupJob: {
+    name: 'No backup job',
+    description:
+      'Some guests are not included in any enabled backup job. Templates are ignored. The alarm names the first 100.',
+    severities: ['info'],
+    area: 'backups',
+    order: 530,
+    outageRole: 'independent',
+    inputs: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
+  },
+} as const satisfies AlarmKindDefinitions;

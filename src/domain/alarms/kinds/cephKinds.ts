@@ -1,0 +1,134 @@
+import { blockedState, degradedState } from '../../states/cephStates.ts';
+import { failedNodes } from '../failedNodes.ts';
+import { guestSections } from './commonProperties.ts';
+import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+
+/** Ceph alarms end only when Ceph reports current placement groups again, or no storage uses Ceph anymore. */
+const isCephKnown = ({ cluster: { ceph } }: InputContext): boolean =>
+  ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null);
+const cephInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: isCephKnown };
+/**
+ * While Ceph is degraded, a node alarm can replace this alarm, so its absence does not mean recovery. The exception is
+ * Ceph hosts that are intentionally off, because they may never return.
+ */
+const cephDegradedInputs: AlarmInputs = {
+  ...cephInputs,
+  isKnown: (context) => {
+    const { source, clusterId, cluster } = context;
+    const hosts = cluster.ceph === null ? undefined : degradedState(cluster.ceph, [])?.hosts;
+    const failed = failedNodes(source, clusterId);
+    const isHostIntentionallyOff = (host: string | null): boolean =>
+      host !== null && source.isOffline(clusterId, host) && !failed.includes(host);
+    return (
+      isCephKnown(context) &&
+      (hosts === undefined || (hosts.length > 0 && hosts.every(isHostIntentionallyOff)))
+    );
+  },
+};
+/**
+ * Ceph's redundancy is evaluated only while Ceph is not degraded or blocked, and the disks of the HA guests are known.
+ */
+const cephNoRedundancyInputs: AlarmInputs = {
+  sections: guestSections,
+  isKnown: (context) => {
+    const { ceph, configProgress } = context.cluster;
+    if (ceph === null) return true;
+    if (!isCephKnown(context) || configProgress !== undefined) return false;
+    const isLayoutRead = ceph.readErrors.length === 0 && ceph.osds !== null && ceph.pools !== null;
+    return isLayoutRead && degradedState(ceph, []) === null && blockedState(ceph, []) === null;
+  },
+};
+const cephStatusInputs: AlarmInputs = {
+  sections: ['status', 'resources'],
+  isKnown: ({ cluster: { ceph } }) => ceph?.state !== 'notLoaded' && ceph?.state !== 'pending',
+};
+
+/** The kinds of alarms about Ceph. */
+export const cephKinds = {
+  cephBlocked: {
+    name: 'Ceph I/O blocked',
+    shortLabel: 'Ceph blocked',
+    description:
+      'I/O hangs: placement groups are inactive, a pool is full, `pause` is set, CephFS has no metadata server, or Ceph does not respond while most of its monitors are on offline nodes. It names the guests on the affected pools.',
+    severities: ['critical'],
+    area: 'ceph',
+    order: 70,
+    outageRole: 'independent',
+    inputs: cephInputs,
+    usesFirstSeenTime: true,
+    notification: { kind: 'capacity', settleMs: 2_000 },
+  },
+  cephError: {
+    name: 'Ceph error',
+    description: 'Ceph reports a check with `HEALTH_ERR` that no other kind covers.',
+    severities: ['critical'],
+    area: 'ceph',
+    order: 180,
+    outageRole: 'independent',
+    inputs: cephInputs,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
+  cephDegraded: {
+    name: 'Ceph degraded',
+    description:
+      "OSDs or monitors are down, or recovery has not finished. It names the nodes that must stay up. If the cause is an offline node, this alarm is raised only if Ceph cannot tolerate another node failure. Otherwise, the node's own alarm says that Ceph is degraded.",
+    severities: ['warning'],
+    area: 'ceph',
+    order: 190,
+    outageRole: 'sideEffect',
+    inputs: cephDegradedInputs,
+    isRisk: true,
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 30_000 },
+  },
+  cephNoRedundancy: {
+    name: 'Ceph without redundancy',
+    shortLabel: 'Ceph at risk',
+    description:
+      'No daemon is down, but the failure of one node would freeze HA guests, as with `size` 2 and `min_size` 2 or with two monitors. For a pool without HA guests, this is only the info alarm `noFailureTolerance`.',
+    severities: ['warning'],
+    area: 'ceph',
+    order: 200,
+    outageRole: 'sideEffect',
+    inputs: cephNoRedundancyInputs,
+    isRisk: true,
+    channelSettleMs: 60_000,
+  },
+  cephWarning: {
+    name: 'Ceph warning',
+    description:
+      'Ceph reports a check with `HEALTH_WARN` that no other kind covers. All checks about insecure CephX keys, including errors, form one warning.',
+    severities: ['warning'],
+    area: 'ceph',
+    order: 210,
+    outageRole: 'sideEffect',
+    inputs: cephInputs,
+    isRisk: true,
+    channelSettleMs: 60_000,
+  },
+  cephUnknown: {
+    name: 'Ceph health unknown',
+    shortLabel: 'Ceph unknown',
+    description:
+      'Ceph does not respond, or has no manager and so reports outdated placement groups. Earlier Ceph alarms stay active.',
+    severities: ['warning'],
+    area: 'ceph',
+    order: 220,
+    outageRole: 'transientEffect',
+    inputs: cephStatusInputs,
+    notification: { kind: 'connectivity', settleMs: 60_000 },
+  },
+  cephNotice: {
+    name: 'Ceph notice',
+    description:
+      'A harmless or muted check (such as `BLUESTORE_SLOW_OP_ALERT`, `RECENT_CRASH`, late scrubs or `noout`), degradation during a planned reboot, a missing privilege, or an external cluster.',
+    severities: ['info'],
+    area: 'ceph',
+    order: 560,
+    outageRole: 'sideEffect',
+    inputs: cephStatusInputs,
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
+  },
+} as const satisfies AlarmKindDefinitions;

@@ -1,0 +1,177 @@
+import { shouldReportFailureTolerance } from '../failedNodes.ts';
+import { areAllNodesOnline, guestDown, guestInputs, placementSections } from './commonProperties.ts';
+import type { AlarmKindDefinitions } from './kindDefinition.ts';
+
+/** The kinds of alarms about quorum and HA. */
+export const haKinds = {
+  quorumLost: {
+    name: 'No quorum',
+    description: 'The responding node has no quorum.',
+    severities: ['critical'],
+    area: 'ha',
+    order: 10,
+    outageRole: 'clusterOutage',
+    inputs: { sections: ['status'] },
+    usesFirstSeenTime: true,
+    scope: 'cluster',
+    notification: { kind: 'quorum', settleMs: 2_000 },
+    channelSettleMs: 0,
+  },
+  partitioned: {
+    name: 'Cluster partitioned',
+    shortLabel: 'Partitioned',
+    description:
+      'Some nodes respond with quorum and others without. If no node is offline, channels receive it after two poll intervals plus 6s.',
+    severities: ['critical'],
+    area: 'ha',
+    order: 20,
+    outageRole: 'clusterOutage',
+    inputs: { sections: ['status'] },
+    usesFirstSeenTime: true,
+    scope: 'cluster',
+    notification: { kind: 'quorum', settleMs: 15_000 },
+    channelSettleMs: 0,
+  },
+  resourceError: {
+    name: 'HA resource in error state',
+    shortLabel: 'HA error',
+    description: 'An HA resource is in the error state.',
+    severities: ['critical'],
+    area: 'ha',
+    order: 80,
+    // HA will not recover the resource when the outage ends.
+    outageRole: 'independent',
+    inputs: guestInputs,
+    ...guestDown,
+    notification: { kind: 'resource', settleMs: 2_000 },
+  },
+  resourceStuck: {
+    name: 'HA resource without an eligible node',
+    shortLabel: 'HA guest down',
+    description: 'No node is eligible to recover an HA resource.',
+    severities: ['critical'],
+    area: 'ha',
+    order: 90,
+    outageRole: 'guestOutage',
+    inputs: guestInputs,
+    ...guestDown,
+    notification: { kind: 'resource', settleMs: 0 },
+  },
+  haInactive: {
+    name: 'HA not armed',
+    description:
+      'HA is disarmed, or has been on standby for 30s. It is critical once HA has been disarmed for 30 minutes.',
+    severities: ['warning', 'critical'],
+    area: 'ha',
+    order: 440,
+    outageRole: 'independent',
+    inputs: { sections: ['haStatus'] },
+    isRisk: true,
+    isUrgentWarning: true,
+    notification: { kind: 'disarmed', settleMs: 2_000 },
+  },
+  masterUnresponsive: {
+    name: 'HA master not responding',
+    shortLabel: 'HA unresponsive',
+    description: 'The HA master does not respond.',
+    severities: ['critical'],
+    area: 'ha',
+    order: 450,
+    outageRole: 'sideEffect',
+    inputs: { sections: ['haStatus'], coversOfflineNodes: true, isKnown: areAllNodesOnline },
+    isRisk: true,
+    notification: { kind: 'manager', settleMs: 15_000 },
+  },
+  quorumDeviceLost: {
+    name: 'Quorum device disconnected',
+    shortLabel: 'QDevice offline',
+    description: 'The quorum device is disconnected. It is critical if no spare vote is left.',
+    severities: ['warning', 'critical'],
+    area: 'ha',
+    order: 460,
+    outageRole: 'independent',
+    inputs: { sections: ['status', 'qdevice'] },
+    isRisk: true,
+    isUrgentWarning: true,
+    notification: { kind: 'quorumDevice', settleMs: 5_000 },
+  },
+  noVoteMargin: {
+    name: 'No spare votes',
+    description: 'All nodes are online, but losing one vote would break quorum, as in a two-node cluster.',
+    severities: ['info'],
+    area: 'ha',
+    order: 470,
+    outageRole: 'sideEffect',
+    inputs: {
+      sections: ['status', 'configNodes'],
+      isKnown: (context) => context.cluster.quorum.margin !== null && areAllNodesOnline(context),
+    },
+    isRisk: true,
+    isInformational: true,
+    isUrgentWarning: true,
+    notification: { kind: 'margin', settleMs: 5_000 },
+  },
+  // A violation is normal while the guests of a rule migrate one after another.
+  ruleViolated: {
+    name: 'HA rule violated',
+    shortLabel: 'Rule violated',
+    description: 'An HA rule is violated.',
+    severities: ['warning'],
+    area: 'ha',
+    order: 500,
+    outageRole: 'sideEffect',
+    inputs: { sections: placementSections },
+    isRisk: true,
+    channelSettleMs: 10 * 60_000,
+  },
+  ruleIgnored: {
+    name: 'HA rule ignored',
+    shortLabel: 'Rule ignored',
+    description: 'Proxmox ignores an HA rule because it cannot be satisfied.',
+    severities: ['info'],
+    area: 'ha',
+    order: 510,
+    outageRole: 'sideEffect',
+    inputs: { sections: placementSections },
+    isRisk: true,
+    isInformational: true,
+  },
+  finding: {
+    name: 'HA finding',
+    description: 'A check of the HA configuration has a finding.',
+    severities: ['info'],
+    area: 'ha',
+    order: 550,
+    outageRole: 'sideEffect',
+    inputs: {
+      sections: placementSections,
+      isKnown: ({ source, clusterId }) => source.findings(clusterId) !== undefined,
+    },
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
+  },
+  noFailureTolerance: {
+    name: 'No spare node',
+    description: 'The failure of one node would leave guests down.',
+    severities: ['info'],
+    area: 'ha',
+    order: 570,
+    outageRole: 'sideEffect',
+    inputs: {
+      sections: placementSections,
+      isKnown: (context) => {
+        const { source, clusterId, cluster, isPredictionPending } = context;
+        if (isPredictionPending || !shouldReportFailureTolerance(source, clusterId)) return false;
+        if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming') return false;
+        const tolerance = source.failureTolerance(clusterId);
+        // A warning about Ceph may have replaced the alarm.
+        if (tolerance?.cause === 'ceph') return false;
+        return tolerance === undefined ? cluster.mode === 'standalone' : tolerance.tone !== 'unknown';
+      },
+    },
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
+  },
+} as const satisfies AlarmKindDefinitions;

@@ -1,0 +1,94 @@
+import { guestInputs, haSections } from './commonProperties.ts';
+import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+
+const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
+  freshness.error === null || quorum.state === 'notQuorate';
+
+/** The kinds of alarms about connections and missing data. */
+export const monitoringKinds = {
+  unreachable: {
+    name: 'Cluster unreachable',
+    shortLabel: 'Unreachable',
+    description: 'Two polls in a row have failed, or the data is a minute old.',
+    severities: ['critical'],
+    area: 'monitoring',
+    order: 50,
+    outageRole: 'independent',
+    inputs: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
+    usesFirstSeenTime: true,
+    scope: 'cluster',
+    notification: { kind: 'connectivity', settleMs: 60_000 },
+  },
+  statusUnavailable: {
+    name: 'Guest status missing',
+    shortLabel: 'Status missing',
+    description:
+      'The list of guests and storages has been unreadable for a minute (critical), or some guests have no status (warning).',
+    severities: ['warning', 'critical'],
+    area: 'monitoring',
+    order: 60,
+    outageRole: 'transientEffect',
+    inputs: { sections: ['resources'] },
+    scope: 'cluster',
+    notification: { kind: 'connectivity', settleMs: 0 },
+  },
+  evaluationFailed: {
+    name: 'Alarms incomplete',
+    description: "A bug prevented part of the cluster's evaluation.",
+    severities: ['warning'],
+    area: 'monitoring',
+    order: 270,
+    outageRole: 'independent',
+    inputs: { sections: [] },
+    isUrgentWarning: true,
+  },
+  aggregator: {
+    name: 'Server alarm',
+    description:
+      'The name under which a client lists an alarm about its aggregator, or one of a kind that only a newer aggregator knows.',
+    severities: ['warning', 'critical'],
+    area: 'monitoring',
+    order: 280,
+    outageRole: 'independent',
+    inputs: guestInputs,
+    isUrgentWarning: true,
+  },
+  haStatusIncomplete: {
+    name: 'HA status missing',
+    description:
+      'The HA status is incomplete, or HA rules, groups or votes have been unreadable for a minute.',
+    severities: ['warning'],
+    area: 'monitoring',
+    order: 290,
+    outageRole: 'transientEffect',
+    inputs: { sections: [...haSections, 'haRules', 'haGroups'] },
+    channelSettleMs: 60_000,
+  },
+  tasksUnavailable: {
+    name: 'Tasks unavailable',
+    description:
+      'The task list has been unreadable for a minute, so crashes cannot be distinguished from shutdowns.',
+    severities: ['warning'],
+    area: 'monitoring',
+    order: 300,
+    outageRole: 'transientEffect',
+    inputs: { sections: [], isKnown: ({ cluster }) => cluster.taskListError === null },
+    channelSettleMs: 0,
+  },
+  // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
+  connection: {
+    name: 'Connection failed',
+    description:
+      'The token is rejected or the certificate is not trusted (critical), or a rate limit or lockout applies (warning).',
+    severities: ['warning', 'critical'],
+    area: 'monitoring',
+    order: 580,
+    outageRole: 'independent',
+    inputs: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
+    sortSeverity: 'warning',
+    isRisk: true,
+    isUrgentWarning: true,
+    scope: 'cluster',
+    channelSettleMs: 30_000,
+  },
+} as const satisfies AlarmKindDefinitions;

@@ -1,0 +1,45 @@
+import type { KindDescription } from './kindDefinition.ts';
+
+/** The kinds of alarms that the aggregator raises about itself. They read no cluster data and belong to no outage. */
+export const serverKinds = {
+  dataPending: {
+    name: 'Data pending',
+    description:
+      'A cluster has not been read completely yet. The alarm appears only in API responses and is not stored.',
+    severities: ['warning'],
+  },
+  channelFailing: {
+    name: 'Channel failing',
+    description: 'A channel cannot deliver its messages.',
+    severities: ['warning'],
+  },
+  heartbeatFailing: {
+    name: 'Heartbeat failing',
+    description: 'Three heartbeat requests in a row have failed.',
+    severities: ['warning'],
+  },
+} as const satisfies Record<string, KindDescription>;
+
+/** The kinds of notices, which are sent to channels at once but are not listed as alarms. */
+export const noticeKinds = {
+  approvalWaiting: {
+    name: 'Approval waiting',
+    description: 'An approval request is waiting for a decision.',
+    severities: ['warning'],
+  },
+  rollingUpdateWaiting: {
+    name: 'Manual step waiting',
+    description: 'A rolling update is waiting for a manual step.',
+    severities: ['warning'],
+  },
+  rollingUpdateEnded: {
+    name: 'Rolling update ended',
+    description: 'A rolling update has ended.',
+    severities: ['info', 'warning'],
+  },
+  unsafeNodeOutage: {
+    name: 'Unsafe node outage',
+    description: 'A node was rebooted or shut down despite a risk to quorum or Ceph.',
+    severities: ['warning', 'critical'],
+  },
+} as const satisfies Record<string, KindDescription>;

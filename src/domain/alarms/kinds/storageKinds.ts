@@ -1,0 +1,109 @@
+import type { DiskHealth } from '../../../contract/model/diskHealth.ts';
+import { isProblemTone } from '../../states/states.ts';
+import { guestInputs } from './commonProperties.ts';
+import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+
+const storageProblem = {
+  isUrgentWarning: true,
+  notification: { kind: 'capacity', settleMs: 5_000 },
+} as const;
+
+/** Returns the inputs of a rule that reads a part of its node's disk health. */
+function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
+  return {
+    sections: ['status'],
+    isKnown: ({ source }, recordId) => {
+      const node = source.node(recordId ?? '');
+      return node === undefined || (node.diskHealth !== null && isRead(node.diskHealth));
+    },
+  };
+}
+
+/** The kinds of alarms about storages, pools and disks. */
+export const storageKinds = {
+  zfsPoolUnhealthy: {
+    name: 'ZFS pool unhealthy',
+    shortLabel: 'ZFS unhealthy',
+    description:
+      'A ZFS pool is `DEGRADED` (warning), or `FAULTED`, `UNAVAIL`, `SUSPENDED`, `REMOVED` or `OFFLINE` (critical).',
+    severities: ['warning', 'critical'],
+    area: 'storage',
+    order: 150,
+    outageRole: 'independent',
+    inputs: diskInputs(({ zfsPools }) => zfsPools !== null),
+    ...storageProblem,
+    escalates: true,
+  },
+  thinMetadataFull: {
+    name: 'Thin pool metadata full',
+    shortLabel: 'Low metadata space',
+    description: 'The metadata of an LVM thin pool exceeds the storage thresholds.',
+    severities: ['warning', 'critical'],
+    area: 'storage',
+    order: 160,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.metadataRatio !== null,
+    },
+    ...storageProblem,
+    escalates: true,
+  },
+  storageFull: {
+    name: 'Storage full',
+    shortLabel: 'Storage {percent} full',
+    description: 'A storage is above a threshold.',
+    severities: ['warning', 'critical'],
+    area: 'storage',
+    order: 170,
+    outageRole: 'independent',
+    inputs: {
+      ...guestInputs,
+      isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
+    },
+    escalates: true,
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
+  storageUnavailable: {
+    name: 'Storage offline',
+    description: 'A storage is unavailable on an online node.',
+    severities: ['warning'],
+    area: 'storage',
+    order: 230,
+    outageRole: 'transientEffect',
+    // While the storage has any problem and an online node does not report it, it may still be unavailable.
+    inputs: {
+      ...guestInputs,
+      isKnown: ({ source, clusterId }, recordId) =>
+        !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
+        source
+          .storage(recordId ?? '')
+          ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false,
+    },
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
+  diskFailing: {
+    name: 'Disk failing',
+    description: 'A disk fails its SMART check.',
+    severities: ['warning'],
+    area: 'storage',
+    order: 420,
+    outageRole: 'independent',
+    inputs: diskInputs(({ disks }) => disks !== null),
+    ...storageProblem,
+    isRisk: true,
+  },
+  diskWornOut: {
+    name: 'Disk worn out',
+    description: 'An SSD has 10% of its write endurance left, or less.',
+    severities: ['warning'],
+    area: 'storage',
+    order: 430,
+    outageRole: 'independent',
+    inputs: diskInputs(({ disks }) => disks !== null),
+    isRisk: true,
+    notification: storageProblem.notification,
+  },
+} as const satisfies AlarmKindDefinitions;
