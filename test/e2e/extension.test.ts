@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { alarmStatusMessages } from '../../src/domain/alarms/alarmStatusMessages.ts';
 import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
@@ -16,7 +17,6 @@ import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
-import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
 import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';

@@ -1,11 +1,11 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { alarmStatusMessages } from '../../src/domain/alarms/alarmStatusMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
-import { alarmStatusMessages } from '../../src/ui/text/alarmStatusMessages.ts';
 import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';

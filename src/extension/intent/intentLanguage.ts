@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type CompletionSource, completionsAt, hoverAt } from '../../ui/documents/completions.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import { displayedState } from '../../ui/text/displayedState.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
 import type { IntentDocument } from './intentDocument.ts';
 import type { IntentDocumentManager } from './intentDocumentManager.ts';

@@ -3,13 +3,13 @@ import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../con
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
+import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { buttons } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
-import { acknowledgementText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { alarmColumns, alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';

@@ -3,6 +3,7 @@ import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTim
 import type { ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -12,7 +13,6 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { type SuppressionRow, suppressionRows } from '../silences/suppressionRows.ts';
-import { severityCountsText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter } from './alarmFilter.ts';

@@ -3,6 +3,7 @@ import { freeBytesOf } from '../../contract/model/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import {
   clusterCapacity,
   cpuText,
@@ -27,7 +28,6 @@ import { memoryTone } from '../pages/usageSpans.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState } from '../text/displayedState.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { allocationCell, headroomCell } from './memoryCells.ts';

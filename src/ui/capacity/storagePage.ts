@@ -6,6 +6,7 @@ import type { StorageDetail } from '../../contract/model/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
@@ -22,7 +23,6 @@ import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState } from '../text/displayedState.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './storageGrowth.ts';
 

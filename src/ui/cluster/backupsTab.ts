@@ -1,6 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import type { LineFact } from '../../contract/page.ts';
 import type { Fact } from '../../contract/pageElements.ts';
+import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
 import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
@@ -13,7 +14,6 @@ import { buttons, columns, liveTable, pageButton, section, text } from '../pages
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { hasLostQuorum } from '../text/quorumLoss.ts';
 import {
   areBackupsKnown,
   backupProblemTable,

@@ -1,7 +1,7 @@
+import { downGuests } from '../../domain/effective/downGuests.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import { RevisionCache } from '../../domain/model/revisionCache.ts';
-import { downGuests } from '../text/downGuests.ts';
 
 /** Counts guests for the cluster page. The counts are cached, and load changes do not invalidate them. */
 

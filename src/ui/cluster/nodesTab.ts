@@ -4,6 +4,7 @@ import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { LineFact } from '../../contract/page.ts';
 import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
+import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -19,7 +20,6 @@ import { Rankings } from '../rankings/rankings.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { outageCounts, outagesOnNode } from '../text/quorumLoss.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 

@@ -2,11 +2,11 @@ import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind, alarmKind, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
+import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
-import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 import type { ClusterView } from './clusterTabView.ts';
 

@@ -1,5 +1,6 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
+import { displayedGuestState } from '../../domain/effective/displayedState.ts';
 import { staleRecordScope } from '../../domain/model/missingSections.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
@@ -7,7 +8,6 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedGuestState } from '../text/displayedState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { cachedAt } from './guestDetailParts.ts';
 import { unavailableFact } from './guestFactsPart.ts';

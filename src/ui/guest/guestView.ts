@@ -6,6 +6,7 @@ import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Banner, Fact } from '../../contract/pageElements.ts';
 import { errorBanner } from '../../domain/alarms/bannerBuilders.ts';
+import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
@@ -20,7 +21,6 @@ import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { backupAdvice } from './backupAdvice.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {

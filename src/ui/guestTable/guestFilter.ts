@@ -1,4 +1,9 @@
-import { type Facets, matchesFacet, type SearchKey, type SearchTerm } from '../search/searchTerms.ts';
+import {
+  type Facets,
+  matchesFacet,
+  type SearchKey,
+  type SearchTerm,
+} from '../../domain/queries/searchTerms.ts';
 import type { GuestRow } from './guestRow.ts';
 
 /** Matches the rows of the guest table against the user's filter. */

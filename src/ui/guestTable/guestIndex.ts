@@ -1,10 +1,10 @@
 import { compareNatural } from '../../base/text.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
+import { changedOutages, outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { staleRecordScope } from '../../domain/model/missingSections.ts';
 import { clusterTerms } from '../search/search.ts';
-import { downGuests } from '../text/downGuests.ts';
-import { changedOutages, outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import { ClusterColumns, GuestFilter } from './guestFilter.ts';

@@ -1,13 +1,13 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { displayedGuestState, displayedResourceState } from '../../domain/effective/displayedState.ts';
+import type { GuestOutages } from '../../domain/effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { Facets } from '../../domain/queries/searchTerms.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
-import { displayedGuestState, displayedResourceState } from '../text/displayedState.ts';
-import type { GuestOutages } from '../text/quorumLoss.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 

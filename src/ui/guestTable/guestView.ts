@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { formatCount } from '../../base/format.ts';
-import { parseQuery, type SearchTerm } from '../search/searchTerms.ts';
+import { parseQuery, type SearchTerm } from '../../domain/queries/searchTerms.ts';
 import { guestColumns } from './guestColumns.ts';
 import { oldSnapshotDays } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';

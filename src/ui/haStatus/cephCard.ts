@@ -1,13 +1,13 @@
 import type { Ceph, CephPool } from '../../contract/model/ceph.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { listText } from '../table/tableCells.ts';
-import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { cephCardMessages as messages } from './cephCardMessages.ts';
 

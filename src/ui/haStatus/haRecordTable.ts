@@ -1,10 +1,10 @@
 import { compareNatural } from '../../base/text.ts';
 import type { TableModel, TablePatch, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { displayedHealth, displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TableSource } from '../pages/pageController.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
-import { displayedHealth, displayedState } from '../text/displayedState.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { emptyTableText, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';

@@ -1,5 +1,6 @@
 import type { Column, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { displayedResourceState, displayedState } from '../../domain/effective/displayedState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { MemberKind } from '../../domain/model/health.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -7,7 +8,6 @@ import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedResourceState, displayedState } from '../text/displayedState.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';

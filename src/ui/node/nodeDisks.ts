@@ -7,6 +7,7 @@ import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from '../../domain/states/states.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
@@ -16,7 +17,6 @@ import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, problemRowTone, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/dataNotices.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState } from '../text/displayedState.ts';
 import {
   listContent,
   mutedText,

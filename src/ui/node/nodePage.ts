@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/format.ts';
 import { loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Block, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -22,7 +23,6 @@ import type { ContentBlock, PageContent, PageController, PageServices } from '..
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState } from '../text/displayedState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';

@@ -2,6 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
+import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -10,7 +11,6 @@ import { alarmDetails } from '../alarms/alarmList.ts';
 import { columns, section, tabInput, tiles, timeframeDropdown } from '../pages/blocks.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { outageCounts, outagesOnNode } from '../text/quorumLoss.ts';
 import { loadTiles } from './nodeCharts.ts';
 import {
   mutedText,

@@ -3,6 +3,9 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StatusMarker } from '../../contract/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
+import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -16,9 +19,6 @@ import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { displayedState } from '../text/displayedState.ts';
-import { downGuests } from '../text/downGuests.ts';
-import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Computes the counts and resource usage of one cluster for the Overview. */

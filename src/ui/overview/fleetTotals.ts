@@ -1,10 +1,10 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { usageWithBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 

@@ -4,6 +4,7 @@ import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
+import { withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
@@ -18,7 +19,6 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { pageText } from '../pages/pageText.ts';
-import { withRelatedProblems } from '../text/displayedState.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';

@@ -5,6 +5,11 @@ import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import {
+  acknowledgedCountText,
+  acknowledgementText,
+  severityCountsText,
+} from '../../domain/alarms/alarmStatus.ts';
+import {
   alarmHeadline,
   mergeLeadingAlarms,
   nextUpdateMs,
@@ -18,7 +23,6 @@ import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts'
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { acknowledgedCountText, acknowledgementText, severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';

@@ -3,9 +3,9 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { parseQuery } from '../../domain/queries/searchTerms.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { searchMessages } from './searchMessages.ts';
-import { parseQuery } from './searchTerms.ts';
 
 /** Finds guests by IP or MAC address. The fleet model has no addresses, so this queries the servers. */
 

@@ -1,22 +1,22 @@
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { displayedState, withRelatedProblems } from '../../domain/effective/displayedState.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
+import { problemIds } from '../../domain/effective/problemIds.ts';
+import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
+import { matchesTerms, parseQuery, type SearchableRecord } from '../../domain/queries/searchTerms.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState, withRelatedProblems } from '../text/displayedState.ts';
-import { downGuests } from '../text/downGuests.ts';
 import { escapeIcons } from '../text/markdown.ts';
-import { problemIds } from '../text/problemIds.ts';
-import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 import { searchMessages } from './searchMessages.ts';
-import { matchesTerms, parseQuery, type SearchableRecord } from './searchTerms.ts';
 
 /** Finds matching clusters, nodes, guests, storages and HA objects. */
 

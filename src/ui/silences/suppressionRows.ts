@@ -7,6 +7,8 @@ import type {
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { acknowledgementText, formatDayAndTime } from '../../domain/alarms/alarmStatus.ts';
+import { alarmStatusMessages } from '../../domain/alarms/alarmStatusMessages.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -15,8 +17,6 @@ import type { ModelConnection } from '../../domain/model/fleetRecordLookup.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { acknowledgementText, formatDayAndTime } from '../text/alarmStatus.ts';
-import { alarmStatusMessages } from '../text/alarmStatusMessages.ts';
 import { silenceUiMessages as messages } from './silenceUiMessages.ts';
 
 /** Lists and describes acknowledgments, silences and "intentionally off" marks. */

@@ -1,11 +1,11 @@
 import { toneRank } from '../../contract/stateView.ts';
+import { displayedHealth, displayedTally, displayedTallyOf } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedHealth, displayedTally, displayedTallyOf } from '../text/displayedState.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';

@@ -4,6 +4,8 @@ import { plainText } from '../../base/text.ts';
 import { fleetRecordSchema } from '../../contract/model/fleet.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { alarmHeadline } from '../../domain/alarms/alarmText.ts';
+import { displayedState, displayedTally } from '../../domain/effective/displayedState.ts';
+import { problemIds } from '../../domain/effective/problemIds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
@@ -14,9 +16,7 @@ import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState, displayedTally } from '../text/displayedState.ts';
 import { escapeCopiedMarkdown } from '../text/markdown.ts';
-import { problemIds } from '../text/problemIds.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
 /** The texts that the tree's copy commands put on the clipboard. */

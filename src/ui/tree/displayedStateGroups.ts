@@ -1,8 +1,8 @@
+import { displayedState } from '../../domain/effective/displayedState.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
+import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
-import { displayedState } from '../text/displayedState.ts';
-import { downGuests } from '../text/downGuests.ts';
-import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 

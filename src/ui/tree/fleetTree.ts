@@ -3,14 +3,14 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { downGuests } from '../text/downGuests.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
 import {
   changedOutages,
   type GuestOutages,
   hasLostQuorum,
   outagesWithoutQuorum,
-} from '../text/quorumLoss.ts';
+} from '../../domain/effective/quorumLoss.ts';
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { pairedIds } from './guestPairs.ts';

@@ -1,7 +1,7 @@
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { displayedHealth } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
-import { displayedHealth } from '../text/displayedState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 
 /**

@@ -1,4 +1,7 @@
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { displayedState, isOnOfflineNode } from '../../domain/effective/displayedState.ts';
+import { downGuestMessages } from '../../domain/effective/downGuestMessages.ts';
+import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
@@ -14,9 +17,6 @@ import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { guestTreeTags, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState, isOnOfflineNode } from '../text/displayedState.ts';
-import { downGuestMessages } from '../text/downGuestMessages.ts';
-import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import type { RowFact } from './rowDescription.ts';

@@ -1,13 +1,13 @@
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind, shortAlarmLabel } from '../../domain/alarms/alarmKinds.ts';
+import { downGuestMessages } from '../../domain/effective/downGuestMessages.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downGuestMessages } from '../text/downGuestMessages.ts';
 import type { DetailedFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 

@@ -1,7 +1,7 @@
 import { toneRank } from '../../contract/stateView.ts';
+import { displayedHealth } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { displayedHealth } from '../text/displayedState.ts';
 import { recordsInRow } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeFilter } from './treeRow.ts';

@@ -1,5 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Line, PageInput } from '../../contract/page.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
@@ -12,7 +13,6 @@ import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
 import { activeRollingUpdate, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { displayedState } from '../text/displayedState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { UpdateStatusPoller } from './updateStatusPoller.ts';
 import {

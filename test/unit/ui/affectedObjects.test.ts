@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { downGuestMessages } from '../../../src/domain/effective/downGuestMessages.ts';
+import { downResourceMessages } from '../../../src/domain/effective/downResourceMessages.ts';
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { storageTable } from '../../../src/ui/capacity/capacityTables.ts';
 import { tableRow } from '../../../src/ui/haStatus/haTables.ts';
 import { nodeStatusMarkers } from '../../../src/ui/overview/clusterStats.ts';
-import { downGuestMessages } from '../../../src/ui/text/downGuestMessages.ts';
-import { downResourceMessages } from '../../../src/ui/text/downResourceMessages.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { type FakeLayout, httpError, readCeph } from '../../support/fakeCeph.ts';
 import {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { downGuestMessages } from '../../../../src/domain/effective/downGuestMessages.ts';
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
@@ -12,7 +13,6 @@ import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPag
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

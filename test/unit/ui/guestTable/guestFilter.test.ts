@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { type Facets, matchesTerms, parseQuery } from '../../../../src/domain/queries/searchTerms.ts';
 import { createRandom } from '../../../../src/simulator/world/random.ts';
 import { ClusterColumns, GuestFilter } from '../../../../src/ui/guestTable/guestFilter.ts';
 import type { GuestRow } from '../../../../src/ui/guestTable/guestRow.ts';
-import { type Facets, matchesTerms, parseQuery } from '../../../../src/ui/search/searchTerms.ts';
 
 /** Short words from a tiny alphabet, so that matches across the border of two rows are frequent. */
 const words = ['', 'a', 'b', 'ab', 'ba', 'aab', 'bb', 'äb'];

@@ -10,6 +10,7 @@ import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.t
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { quorumLossMessages } from '../../../../src/domain/effective/quorumLossMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
@@ -29,7 +30,6 @@ import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.t
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
 import {
   buildCluster,
   buildError,

@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { defaultTimedText, formatTimedText } from '../../../../src/contract/timedText.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { alarmStatusMessages } from '../../../../src/domain/alarms/alarmStatusMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
@@ -14,7 +15,6 @@ import { marginText } from '../../../../src/domain/states/quorumStates.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
-import { alarmStatusMessages } from '../../../../src/ui/text/alarmStatusMessages.ts';
 import {
   buildCluster,
   buildError,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { parseQuery } from '../../../../src/domain/queries/searchTerms.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { rejection } from '../../../../src/ui/operations/operationChecks.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
-import { parseQuery } from '../../../../src/ui/search/searchTerms.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildFleet,

@@ -7,6 +7,11 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
 import { type StateView, type Tone, toneRank } from '../../../../src/contract/stateView.ts';
 import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
+import { cephStorageMessages } from '../../../../src/domain/effective/cephStorageMessages.ts';
+import { displayedState } from '../../../../src/domain/effective/displayedState.ts';
+import { displayedStateMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
+import { downGuestMessages } from '../../../../src/domain/effective/downGuestMessages.ts';
+import { quorumLossMessages } from '../../../../src/domain/effective/quorumLossMessages.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
@@ -25,13 +30,8 @@ import { overviewMessages } from '../../../../src/ui/overview/overviewMessages.t
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
-import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { displayedState } from '../../../../src/ui/text/displayedState.ts';
-import { displayedStateMessages } from '../../../../src/ui/text/displayedStateMessages.ts';
-import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
-import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
 import { clusterSummary, idForClipboard, markdownForClipboard } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
@@ -481,8 +481,6 @@ describe('a view', () => {
     'src/ui/overview/clusterStats.ts',
     'src/ui/quorum/nodesWithoutQuorum.ts',
     'src/ui/search/search.ts',
-    'src/ui/text/quorumLoss.ts',
-    'src/ui/text/displayedState.ts',
     'src/ui/tree/branchRows.ts',
     'src/ui/tree/guestPairs.ts',
     'src/ui/tree/nodeRow.ts',

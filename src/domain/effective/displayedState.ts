@@ -1,10 +1,10 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { type Health, type MemberKind, Tally } from '../../domain/model/health.ts';
-import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
-import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { type Health, type MemberKind, Tally } from '../model/health.ts';
+import { guestStateMessages } from '../states/guestStateMessages.ts';
+import { rollUpMessages } from '../states/rollUpMessages.ts';
+import { stateMessages } from '../states/stateMessages.ts';
 import { withCephHealth } from './cephStorageState.ts';
 import { displayedStateMessages as messages } from './displayedStateMessages.ts';
 import { downGuests, downState } from './downGuests.ts';

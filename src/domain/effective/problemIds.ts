@@ -1,5 +1,5 @@
 import { toneRank } from '../../contract/stateView.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
 import { displayedHealth } from './displayedState.ts';
 
 /** Returns the records of a cluster that are not shown as healthy. The cost does not depend on its number of guests. */

@@ -1,10 +1,10 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestState } from '../../domain/states/guestStates.ts';
-import { isRecoverable } from '../../domain/states/haResourceStates.ts';
-import { lastKnownState, stateView } from '../../domain/states/states.ts';
-import { nameText } from '../../domain/text/labels.ts';
+import type { Alarm } from '../alarms/alarm.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { guestState } from '../states/guestStates.ts';
+import { isRecoverable } from '../states/haResourceStates.ts';
+import { lastKnownState, stateView } from '../states/states.ts';
+import { nameText } from '../text/labels.ts';
 import { downGuestMessages } from './downGuestMessages.ts';
 import { quorumLossMessages as messages } from './quorumLossMessages.ts';
 

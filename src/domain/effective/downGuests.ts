@@ -1,9 +1,9 @@
 import { joinSentences } from '../../base/text.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isProblemTone, stateView } from '../../domain/states/states.ts';
+import type { Alarm } from '../alarms/alarm.ts';
+import { alarmKind } from '../alarms/alarmKinds.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { isProblemTone, stateView } from '../states/states.ts';
 import { downGuestMessages as messages } from './downGuestMessages.ts';
 import { outagesWithoutQuorum } from './quorumLoss.ts';
 

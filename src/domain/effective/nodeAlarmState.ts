@@ -1,11 +1,11 @@
 import { joinSentences } from '../../base/text.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
-import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isProblemTone, withLabel } from '../../domain/states/states.ts';
-import { severityCountsText } from './alarmStatus.ts';
+import type { Alarm } from '../alarms/alarm.ts';
+import { alarmTone } from '../alarms/alarmProminence.ts';
+import { severityCountsText } from '../alarms/alarmStatus.ts';
+import { staticHeadline } from '../alarms/alarmText.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { isProblemTone, withLabel } from '../states/states.ts';
 import { displayedStateMessages } from './displayedStateMessages.ts';
 
 /** Adds the alarms about a node and its local storages to the node's display state. */

@@ -1,8 +1,8 @@
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import { alarmSeverities, countBySeverity } from '../../contract/model/alarmSeverity.ts';
-import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
-import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import type { Acknowledgement } from './acknowledgement.ts';
+import { type Alarm, severityOf } from './alarm.ts';
 import { alarmStatusMessages as messages } from './alarmStatusMessages.ts';
 
 /** Formats alarm counts and acknowledgments. */

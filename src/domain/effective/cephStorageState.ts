@@ -1,8 +1,8 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
-import { cephState } from '../../domain/states/cephStates.ts';
-import { isProblemTone, type StateLabel, stateView } from '../../domain/states/states.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { cephStateMessages } from '../states/cephStateMessages.ts';
+import { cephState } from '../states/cephStates.ts';
+import { isProblemTone, type StateLabel, stateView } from '../states/states.ts';
 import { cephStorageMessages as messages } from './cephStorageMessages.ts';
 import { hasLostQuorum } from './quorumLoss.ts';
 

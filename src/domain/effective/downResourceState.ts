@@ -1,10 +1,10 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
-import { stateView } from '../../domain/states/states.ts';
-import { nameText } from '../../domain/text/labels.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { stateMessages } from '../states/stateMessages.ts';
+import { stateView } from '../states/states.ts';
+import { nameText } from '../text/labels.ts';
 import { downGuestMessages } from './downGuestMessages.ts';
 import { downResourceMessages as messages } from './downResourceMessages.ts';
 
