@@ -1,6 +1,7 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { type BackupCommand, parseVzdumpCommand } from './backupSelection.ts';
+import { isCauseLine, replaceCommand } from './commandFailure.ts';
 import { isJsonObject } from './values.ts';
 
 /** Parses the log of a backup task into its command and the result for each guest. */
@@ -15,6 +16,8 @@ export interface BackupLog {
   readonly failed: ReadonlyMap<number, string>;
   /** The first few distinct warnings. */
   readonly warnings: readonly string[];
+  /** The last error that belongs to no guest, such as a timeout while waiting for another backup. */
+  readonly jobError?: string;
 }
 
 const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
@@ -37,6 +40,8 @@ export async function readBackupLog(
   const failed = new Map<number, string>();
   const warnings = new Set<string>();
   let command: BackupCommand | null = null;
+  let causeLine: string | undefined;
+  let jobError: string | undefined;
   for (let start = 0; start < maxLines; start += linesPerCall) {
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
@@ -47,11 +52,24 @@ export async function readBackupLog(
       const [, succeededVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
       if (succeededVmid !== undefined) succeeded.push(Number(succeededVmid));
       const [, failedVmid, error = ''] = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(line) ?? [];
-      if (failedVmid !== undefined) failed.set(Number(failedVmid), toDisplayText(error));
+      if (failedVmid !== undefined)
+        failed.set(Number(failedVmid), toDisplayText(replaceCommand(error, causeLine)));
+      else if (line.startsWith('ERROR: '))
+        jobError = toDisplayText(replaceCommand(line.slice('ERROR: '.length), causeLine));
+      if (failedVmid !== undefined || succeededVmid !== undefined || line.startsWith('INFO: Starting Backup'))
+        [causeLine, jobError] = [undefined, undefined];
+      else if (isCauseLine(line) && !line.includes(' Name: ')) causeLine = line;
       const [, warning] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
       if (warning !== undefined && warnings.size < maxWarnings) warnings.add(toDisplayText(warning));
     }
-    if (rows.length < linesPerCall) return { command, succeeded, failed, warnings: [...warnings] };
+    if (rows.length < linesPerCall)
+      return {
+        command,
+        succeeded,
+        failed,
+        warnings: [...warnings],
+        ...(jobError !== undefined && { jobError }),
+      };
   }
   return null;
 }

@@ -164,10 +164,18 @@ function findOccurrence(
   for (let days = 0; days < maxSearchDays; days += 1) {
     const dayStartMs = midnightMs + direction * days * dayMs;
     if (!event.matchesDay(new Date(dayStartMs))) continue;
+    // Proxmox omits a run whose local time is skipped when daylight saving time starts.
+    const exists = (candidate: number): boolean => {
+      const wallMs = dayStartMs + candidate * minuteMs;
+      const offsetMs = offsetAt(wallMs - offsetAt(wallMs));
+      return offsetAt(wallMs - offsetMs) === offsetMs;
+    };
     const minute =
       direction === 1
-        ? event.minutes.find((candidate) => dayStartMs + candidate * minuteMs > localMs)
-        : event.minutes.findLast((candidate) => dayStartMs + candidate * minuteMs <= localMs);
+        ? event.minutes.find((candidate) => dayStartMs + candidate * minuteMs > localMs && exists(candidate))
+        : event.minutes.findLast(
+            (candidate) => dayStartMs + candidate * minuteMs <= localMs && exists(candidate),
+          );
     if (minute === undefined) continue;
     const foundMs = dayStartMs + minute * minuteMs;
     const atMs = foundMs - offsetAt(foundMs - offsetAt(foundMs));

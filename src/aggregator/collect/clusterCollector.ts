@@ -442,6 +442,7 @@ export class ClusterCollector {
         ceph: this.ceph.record,
         localResources: this.localResources.known,
         disks: this.disks.disksByNode,
+        guestBackups: this.metadata.backups.availability,
         metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
       },
       this.#records,

@@ -53,6 +53,11 @@ export class KeyedPoller<T> {
     return this.#results.get(key)?.value ?? null;
   }
 
+  /** Returns how many reads of a key have failed in a row. */
+  failureCount(key: string): number {
+    return this.#schedules.get(key)?.failures ?? 0;
+  }
+
   /** Marks one key for reloading, or all keys if `key` is omitted. */
   invalidate(key?: string): void {
     if (key === undefined) this.#schedules.clear();

@@ -2,14 +2,13 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import type { FleetBackups, GuestBackupStorage, GuestCoverage } from '../../contract/model/backupCoverage.ts';
+import type { FleetBackups, GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { BackupCoverage } from '../collect/backups/backupCoverage.ts';
 import { latest } from '../collect/backups/backupIndex.ts';
 import { backupMessages } from '../collect/backups/backupMessages.ts';
 import type { BackupTracker } from '../collect/backups/backupTracker.ts';
-import type { GuestJobState } from '../collect/backups/guestJobState.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
@@ -126,8 +125,7 @@ export class FleetBackupReader implements Disposable {
     problem: string | null,
   ): GuestCoverage {
     const { cluster, vmid, name, node } = guest;
-    const { jobs, ...overall } = coverage.guest(guest);
-    const storages = guestStorages(vmid, jobs, coverage, readers);
+    const { jobs, storages, backup, outdated: _outdated, ...overall } = coverage.guest(guest);
     const details = readers.details.get(vmid);
     const snapshots = details?.snapshots;
     const nowMs = this.#clock.now();
@@ -137,8 +135,11 @@ export class FleetBackupReader implements Disposable {
       name,
       node,
       ...downgradeHealthyState(overall, problem),
+      backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,
       lastSuccessMs: latest([overall.lastSuccessMs, ...storages.map(({ lastSuccessMs }) => lastSuccessMs)]),
-      jobs: jobs.map(({ missedAtMs: _, presence: _presence, ...job }) => downgradeHealthyState(job, problem)),
+      jobs: jobs.map(({ missedAtMs: _, presence: _presence, isOverrunning: _isOverrunning, ...job }) =>
+        downgradeHealthyState(job, problem),
+      ),
       storages,
       excludedDisks: details === undefined ? null : [...details.excludedDisks],
       snapshots:
@@ -159,28 +160,6 @@ export class FleetBackupReader implements Disposable {
             : null,
     };
   }
-}
-
-/** Returns the storages that a guest's backup jobs and tasks use, and any others that may hold a backup of it. */
-function guestStorages(
-  vmid: number,
-  jobs: readonly GuestJobState[],
-  { index }: BackupCoverage,
-  { tracker: { content, permissions } }: ClusterReaders,
-): GuestBackupStorage[] {
-  const savedBackups = index.successfulBackups(vmid);
-  const usedStorages = new Set([...jobs, ...savedBackups].flatMap(({ storage }) => storage ?? []));
-  return [...new Set([...usedStorages, ...content.storages])].sort().flatMap((storage) => {
-    const found = content.guestBackups(storage, vmid, permissions);
-    const isOutdated = jobs.some((job) => job.storage === storage && job.presence === 'outdated');
-    const listed: GuestBackupStorage = isOutdated
-      ? { ...found, content: 'unknown', reason: backupMessages.contentNotLoaded({ storage }), count: null }
-      : found;
-    const times = savedBackups.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
-    return listed.count === 0 && !usedStorages.has(storage)
-      ? []
-      : [{ ...listed, lastSuccessMs: latest([listed.lastSuccessMs, ...times]) }];
-  });
 }
 
 function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {

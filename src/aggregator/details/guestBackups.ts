@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
+import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
+import { hasCorruptBackup, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { readStorages } from '../../pve/clusterRecords.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readStorageBackups } from './backups.ts';
@@ -43,4 +45,15 @@ export async function readGuestBackups(
     hasAllBackups: found?.hasAllBackups ?? false,
     isHidden: found?.isHidden ?? false,
   };
+}
+
+/** Whether a guest's current backups give another result than the cached content of the storages. */
+export function contradictsCoverage(
+  { backups, hasAllBackups }: GuestBackups,
+  coverage: GuestCoverage | undefined,
+): boolean {
+  if (backups === null || coverage === undefined) return false;
+  if (backups[0]?.verification === 'failed' && !hasCorruptBackup(coverage)) return true;
+  const isUsable = backups.some(({ verification }) => verification !== 'failed');
+  return (isUsable || hasAllBackups === true) && hasUsableBackup(coverage) === !isUsable;
 }

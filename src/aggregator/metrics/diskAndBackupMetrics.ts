@@ -120,6 +120,19 @@ export const diskAndBackupMetrics: readonly Metric<ScrapedCluster>[] = [
     samples: onlyIfCurrent(({ cluster }) => singleSample(toSeconds(cluster.backups?.oldestSuccessMs))),
   },
   {
+    name: 'proxbox_guest_backups',
+    help: 'Number of guests by the state of their backups, excluding templates: usable, newestCorrupt, corrupt, notFound, none, notVisible or unknown.',
+    samples: onlyIfCurrent(({ cluster, list }) =>
+      cluster.backups === null
+        ? []
+        : countBy(
+            'state',
+            list('guests').flatMap(({ template, backup }) => (template ? [] : (backup?.state ?? 'unknown'))),
+            ['usable', 'newestCorrupt', 'corrupt', 'notFound', 'none', 'notVisible', 'unknown'],
+          ),
+    ),
+  },
+  {
     name: 'proxbox_guests_without_backup_job',
     help: 'Number of guests that are not in any enabled backup job, excluding templates.',
     samples: onlyIfCurrent(({ cluster }) => singleSample(cluster.backups?.uncoveredCount)),

@@ -152,6 +152,7 @@ function createFailbackResolver({
 interface GuestSources extends LocalResourceSources {
   readonly managed: ReadonlySet<number | null>;
   readonly isHaConfigComplete: boolean;
+  readonly backups: RecordInputs['guestBackups'];
 }
 
 /** The inputs that each list of guests was built from. The rows are in the same order as the guests. */
@@ -182,12 +183,15 @@ export function buildGuests(
     rows,
     managed,
     isHaConfigComplete,
+    backups: context.guestBackups,
     ...localResourceSources(context.localResources, shared),
   };
   const before = guestSourcesCache.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
   const changedVmids =
-    before?.managed === managed && before.isHaConfigComplete === isHaConfigComplete
+    before?.managed === managed &&
+    before.backups === sources.backups &&
+    before.isHaConfigComplete === isHaConfigComplete
       ? changedLocalResources(before, sources)
       : null;
   let isSameList = rows.length === previous.guests.length;
@@ -214,8 +218,10 @@ export function buildGuests(
       known !== undefined && changedVmids?.has(row.vmid) === false
         ? known.localResources
         : reuseIfEqual(known?.localResources, guestLocalResources(row.vmid, context.localResources, shared));
+    const backup = context.guestBackups?.get(row.vmid);
     const isSame =
       known !== undefined &&
+      known.backup === backup &&
       known.haManaged === haManaged &&
       ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
       known.localResources === localResources;
@@ -246,6 +252,7 @@ export function buildGuests(
             maxMemoryBytes: row.maxmem,
             maxDiskBytes: row.maxdisk,
             localResources,
+            ...(backup && { backup }),
           },
     );
   }

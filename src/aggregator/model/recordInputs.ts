@@ -1,3 +1,4 @@
+import type { BackupAvailability } from '../../contract/model/backupAvailability.ts';
 import type { BackupStatus } from '../../contract/model/backupStatus.ts';
 import type { Ceph } from '../../contract/model/ceph.ts';
 import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.ts';
@@ -77,6 +78,8 @@ export interface RecordInputs {
   readonly localResources: KnownLocalResources;
   readonly metadata: KnownMetadata;
   readonly ceph?: Ceph | null;
+  /** Whether each guest has a usable backup, by VMID. */
+  readonly guestBackups?: ReadonlyMap<number, BackupAvailability>;
   /** The disk data by node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

@@ -7,7 +7,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
 import type { FleetBackupReader } from '../details/fleetBackups.ts';
-import { readGuestBackups } from '../details/guestBackups.ts';
+import { contradictsCoverage, readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readNodeDetail } from '../details/nodeDetail.ts';
 import { readNodeTasks, type TaskFilter } from '../details/nodeTasks.ts';
@@ -63,10 +63,14 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
 
   registrar.route(routes.guestBackups, async ({ params }) => {
     const { client, records } = await loadCluster(params.cluster);
-    const [backupList, { guests }] = await Promise.all([
+    const [backupList, cached] = await Promise.all([
       readGuestBackups(client, records, params.vmid, clock),
       backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
     ]);
+    // If this list contradicts the cached ones, read them again so that the guest's record follows.
+    const { guests } = contradictsCoverage(backupList, cached.guests[0])
+      ? await backups.read([params.cluster], { vmid: params.vmid })
+      : cached;
     // Leave `coverage.storages` empty, because `backups` already has that information.
     return { ...backupList, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
   });

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { backupAvailabilitySchema } from './backupAvailability.ts';
 import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
 
 /** The backups and snapshots of each guest. Times are epoch milliseconds. */
@@ -30,6 +31,8 @@ export const guestBackupStorageSchema = z.object({
   reason: lenientText,
   /** The number of backups. `null` unless the content is listed. */
   count: lenientNumber,
+  /** How many backups have not failed verification, on the nodes that could be listed. Omitted by older servers. */
+  usableCount: z.number().optional().catch(undefined),
   /** Proxmox Backup Server's verification of the newest backup. `null` unless such a backup is listed. */
   verification: openEnum(['ok', 'failed', 'notVerified']).nullable().default(null),
 });
@@ -40,8 +43,24 @@ export const guestCoverageSchema = z.object({
   vmid: z.number(),
   name: lenientText,
   node: lenientText,
-  /** The worst state of the guest's enabled jobs, `tooOld` if only `backupAgeHours` is exceeded, or `noJob`. */
-  state: openEnum(['failed', 'stalled', 'missed', 'missing', 'tooOld', 'notRun', 'running', 'ok', 'noJob']),
+  /** Whether the guest has a usable backup, as in its record. Omitted by older servers. */
+  backup: backupAvailabilitySchema.optional().catch(undefined),
+  /**
+   * The worst state of the guest's enabled jobs, or `noJob`. If the jobs work, it is `corrupt` after a failed
+   * verification, and `tooOld` if `backupAgeHours` is exceeded.
+   */
+  state: openEnum([
+    'failed',
+    'stalled',
+    'missed',
+    'missing',
+    'corrupt',
+    'tooOld',
+    'notRun',
+    'running',
+    'ok',
+    'noJob',
+  ]),
   /** The error if the state is `failed`, or why it is `unknown`. */
   reason: lenientText,
   /** The time of the last successful backup on any storage. `null` if none is known. */

@@ -49,6 +49,8 @@ export const backupJobSchema = z.object({
   missedVmids: vmids,
   /** When the first of the missed runs was due. */
   missedAtMs: lenientNumber,
+  /** Present if the run was missed because the previous one had not ended. */
+  isOverrunning: z.boolean().optional().catch(undefined),
   /** The guests that this job has backed up, but whose backups are no longer on its storage. */
   missingVmids: vmids,
   /** Whether the storage's content has been listed, so that `missingVmids` is complete. */
@@ -73,6 +75,12 @@ export const backupStatusSchema = z.object({
   stalled: lenientRows(stalledBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,
+  /** The guests whose newest backup failed verification. Omitted by older servers, like the next two fields. */
+  corruptVmids: z.array(z.number()).optional().catch(undefined),
+  /** The number of guests that have no usable backup, without templates. */
+  withoutBackupCount: z.number().optional().catch(undefined),
+  /** The number of guests whose backups could not be listed, without templates. */
+  uncheckedCount: z.number().optional().catch(undefined),
   /** The earliest of the last successful backup times, across all guests in an enabled job that have a backup. */
   oldestSuccessMs: lenientNumber,
   /** The number of guests in no enabled job, without templates. `null` if it is unknown. */

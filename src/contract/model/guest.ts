@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
+import { backupAvailabilitySchema } from './backupAvailability.ts';
 import { guestLocalResourcesSchema } from './guestLocalResources.ts';
 
 /** The schema of the guest record, which describes a VM or a container. */
@@ -32,6 +33,8 @@ export const guestSchema = z.object({
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
+  /** Whether it has a usable backup. Absent until the backup jobs have been read, and on older servers. */
+  backup: backupAvailabilitySchema.optional().catch(undefined),
   /** The guest's local resources, loaded if HA manages it or one of its storages is at risk. `null` until loaded. */
   localResources: wireName('ties', guestLocalResourcesSchema.nullable().catch(null).default(null)),
 });

@@ -10,6 +10,9 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
   missedNextStep:
     'Run "systemctl status pvescheduler" on the nodes that host these guests, then run the job now.',
 
+  overrun: 'takes longer than its interval',
+  overrunNextStep:
+    'Proxmox will start the next run when this one ends. Check the task log, or schedule the job less often.',
   missing: 'has missing backups',
   missingExplanation:
     'The backups succeeded, but {storage} no longer contains any backups of {count:this guest|these guests}.',

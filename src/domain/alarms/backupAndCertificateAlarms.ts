@@ -34,7 +34,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         : messages.backupOfGuest({ guest: guest?.label ?? vmid });
     const ended = messages.backupEnded({
       time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
-      status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 120),
+      status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 200),
     });
     return clusterAlarm(entry, {
       kind: hasFailed ? 'backupFailed' : 'backupWarning',

@@ -53,7 +53,7 @@ function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: Stall
 
 function missedRunAlarms(
   input: AlarmContext,
-  { id, schedule, lastRunMs, missedAtMs, missedVmids }: BackupJob,
+  { id, schedule, lastRunMs, missedAtMs, missedVmids, isOverrunning }: BackupJob,
 ): Alarm[] {
   const { entry } = input;
   const guests = guestsWithVmids(input, missedVmids);
@@ -65,15 +65,15 @@ function missedRunAlarms(
       tone: 'warn',
       icon: 'archive',
       subject: messages.job({ job: nameText(id) }),
-      condition: messages.missed,
+      condition: isOverrunning ? messages.overrun : messages.missed,
       impact: dataProtectionAlarmMessages.notBackedUp.message({ count: guests.length }),
       explanation: [
         messages.missedRun({ schedule: plainText(schedule ?? '', 60), time: timeText(input, missedAtMs) }),
         lastRunMs === null ? messages.noRun() : messages.lastRun({ time: timeText(input, lastRunMs) }),
       ].join(' '),
-      nextStep: messages.missedNextStep(),
+      nextStep: isOverrunning ? messages.overrunNextStep() : messages.missedNextStep(),
       guests,
-      actions: [backupButton(guests)],
+      actions: isOverrunning ? [] : [backupButton(guests)],
     }),
   ];
 }

@@ -18,4 +18,6 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
   internalError: 'paused by an internal error',
   paused: 'paused',
+  lockBlocks: 'Guest {vmid} is locked ({lock}), so it cannot be started, backed up or migrated.',
+  unlock: 'If no task is using the guest, run "{command}" on {node}.',
 });

@@ -1,5 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
@@ -13,6 +14,7 @@ import { alarmIdOf } from './alarmIds.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
+import { describeLocks } from './guestLocks.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
@@ -230,6 +232,13 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
   const since = affected.flatMap(({ state }) => state.sinceMs ?? []);
   const isSingleGuest = affected.length === 1;
   const { withAge } = problem;
+  const locks =
+    problem.kind === 'guestStopped' || problem === inError
+      ? describeLocks(
+          input.source,
+          affected.map(({ id }) => id),
+        )
+      : null;
   return clusterAlarm(entry, {
     kind: problem.kind,
     tone: problem.tone,
@@ -248,8 +257,10 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
         ? alarmMessages.guestsDown.message({ count: affected.length })
         : problem.impact,
     explanation:
-      problem === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
-    nextStep: first?.state.nextStep ?? '',
+      problem === storageError
+        ? storageErrorText(input, affected)
+        : joinSentences(first?.state.explanation ?? null, locks?.explanation ?? null),
+    nextStep: joinSentences(locks?.nextStep ?? null, first?.state.nextStep ?? null),
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     headlineIncludesGuest: true,
     textIncludesAllGuests: affected.length <= maxNames,

@@ -51,11 +51,12 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
   return (
     hasSameIndexedFields(before, after) &&
+    deepEqual((before as Guest).backup, (after as Guest).backup) &&
     deepEqual((before as Guest).localResources, (after as Guest).localResources)
   );
 }
 
-/** Whether a record is a guest and only its load or local resources have changed. No index uses those fields. */
+/** Whether a record is a guest and only its load, backups or local resources have changed. No index uses those fields. */
 export function hasSameIndexedFields(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
   const earlier = before as Guest;

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** States of a backup job. */
+/** States of a backup job, and of a guest's backups. */
 export const backupStateMessages = defineMessages('backupState', {
   ok: 'OK',
   okExplanation: 'The job is running on schedule, and its last run succeeded.',
@@ -21,6 +21,23 @@ export const backupStateMessages = defineMessages('backupState', {
   missedExplanation: 'A scheduled run did not start.',
   missing: 'Backup missing',
   missingExplanation: 'The job succeeded, but its backup is no longer on the storage.',
+  usable: 'Backup available',
+  usableExplanation: 'A storage has a backup of this guest.',
+  corrupt: 'Corrupt',
+  corruptExplanation: 'No usable backup was found.',
+  newestCorrupt: 'Newest backup corrupt',
+  newestCorruptExplanation: 'Another backup is available.',
+  verificationFailed: 'The newest backup on {storage} failed verification.',
+  corruptNextStep: "Check the backup server's disks, then run a new backup and verify it.",
+  notFound: 'Job succeeded, backup not found',
+  notFoundShort: 'Not found',
+  notFoundExplanation:
+    'A backup task succeeded, but no storage has a backup of this guest. The backup was removed, or written to a directory that is not a storage.',
+  none: 'No backup found',
+  noneExplanation: 'No backup of this guest was found on any storage.',
+  notChecked: 'Not checked',
+  notCheckedExplanation: 'The backup storages have not been listed.',
+  overrun: 'A scheduled run did not start because the previous run is still active.',
   unknown: 'Unknown',
   unknownExplanation: 'The state of the job was not reported.',
 });

@@ -5,6 +5,7 @@ import { maxSteps } from '../../contract/operate/operationRoutes.ts';
 import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
@@ -90,14 +91,14 @@ export function listBackupProblems({ failedBackups, backups }: Cluster): BackupP
       atMs: startMs,
       ...backupRemedies.stalled,
     })),
-    ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs }) =>
+    ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs, isOverrunning }) =>
       missedVmids.map((vmid) => ({
         key: `missed ${id}`,
         label: messages.backupMissed(),
         vmid,
         atMs: missedAtMs,
         details: messages.job({ job: nameText(comment || id) }),
-        ...backupRemedies.missed,
+        ...backupRemedies[isOverrunning ? 'overrun' : 'missed'],
       })),
     ),
     ...(backups?.jobs ?? []).flatMap(({ id, comment, missingVmids }) =>
@@ -109,6 +110,12 @@ export function listBackupProblems({ failedBackups, backups }: Cluster): BackupP
         ...backupRemedies.missing,
       })),
     ),
+    ...(backups?.corruptVmids ?? []).map((vmid) => ({
+      key: 'corrupt',
+      label: backupStateMessages.corrupt(),
+      vmid,
+      ...backupRemedies.corrupt,
+    })),
     ...(backups?.tooOldVmids ?? []).map((vmid) => ({
       key: 'tooOld',
       label: messages.backupTooOld(),

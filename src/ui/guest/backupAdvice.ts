@@ -3,7 +3,7 @@ import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
-import { backupJobState } from '../../domain/states/backupStates.ts';
+import { backupJobState, guestBackupState, hasCorruptBackup } from '../../domain/states/backupStates.ts';
 import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -47,6 +47,13 @@ export function backupAdvice(
       taskLog: taskLogButton(failed.upid),
     };
   }
+  const result = coverage ?? guest;
+  const cause = guestBackupState(result).explanation;
+  if (hasCorruptBackup(result)) return { cause, ...backupRemedies.corrupt, taskLog: null };
+  if (result.backup?.state === 'notFound' && coverage?.state === 'ok')
+    return { cause, ...backupRemedies.noBackup, taskLog: null };
+  if (entry.record.backups?.jobs?.some((job) => job.isOverrunning && job.missedVmids.includes(guest.vmid)))
+    return { cause: backupStateMessages.overrun(), ...backupRemedies.overrun, taskLog: null };
   const hasNoBackup = backups?.hasAllBackups === true && backups.backups?.length === 0;
   const advice = jobAdvice(coverage?.state) ?? (hasNoBackup ? missingBackupAdvice(coverage?.state) : null);
   return advice === null ? null : { ...advice, taskLog: null };

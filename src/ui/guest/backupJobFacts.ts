@@ -35,7 +35,9 @@ export function backupJobFacts(
 }
 
 function jobFact(job: GuestBackupJob, formatAgo: (seconds: number) => string, hasNoBackup: boolean): Fact {
-  const state = backupJobState(hasNoBackup && job.state === 'ok' ? { ...job, state: 'missing' } : job);
+  const state = backupJobState(
+    hasNoBackup && job.state === 'ok' && job.storage !== null ? { ...job, state: 'missing' } : job,
+  );
   const value =
     job.lastSuccessMs === null
       ? state.label

@@ -5,6 +5,7 @@ import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/
 import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
+import { guestBackupState, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
@@ -115,13 +116,18 @@ export function dataProtectionFacts(
 }
 
 function backupFact(
-  { backups, hasAllBackups, isHidden }: GuestBackups,
+  { backups, hasAllBackups, isHidden, coverage }: GuestBackups,
   formatAgo: (seconds: number) => string,
 ): Fact {
   const label = guestPageMessages.lastBackup();
   const [newest] = backups ?? [];
   const hint = guestPageMessages.backupsIncomplete();
   if (newest === undefined) {
+    if (coverage?.backup !== undefined && hasUsableBackup(coverage) !== true) {
+      const state = guestBackupState(coverage);
+      return { label, value: state.label, state };
+    }
+    // Older servers report only the list.
     if (isHidden === true)
       return {
         label,

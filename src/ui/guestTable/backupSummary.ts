@@ -1,22 +1,22 @@
+import { internJson } from '../../base/interner.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import type { BackupAvailability } from '../../contract/model/backupAvailability.ts';
 import type { FleetBackups, GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import { backupJobState } from '../../domain/states/backupStates.ts';
-import { nameText } from '../../domain/text/labels.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { backupJobState, evaluateBackups } from '../../domain/states/backupStates.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** Summarizes each guest's backups and snapshots for the guest table. */
 
 /** What the guest table keeps of a guest's backups and snapshots. Times are on the local clock. */
 export interface BackupSummary {
-  /** `none` only if every backup storage was listed and has no backup of the guest. */
-  readonly backup: 'found' | 'none' | 'notVisible' | 'unknown';
+  /** Applies only if the guest's record has no result, as with an older server. */
+  readonly backup: BackupAvailability;
+  /** The time of the last successful backup, which may no longer exist. */
   readonly lastBackupMs: number | null;
-  /** Why `backup` is `notVisible` or `unknown`. */
-  readonly backupReason: string | null;
   readonly jobState: GuestCoverage['state'];
-  /** Whether the newest backup on a storage failed verification. */
-  readonly isCorrupt: boolean;
-  /** What is wrong with the guest's backups or jobs. */
+
+  /** What is wrong with the guest's jobs. */
   readonly warning: string | null;
   /** `null` if the snapshots are unknown. */
   readonly snapshotCount: number | null;
@@ -42,17 +42,18 @@ export function toBackupSummaries(
   const [problem = null] = guests.some(({ storages }) => storages.length > 0)
     ? []
     : (clusters[0]?.unknown ?? [messages.backupsUnknownExplanation()]);
+  const reason = hiddenStoragesReason ?? problem;
+  const gap: BackupAvailability | null =
+    reason === null ? null : { state: hiddenStoragesReason === null ? 'unknown' : 'notVisible', reason };
   const toLocal = (timeMs: number | null): number | null => (timeMs === null ? null : timeMs + clockOffsetMs);
   return new Map(
     guests.map((guest) => {
-      const { backup, backupReason } = backupAvailability(guest, hiddenStoragesReason, problem);
       const oldest = guest.snapshots?.find(({ takenAtMs }) => takenAtMs !== null) ?? guest.snapshots?.[0];
       const backupSummary: BackupSummary = {
-        backup,
-        backupReason,
-        lastBackupMs: backup === 'found' ? toLocal(guest.lastSuccessMs) : null,
+        backup: internJson(guest.backup ?? evaluateBackups(guest, gap)),
+        lastBackupMs: toLocal(guest.lastSuccessMs),
         jobState: guest.state,
-        isCorrupt: guest.storages.some(({ verification }) => verification === 'failed'),
+
         warning: warningOf(guest),
         snapshotCount: guest.snapshots?.length ?? null,
         oldestSnapshotName: oldest?.name ?? null,
@@ -64,38 +65,29 @@ export function toBackupSummaries(
   );
 }
 
-function backupAvailability(
-  { storages, lastSuccessMs }: GuestCoverage,
-  hiddenStoragesReason: string | null,
-  problem: string | null,
-): Pick<BackupSummary, 'backup' | 'backupReason'> {
-  const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
-  const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
-  // The task history can report a successful backup that has since been deleted.
-  const wasDeleted =
-    isEmpty &&
-    hiddenStoragesReason === null &&
-    storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
-  if (lastSuccessMs !== null && !wasDeleted) return { backup: 'found', backupReason: null };
-  if (storages.some(({ count }) => (count ?? 0) > 0)) return { backup: 'found', backupReason: null };
-  if (unlisted !== undefined)
-    return {
-      backup: unlisted.content === 'notVisible' ? 'notVisible' : 'unknown',
-      backupReason: unlisted.reason ?? messages.backupsUnknownExplanation(),
-    };
-  if (hiddenStoragesReason !== null) return { backup: 'notVisible', backupReason: hiddenStoragesReason };
-  return { backup: problem === null ? 'none' : 'unknown', backupReason: problem };
+interface BackupSources {
+  readonly guest: Guest;
+  readonly backupSummary: BackupSummary | undefined;
 }
 
-function warningOf({ state, reason, storages }: GuestCoverage): string | null {
-  const corrupt = storages.find(({ verification }) => verification === 'failed');
+/** Returns whether a row's guest has a usable backup. */
+export function backupOf({ guest, backupSummary }: BackupSources): Pick<Guest, 'backup'> {
+  return guest.backup === undefined ? (backupSummary ?? guest) : guest;
+}
+
+/** Returns the time of the last backup of a row's guest, or `null` if the backup is known to be gone. */
+export function lastBackupMsOf(row: BackupSources): number | null {
+  const state = backupOf(row).backup?.state;
+  return state === 'none' || state === 'notFound' ? null : (row.backupSummary?.lastBackupMs ?? null);
+}
+
+function warningOf({ state, reason }: GuestCoverage): string | null {
   const warning = joinSentences(
     state === 'failed' || state === 'stalled' || state === 'missed' || state === 'missing'
       ? backupJobState({ state, reason: reason === null ? null : plainText(reason) }).explanation
       : null,
     state === 'tooOld' ? messages.backupTooOld() : null,
     state === 'noJob' ? messages.noJobExplanation() : null,
-    corrupt === undefined ? null : messages.verificationFailed({ storage: nameText(corrupt.storage) }),
   );
   return warning === '' ? null : warning;
 }

@@ -3,6 +3,7 @@ import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { guestBackupState, hasCorruptBackup, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
@@ -14,6 +15,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import type { BackupSummary } from './backupSummary.ts';
+import { backupOf, lastBackupMsOf } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
@@ -161,35 +163,39 @@ export function haCell({ guest, haState }: GuestRow): GridCell {
 
 /** Returns the text for the age of the last backup, which names the problem if there is one. */
 function backupAgeMessage(
-  { isCorrupt, jobState }: BackupSummary,
+  jobState: BackupSummary['jobState'],
   hasProblem: boolean,
 ): typeof commonMessages.ago {
-  if (isCorrupt) return messages.ageCorrupt;
   if (jobState === 'failed') return messages.ageJobFailed;
   if (jobState === 'stalled') return messages.ageJobStalled;
   if (jobState === 'missed') return messages.ageJobMissed;
   return jobState === 'noJob' && hasProblem ? messages.ageNoJob : commonMessages.ago;
 }
 
-export function backupCell({ guest, backupSummary, owner }: GuestRow, nowMs: number): GridCell {
+export function backupCell(row: GuestRow, nowMs: number): GridCell {
+  const { guest, backupSummary, owner } = row;
   if (backupSummary === undefined) return missingCell(owner.backupSummaries);
-  const { backup, lastBackupMs, backupReason, jobState } = backupSummary;
+  const { jobState } = backupSummary;
+  const result = backupOf(row);
+  const [state, isUsable, lastMs] = [guestBackupState(result), hasUsableBackup(result), lastBackupMsOf(row)];
   const problem = guest.template && jobState === 'noJob' ? null : backupSummary.warning;
-  const cell = (text: string, explanation: string | null, isWarning = problem !== null): GridCell => ({
-    line: isWarning ? warning(text) : backup === 'found' ? text : [{ muted: text }],
-    hint: plainText(joinSentences(explanation, problem), 600),
+  const taken =
+    lastMs === null ? null : messages.lastBackupAt({ time: `${formatDay(lastMs)} ${formatTime(lastMs)}` });
+  const cell = (text: string, isWarning = problem !== null): GridCell => ({
+    line: isWarning ? warning(text) : isUsable ? text : [{ muted: text }],
+    hint: plainText(joinSentences(taken, state.tone === 'neutral' ? null : state.explanation, problem), 600),
   });
-  if (backup === 'none') return cell(commonMessages.none(), messages.noBackupExplanation(), !guest.template);
-  if (lastBackupMs !== null)
-    return cell(
-      backupAgeMessage(
-        backupSummary,
-        problem !== null,
-      )({ age: formatAge(Math.max(60_000, nowMs - lastBackupMs)) }),
-      messages.lastBackupAt({ time: `${formatDay(lastBackupMs)} ${formatTime(lastBackupMs)}` }),
-    );
-  if (jobState === 'noJob' && !guest.template) return cell(messages.noJob(), backupReason);
-  return cell(backup === 'notVisible' ? messages.notVisible() : commonMessages.unknown(), backupReason);
+  const age = lastMs === null ? null : formatAge(Math.max(60_000, nowMs - lastMs));
+  if (hasCorruptBackup(result))
+    return cell(age === null ? state.shortLabel : messages.ageCorrupt({ age }), true);
+  if (isUsable === false)
+    return cell(result.backup?.state === 'none' ? commonMessages.none() : state.shortLabel, !guest.template);
+  if (age === null)
+    return cell(jobState === 'noJob' && !guest.template ? messages.noJob() : state.shortLabel);
+  const format = backupAgeMessage(jobState, problem !== null);
+  return cell(
+    (isUsable === null && format === commonMessages.ago ? messages.ageNotChecked : format)({ age }),
+  );
 }
 
 export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number): GridCell {

@@ -1,8 +1,10 @@
 import type { GridColumn } from '../../contract/grid.ts';
 import type { GridCell } from '../../contract/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { hasUsableBackup } from '../../domain/states/backupStates.ts';
 import type { SortKey } from '../table/sortPositions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { backupOf, lastBackupMsOf } from './backupSummary.ts';
 import * as cells from './guestCells.ts';
 import type { GuestRow } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
@@ -99,8 +101,7 @@ export const guestColumns: readonly GuestColumn[] = [
     title: messages.lastBackup(),
     widthEm: 7.4,
     cell: cells.backupCell,
-    sortKey: ({ backupSummary }) =>
-      backupSummary?.backup === 'none' ? 0 : (backupSummary?.lastBackupMs ?? null),
+    sortKey: (row) => (hasUsableBackup(backupOf(row)) === false ? 0 : lastBackupMsOf(row)),
     requiredDetails: 'backupSummaries',
   },
   {

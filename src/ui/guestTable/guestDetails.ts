@@ -104,6 +104,6 @@ export class GuestDetails implements Disposable {
 
 function countLoaded(backupSummaries: ReadonlyMap<number, BackupSummary>): number {
   return [...backupSummaries.values()].filter(
-    ({ snapshotCount, backup }) => snapshotCount !== null && backup !== 'unknown',
+    ({ snapshotCount, backup }) => snapshotCount !== null && backup.state !== 'unknown',
   ).length;
 }

@@ -1,5 +1,7 @@
 import { type Clock, delay } from '../../base/clock.ts';
 import { csvCell } from '../../base/csv.ts';
+import { hasUsableBackup } from '../../domain/states/backupStates.ts';
+import { backupOf, lastBackupMsOf } from './backupSummary.ts';
 import { usageOf } from './guestCells.ts';
 import type { GuestRow } from './guestRow.ts';
 
@@ -27,8 +29,12 @@ const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>
   tags: ({ guest }) => guest.tags.join(' '),
   pool: ({ guest }) => guest.pool,
   ha: ({ haState }) => haState.label,
-  backup: ({ backupSummary }) => backupSummary?.backup ?? 'unknown',
-  last_backup: ({ backupSummary }) => isoTime(backupSummary?.lastBackupMs),
+  backup: (row) => {
+    const result = backupOf(row);
+    const isUsable = hasUsableBackup(result);
+    return isUsable === null ? (result.backup?.state ?? 'unknown') : isUsable ? 'found' : 'none';
+  },
+  last_backup: (row) => isoTime(lastBackupMsOf(row)),
   backup_job: ({ backupSummary }) => backupSummary?.jobState ?? 'unknown',
   snapshots: ({ backupSummary }) => backupSummary?.snapshotCount ?? null,
   oldest_snapshot: ({ backupSummary }) => backupSummary?.oldestSnapshotName ?? null,

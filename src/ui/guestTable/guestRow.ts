@@ -4,11 +4,13 @@ import { displayedGuestState, displayedResourceState } from '../../domain/effect
 import type { GuestOutages } from '../../domain/effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { Facets } from '../../domain/queries/searchTerms.ts';
+import { hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { naturalKey } from '../table/sortedRows.ts';
 import type { BackupSummary } from './backupSummary.ts';
+import { backupOf } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 
 /** Builds the row of one guest in the guest table. */
@@ -143,10 +145,13 @@ function guestFlags({ kind, template, status, haManaged }: Guest): string {
 }
 
 /** Templates are not expected to have backups. */
-function backupFlags({ template }: Guest, backupSummary: BackupSummary | undefined, nowMs: number): string {
+function backupFlags(guest: Guest, backupSummary: BackupSummary | undefined, nowMs: number): string {
+  const { template } = guest;
+  const isUsable = hasUsableBackup(backupOf({ guest, backupSummary }));
+  const backups = isUsable === null ? ' backup-unknown' : isUsable ? '' : ' no-backup';
   if (backupSummary === undefined)
-    return template ? ' snapshots-unknown' : ' backup-unknown backup-job-unknown snapshots-unknown';
-  const { backup, jobState, snapshotCount, oldestSnapshotMs } = backupSummary;
+    return template ? ' snapshots-unknown' : `${backups} backup-job-unknown snapshots-unknown`;
+  const { jobState, snapshotCount, oldestSnapshotMs } = backupSummary;
   const isAgeKnown = snapshotCount === 0 || oldestSnapshotMs !== null;
   const snapshots = hasOldSnapshot(backupSummary, nowMs)
     ? ' old-snapshot'
@@ -154,7 +159,7 @@ function backupFlags({ template }: Guest, backupSummary: BackupSummary | undefin
       ? ''
       : ' snapshots-unknown';
   if (template) return snapshots;
-  const backups = backup === 'found' ? '' : backup === 'none' ? ' no-backup' : ' backup-unknown';
+
   const job = jobState === 'noJob' ? ' no-backup-job' : jobState === 'unknown' ? ' backup-job-unknown' : '';
   return `${snapshots}${backups}${job}`;
 }

@@ -20,7 +20,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   presetTopCpu: 'Top CPU',
   presetTopCpuHint: 'Running guests, highest CPU usage first',
   presetNoBackup: 'No backup',
-  presetNoBackupHint: 'Guests without a backup on any storage (is:no-backup)',
+  presetNoBackupHint: 'Guests without a usable backup on any storage (is:no-backup)',
   presetNoBackupJob: 'No backup job',
   presetNoBackupJobHint: 'Guests not included in any enabled backup job (is:no-backup-job)',
   presetOldSnapshots: 'Old snapshots',
@@ -85,19 +85,20 @@ export const guestTableMessages = defineMessages('guestTable', {
   detailsNotLoaded: 'This data has not been loaded from Proxmox yet.',
   noAddress: 'No IP address is configured or reported by the guest agent.',
   moreAddresses: '+{count}',
-  notVisible: 'Not visible',
+
   noJob: 'No job',
   noJobExplanation: 'This guest is not included in any enabled backup job.',
-  noBackupExplanation: 'No backup of this guest was found on any storage.',
+
   backupsUnknownExplanation: 'The backup storages could not be listed.',
   ageJobFailed: '{age}, failed',
   ageJobStalled: '{age}, stalled',
   ageJobMissed: '{age}, missed',
   ageNoJob: '{age}, no job',
+  ageNotChecked: 'Not checked ({age})',
   ageCorrupt: '{age}, corrupt',
   lastBackupAt: 'The last backup was taken on {time}.',
   backupTooOld: 'The backup is older than the configured limit.',
-  verificationFailed: 'The newest backup on {storage} failed verification.',
+
   noSnapshots: 'The guest has no snapshots.',
   snapshotHint: 'Snapshot "{name}". The guest has {count} {count:snapshot|snapshots}.',
 

@@ -144,7 +144,10 @@ function usageTile(
 function backupTile(rows: readonly ClusterRow[]): Tile {
   const coverage = rows.map(({ entry, guests }) => {
     const uncovered = entry.record.backups?.uncoveredCount ?? null;
-    return guests === null || uncovered === null ? null : { total: guests.total, uncovered };
+    const { withoutBackupCount = 0, uncheckedCount = 0 } = entry.record.backups ?? {};
+    return guests === null || uncovered === null
+      ? null
+      : { total: guests.total, uncovered, withoutBackupCount, uncheckedCount };
   });
   return totalTile(messages.inBackupJob(), coverage, (sum) => {
     const covered = Math.max(0, sum('total') - sum('uncovered'));
@@ -159,6 +162,8 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       [count('warn'), messages.backupProblems, 'warn'],
       [count('unknown'), messages.backupsUnknownCount, 'unknown'],
       [sum('uncovered'), messages.withoutJob],
+      [sum('withoutBackupCount'), messages.withoutBackupCount],
+      [sum('uncheckedCount'), messages.backupsNotCheckedCount],
     );
     // Dim the value if some backup states are unknown, so that 100% is not mistaken for "all backed up".
     const valueLine: Line =

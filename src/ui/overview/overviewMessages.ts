@@ -102,6 +102,11 @@ export const overviewMessages = defineMessages('overview', {
   noGuests: 'This cluster has no guests.',
   noJobCount: '{count} not covered',
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
+  backupsNotFound: 'The jobs succeeded, but no usable backup was found for {count} {count:guest|guests}.',
+  backupsNotChecked:
+    'The jobs succeeded, but the backups of {count} {count:guest|guests} could not be listed.',
+  withoutBackupCount: '{count} without a backup',
+  backupsNotCheckedCount: '{count} not checked',
   backupsOk:
     'Every guest is in a backup job, and all jobs are running on schedule. To see the backups themselves, open the Guests page.',
   oldestBackup: "The longest time since a guest's last backup is {age}.",

@@ -143,6 +143,19 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
       tone: 'notice',
       hint: backupStateMessages.notRunExplanation(),
     };
+  const { withoutBackupCount = 0, uncheckedCount = 0 } = backups;
+  if (withoutBackupCount > 0)
+    return {
+      label: backupStateMessages.notFoundShort(),
+      tone: 'notice',
+      hint: messages.backupsNotFound({ count: withoutBackupCount }),
+    };
+  if (uncheckedCount > 0)
+    return {
+      label: backupStateMessages.notChecked(),
+      tone: 'notice',
+      hint: messages.backupsNotChecked({ count: uncheckedCount }),
+    };
   const oldest =
     oldestSuccessMs === null
       ? null

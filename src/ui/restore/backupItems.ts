@@ -72,6 +72,7 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
       detail: messages.olderOmitted({ count: list.omitted }),
       value: 'older',
     });
+  if (canSearchByVmid(list)) rows.push({ label: messages.searchByVmid(), value: 'older' });
   return [
     ...rows,
     ...list.problems.map(({ message }) => ({
@@ -84,4 +85,9 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
 
 function joinParts(parts: readonly (string | null)[]): string {
   return escapeIcons(parts.filter((part) => part !== null).join(', '));
+}
+
+/** Whether a storage could not be listed. A slow backup server may still list the backups of one guest. */
+export function canSearchByVmid({ problems }: BackupList): boolean {
+  return problems.some(({ code }) => code === 'storage_unreadable');
 }

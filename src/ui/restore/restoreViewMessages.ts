@@ -17,6 +17,7 @@ export const restoreViewMessages = defineMessages('restoreView', {
   corrupt: 'Verification failed',
   incomplete: 'Some backups may be missing',
   showOlder: 'Show All Backups of a Guest…',
+  searchByVmid: 'Search by VMID…',
   olderOmitted: '{count} older {count:backup is|backups are} not listed',
   guestVmidPrompt: "Enter a VMID to list that guest's backups.",
 

@@ -1,5 +1,6 @@
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
+import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupRemedyMessages as messages } from './backupRemedyMessages.ts';
 
 /** The recommended fix for a backup problem. */
@@ -16,6 +17,8 @@ export const backupRemedies = {
   warnings: { nextStep: dataProtectionAlarmMessages.backupWarningNextStep(), needsBackup: false },
   missed: { nextStep: messages.missed(), needsBackup: true },
   missing: { nextStep: messages.missing(), needsBackup: true },
+  corrupt: { nextStep: backupStateMessages.corruptNextStep(), needsBackup: true },
+  overrun: { nextStep: backupAlarmMessages.overrunNextStep(), needsBackup: false },
   tooOld: { nextStep: messages.tooOld(), needsBackup: true },
   noJob: { nextStep: messages.noJob(), needsBackup: true },
   noBackup: { nextStep: messages.backUp(), needsBackup: true },

@@ -51,6 +51,12 @@ describe('calendar events', () => {
     assert.equal(find(previousOccurrence, '*/15', 'Europe/Vienna', '2026-10-25T00:40'), '2026-10-25T00:30');
   });
 
+  it('omit a run at a time that daylight saving time skips', () => {
+    assert.equal(find(nextOccurrence, '02:30', 'Europe/Vienna', '2026-03-28T01:30'), '2026-03-30T00:30');
+    assert.equal(find(nextOccurrence, '02:00', 'America/New_York', '2026-03-07T07:00'), '2026-03-09T06:00');
+    assert.equal(find(previousOccurrence, '02:30', 'Europe/Vienna', '2026-03-29T12:00'), '2026-03-28T01:30');
+  });
+
   it('are rejected if Proxmox would reject them', () => {
     for (const text of [
       '',

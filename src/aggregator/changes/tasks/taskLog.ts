@@ -1,8 +1,15 @@
 import { plainText } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import {
+  indicatesDamagedArchive,
+  isCauseLine,
+  isCommandFailure,
+  replaceCommand,
+} from '../../../pve/commandFailure.ts';
 import { pveTaskLogLine } from '../../../pve/tasks.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { taskPath } from './upid.ts';
 
 /** Extracts progress and error causes from the log of a Proxmox task. */
@@ -65,6 +72,15 @@ export async function appendCauseFromLog(api: ClusterApi, upid: string, exitStat
   const lines = (await readLogTail(api, upid)).map((line) => line.replace(/^\d{4}-\S+ \S+ /, ''));
   const errorIndex = isSummary ? lines.findIndex((line) => line.startsWith('ERROR: ')) : lines.length;
   const error = isSummary ? (lines[errorIndex] ?? '') : exitStatus;
+  if (/:(?:vzdump|qmrestore|vzrestore):/.test(upid) && isCommandFailure(error)) {
+    const output = lines.slice(0, errorIndex);
+    const damage = upid.includes(':vzdump:') ? undefined : output.find(indicatesDamagedArchive);
+    const reason = plainText(
+      replaceCommand(error.replace(/^ERROR: /, ''), damage ?? output.findLast(isCauseLine)),
+      400,
+    );
+    return damage === undefined ? reason : taskRunnerMessages.damagedArchive({ reason });
+  }
   const precedingLine = causePrecedesPattern.test(error)
     ? lines.slice(0, errorIndex).findLast((line) => !noisePattern.test(line))
     : undefined;

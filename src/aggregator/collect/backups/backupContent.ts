@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { GuestBackupStorage } from '../../../contract/model/backupCoverage.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackups } from '../../../pve/clusterRecords.ts';
 import { canSeeBackups, type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
 import type { ClusterApiClient } from '../../clusterApiClient.ts';
@@ -18,21 +19,25 @@ const cacheFactor = 10;
 
 const minuteMs = 60_000;
 
-/** How often a list is read in the background: normally, after a failure, and while a backup is newer than the list. */
+/** How often a list is read in the background: normally, after a first failure, and while a backup is newer than it. */
 const backgroundIntervalsMs = { current: 30 * minuteMs, failed: 5 * minuteMs, outdated: minuteMs };
 
 /** The maximum age of a list. After that, the content of its storage is reported as unknown. */
 const maxAgeMs = 60 * minuteMs;
+/** How long a storage is listed guest by guest after its complete list has timed out. */
+const perGuestPeriodMs = 24 * 60 * minuteMs;
 
 /**
  * Whether a storage has any backup of a guest that was backed up to it. `outdated`: the cached list has none, but was
- * read before the backup ended. `hidden`: the credential may not list the guest's backups.
+ * read before the backup ended. `hidden`: the credential may not list the guest's backups. `superseded`: the cached
+ * list has a corrupt backup, but was read before a newer one ended.
  */
-export type BackupPresence = 'present' | 'missing' | 'outdated' | 'hidden' | 'unknown';
+export type BackupPresence = 'present' | 'superseded' | 'missing' | 'outdated' | 'hidden' | 'unknown';
 
 /** The backups of one guest in one list. */
 interface GuestBackupSummary {
   readonly count: number;
+  readonly usableCount: number;
   readonly newestMs: number | null;
   readonly verification: GuestBackupStorage['verification'];
 }
@@ -42,6 +47,8 @@ interface ContentList {
   readonly durationMs: number;
   /** When the list was requested, in epoch milliseconds. */
   readonly requestedAtMs: number;
+  /** The guests that were requested one by one; `null` if the whole storage was listed. */
+  readonly vmids: ReadonlySet<number> | null;
   /** Whether the list would contain a guest's backups. Proxmox silently omits those that the credential may not see. */
   readonly covers: (vmid: number) => boolean;
 }
@@ -54,6 +61,9 @@ export class BackupContent {
   #keys: ReadonlyMap<string, readonly (string | null)[]> = new Map();
   /** When each key was last requested in the background, on the monotonic clock. */
   readonly #polledAtMs = new Map<string, number>();
+  /** When the complete list of each key last timed out, on the monotonic clock. */
+  readonly #timedOutAtMs = new Map<string, number>();
+  #guests: FleetRecords['guests'] = [];
   readonly #clock: Clock;
 
   constructor(get: ClusterApiClient['get'], clock: Clock, changed: () => void = () => undefined) {
@@ -64,12 +74,9 @@ export class BackupContent {
       intervalMs: ({ durationMs }) => Math.max(minCacheMs, cacheFactor * durationMs),
       maxRetryMs: 60_000,
       read: async (key) => {
-        const [node = '', storage = ''] = key.split('/');
+        const [, storage = ''] = key.split('/');
         const [startedMs, requestedAtMs] = [clock.monotonicMs(), clock.now()];
-        const rows = await get(
-          `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=backup`,
-          listTimeoutMs,
-        );
+        const { rows, vmids } = await this.#list(get, key);
         const durationMs = clock.monotonicMs() - startedMs;
         const backups = readBackups(rows);
         if (backups === null) return null;
@@ -80,7 +87,12 @@ export class BackupContent {
           guests: summarizeByGuest(backups),
           durationMs,
           requestedAtMs,
-          covers: (vmid) => hasAllRows && permissions !== null && canSeeBackups(permissions, storage, vmid),
+          vmids,
+          covers: (vmid) =>
+            hasAllRows &&
+            vmids?.has(vmid) !== false &&
+            permissions !== null &&
+            canSeeBackups(permissions, storage, vmid),
         };
       },
     });
@@ -109,7 +121,8 @@ export class BackupContent {
         if (key === null) return [];
         const state = this.#lists.resultOf(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
         const ageMs = nowMs - (this.#polledAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
-        return ageMs >= backgroundIntervalsMs[state] ? key : [];
+        const backoff = 2 ** Math.max(0, this.#lists.failureCount(key) - 1);
+        return ageMs >= Math.min(maxAgeMs, backgroundIntervalsMs[state] * backoff) ? key : [];
       }),
     );
     for (const key of due) this.#polledAtMs.set(key, nowMs);
@@ -123,7 +136,8 @@ export class BackupContent {
   }
 
   /** Selects the nodes that list each storage. */
-  selectNodes({ nodes, storages }: FleetRecords): void {
+  selectNodes({ nodes, storages, guests }: FleetRecords): void {
+    this.#guests = guests;
     const online = new Set(nodes.flatMap(({ name, online: isOnline }) => (isOnline === true ? [name] : [])));
     const keys = new Map<string, (string | null)[]>();
     for (const { name, content, nodes: candidates, unresponsiveNodes } of storages) {
@@ -145,6 +159,13 @@ export class BackupContent {
     const lists = (this.#keys.get(storage) ?? [null]).map((key) =>
       key === null ? null : this.#lists.value(key),
     );
+    if (
+      lists.some(
+        (list) =>
+          list?.guests.get(vmid)?.verification === 'failed' && list.requestedAtMs <= (backedUpAtMs ?? 0),
+      )
+    )
+      return 'superseded';
     if (lists.some((list) => list?.guests.has(vmid))) return 'present';
     if (backedUpAtMs === null || !lists.every((list) => list?.covers(vmid))) return 'unknown';
     return lists.every((list) => list !== null && list.requestedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
@@ -157,8 +178,12 @@ export class BackupContent {
       key === null ? [] : (this.#lists.value(key)?.guests.get(vmid) ?? []),
     );
     const [newest] = found.sort((a, b) => (b.newestMs ?? 0) - (a.newestMs ?? 0));
+    const problems = keys.map((key) => this.#findListProblem(key, storage, vmid));
     const commonFields = {
       storage,
+      usableCount: keys
+        .filter((_, index) => problems[index] === null)
+        .reduce((sum, key) => sum + (this.#lists.value(key ?? '')?.guests.get(vmid)?.usableCount ?? 0), 0),
       lastSuccessMs: newest?.newestMs ?? null,
       verification: newest?.verification ?? null,
     };
@@ -170,7 +195,7 @@ export class BackupContent {
         count: null,
       };
     const reason =
-      keys.map((key) => this.#findListProblem(key, storage)).find((problem) => problem !== null) ??
+      problems.find((problem) => problem !== null) ??
       (found.length === 0 && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
     if (reason !== null) return { ...commonFields, content: 'unknown', reason, count: null };
     return {
@@ -181,13 +206,42 @@ export class BackupContent {
     };
   }
 
-  #findListProblem(key: string | null, storage: string): string | null {
+  /**
+   * Lists a storage, guest by guest if it is too slow. pveproxy abandons a call after 30s while one of the node's three
+   * workers stays busy, and a backup server can list one guest without reading the others.
+   */
+  async #list(
+    get: ClusterApiClient['get'],
+    key: string,
+  ): Promise<{ rows: unknown; vmids: ContentList['vmids'] }> {
+    const [node, storage] = key.split('/').map(encodeURIComponent);
+    const path = `/nodes/${node}/storage/${storage}/content?content=backup`;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - (this.#timedOutAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= perGuestPeriodMs) {
+      try {
+        return { rows: await get(path, listTimeoutMs), vmids: null };
+      } catch (error) {
+        if (!(error instanceof HttpFailure && (error.code === 'timeout' || error.httpStatus === 596)))
+          throw error;
+        this.#timedOutAtMs.set(key, nowMs);
+      }
+    }
+    const vmids = new Set(this.#guests.map(({ vmid }) => vmid));
+    const lists: unknown[] = [];
+    for (const vmid of vmids) lists.push(await get(`${path}&vmid=${vmid}`, listTimeoutMs));
+    return { rows: lists.every(Array.isArray) ? lists.flat() : null, vmids };
+  }
+
+  #findListProblem(key: string | null, storage: string, vmid: number): string | null {
     if (key === null) return backupMessages.storageUnavailable({ storage });
     const result = this.#lists.resultOf(key);
     if (result === undefined) return backupMessages.contentNotLoaded({ storage });
     if (result.error !== null) return backupMessages.contentUnreadable({ storage, reason: result.error });
     const ageMs = this.#clock.now() - (result.value?.requestedAtMs ?? 0);
-    return ageMs > maxAgeMs ? backupMessages.contentNotLoaded({ storage }) : null;
+    const isExpired = ageMs > Math.max(maxAgeMs, 2 * cacheFactor * (result.value?.durationMs ?? 0));
+    return isExpired || result.value?.vmids?.has(vmid) === false
+      ? backupMessages.contentNotLoaded({ storage })
+      : null;
   }
 }
 
@@ -202,6 +256,7 @@ function summarizeByGuest(
     const defaultVerification = format?.startsWith('pbs-') === true ? 'notVerified' : null;
     guests.set(vmid, {
       count: (guests.get(vmid)?.count ?? 0) + 1,
+      usableCount: (guests.get(vmid)?.usableCount ?? 0) + (state === 'failed' ? 0 : 1),
       newestMs: ctime === null ? null : ctime * 1000,
       verification:
         state === null ? defaultVerification : state === 'ok' || state === 'failed' ? state : 'unknown',

@@ -1,3 +1,5 @@
+import { internJson } from '../../../base/interner.ts';
+import type { BackupAvailability } from '../../../contract/model/backupAvailability.ts';
 import type { GuestCoverage } from '../../../contract/model/backupCoverage.ts';
 import {
   type BackupJob,
@@ -6,11 +8,14 @@ import {
   backupJobStates,
   type StalledBackup,
 } from '../../../contract/model/backupStatus.ts';
+import { evaluateBackups, hasCorruptBackup, hasUsableBackup } from '../../../domain/states/backupStates.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
-import type { BackupIndex } from './backupIndex.ts';
+import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
+import type { StorageInputs } from './guestStorages.ts';
+import { guestStorages } from './guestStorages.ts';
 import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
 
 /** Evaluates whether each guest is being backed up on schedule. */
@@ -27,7 +32,9 @@ const firstBackupStalledAfterMs = 24 * hourMs;
 /** The cluster record lists at most this many guests that are in no job, because it is sent with every update. */
 const maxUncoveredVmids = 100;
 
-export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'> {
+export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, StorageInputs {
+  /** Why the credential may not see every storage; `null` if it does. */
+  readonly hiddenStoragesReason: string | null;
   /** The online nodes. */
   readonly nodes: readonly string[];
   readonly maxAgeHours: number | null;
@@ -41,6 +48,11 @@ export interface JobCoverage extends Pick<GuestCoverage, 'state' | 'reason' | 'l
   readonly jobs: readonly GuestJobState[];
 }
 
+/** A guest's coverage according to its jobs and the content of the storages. */
+export interface StoredCoverage extends JobCoverage, ReturnType<typeof guestStorages> {
+  readonly backup: BackupAvailability;
+}
+
 /** Evaluates the backup jobs of a cluster for each guest. */
 export class BackupCoverage {
   readonly #inputs: CoverageInputs;
@@ -48,7 +60,7 @@ export class BackupCoverage {
   readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
   /** Why job membership is uncertain for guests that no known job selects; `null` if it is certain. */
   readonly #selectionProblem: string | null;
-  #guests: readonly { readonly guest: BackupCandidate; readonly coverage: JobCoverage }[] | null = null;
+  #guests: readonly { readonly guest: BackupCandidate; readonly coverage: StoredCoverage }[] | null = null;
 
   constructor(inputs: CoverageInputs) {
     this.#inputs = inputs;
@@ -71,7 +83,35 @@ export class BackupCoverage {
     return this.#inputs.index;
   }
 
-  guest(guest: BackupCandidate): JobCoverage {
+  /** Evaluates the jobs and the stored backups of one guest. */
+  guest(guest: BackupCandidate): StoredCoverage {
+    const { hiddenStoragesReason: reason, index } = this.#inputs;
+    const coverage = this.#jobCoverage(guest);
+    const stored = guestStorages(this.#inputs, guest.vmid, coverage.jobs);
+    const ownRuns = index
+      .successfulBackups(guest.vmid)
+      .filter(({ run }) => !index.sources.history.isReplacedSince(guest.vmid, run));
+    const backup = internJson(
+      evaluateBackups(
+        {
+          jobs: coverage.jobs,
+          storages: stored.storages,
+          lastSuccessMs: latest(ownRuns.map(({ run }) => run.startMs)),
+        },
+        reason === null ? null : { state: 'notVisible', reason },
+      ),
+    );
+    const isOnlyCorrupt =
+      hasCorruptBackup({ backup }) && ['ok', 'running', 'notRun'].includes(coverage.state);
+    return { ...coverage, ...stored, backup, state: isOnlyCorrupt ? 'corrupt' : coverage.state };
+  }
+
+  /** Returns whether each guest has a usable backup, by VMID. Equal results share one object. */
+  availability(): Map<number, BackupAvailability> {
+    return new Map(this.#allGuests().map(({ guest, coverage }) => [guest.vmid, coverage.backup]));
+  }
+
+  #jobCoverage(guest: BackupCandidate): JobCoverage {
     const { index, jobsProblem } = this.#inputs;
     const jobs = [...this.#evaluators].flatMap(([job, evaluator]) =>
       selectsGuest(job, guest) ? [evaluator.stateFor(guest)] : [],
@@ -97,10 +137,26 @@ export class BackupCoverage {
   /** Maps each storage that must be checked for missing backups to whether its cached content list is outdated. */
   storagesToList(): Map<string, boolean> {
     const storages = new Map<string, boolean>();
-    for (const { coverage } of this.#allGuests())
-      for (const { storage, presence } of coverage.jobs)
-        if (storage !== null && presence !== null && presence !== 'hidden')
-          storages.set(storage, presence === 'outdated' || storages.get(storage) === true);
+    for (const { coverage } of this.#allGuests()) {
+      const scheduled = coverage.jobs.flatMap(({ storage, presence }) =>
+        storage === null || presence === null || presence === 'hidden' ? [] : storage,
+      );
+      // Other storages matter only for a guest that has no backup from a job.
+      const isSearching =
+        coverage.jobs.every(
+          ({ presence }) => presence === null || presence === 'hidden' || presence === 'missing',
+        ) || hasCorruptBackup(coverage);
+      const others = coverage.storages.flatMap(({ storage, content }) =>
+        isSearching && content !== 'notVisible' ? storage : [],
+      );
+      const empty = isSearching
+        ? this.#inputs.backupStorages.filter(
+            (name) => !coverage.storages.some(({ storage }) => storage === name),
+          )
+        : [];
+      for (const storage of [...scheduled, ...others, ...empty])
+        storages.set(storage, coverage.outdated.includes(storage) || storages.get(storage) === true);
+    }
     return storages;
   }
 
@@ -124,6 +180,9 @@ export class BackupCoverage {
     const uncovered = guests.filter(
       ({ guest, coverage }) => coverage.state === 'noJob' && guest.template !== true,
     );
+    const results = guests.flatMap(({ guest, coverage }) =>
+      guest.template === true ? [] : [hasUsableBackup(coverage)],
+    );
     const problems = [
       jobsProblem,
       this.#selectionProblem,
@@ -139,6 +198,9 @@ export class BackupCoverage {
       tooOldVmids: covered
         .filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs))
         .map(({ guest }) => guest.vmid),
+      corruptVmids: guests.flatMap(({ guest, coverage }) => (hasCorruptBackup(coverage) ? guest.vmid : [])),
+      withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
+      uncheckedCount: results.filter((isUsable) => isUsable === null).length,
       oldestSuccessMs: earliest(covered.map(({ coverage }) => coverage.lastSuccessMs)),
       uncoveredCount: this.#selectionProblem === null ? uncovered.length : null,
       uncoveredVmids: uncovered
@@ -150,7 +212,7 @@ export class BackupCoverage {
     };
   }
 
-  #allGuests(): readonly { readonly guest: BackupCandidate; readonly coverage: JobCoverage }[] {
+  #allGuests(): readonly { readonly guest: BackupCandidate; readonly coverage: StoredCoverage }[] {
     this.#guests ??= this.index.sources.guests.map((guest) => ({ guest, coverage: this.guest(guest) }));
     return this.#guests;
   }
@@ -201,6 +263,7 @@ function summarizeJob(
     lastRunMs,
     missedVmids: missed.map(({ vmid }) => vmid).sort((a, b) => a - b),
     missedAtMs: earliest(missed.map(({ missedAtMs }) => missedAtMs)),
+    ...(missed.length > 0 && missed.every(({ isOverrunning }) => isOverrunning) && { isOverrunning: true }),
     missingVmids: guests
       .flatMap(({ vmid, presence }) => (presence === 'missing' ? vmid : []))
       .sort((a, b) => a - b),

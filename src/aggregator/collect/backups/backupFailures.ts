@@ -30,7 +30,8 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
   const reported = new Map<number, (string | null)[]>();
   const failures: FailedBackup[] = [];
   for (const run of problems.sort((a, b) => b.startMs - a.startMs)) {
-    const { upid, node, vmid, status, log } = run;
+    const { upid, node, vmid, log } = run;
+    const status = statusOf(run);
     const storage = storageOfRun(run);
     const hasFailed = !hasSucceeded(run);
     const warnings = [...(log?.warnings ?? [])];
@@ -64,7 +65,8 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
 
 /** Returns the guests that a failed task did not back up, or `null` if none can be identified. */
 function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
-  const { node, vmid, status, log } = run;
+  const { node, vmid, log } = run;
+  const status = statusOf(run);
   const loggedFailures = [...(log?.failed ?? [])].map(([failedVmid, reason]) => ({
     vmid: failedVmid,
     reason,
@@ -128,4 +130,9 @@ function laterRuns({ sources }: BackupIndex, run: BackupRun): BackupRun[] {
   return sources.history
     .runsOn(run.node)
     .filter(({ startMs, endMs }) => endMs !== null && startMs > run.startMs);
+}
+
+/** A worker that exits without a result, as after a lock timeout, leaves its error only in the log. */
+function statusOf({ status, log }: BackupRun): string {
+  return status === 'unexpected status' ? (log?.jobError ?? status) : status;
 }

@@ -2,9 +2,11 @@ import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { BackupAvailability } from '../../../contract/model/backupAvailability.ts';
 import type { BackupStatus } from '../../../contract/model/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import { readBackupJobs, readNodeTime } from '../../../pve/clusterRecords.ts';
 import { canSeeBackups, hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
@@ -73,6 +75,7 @@ export class BackupTracker implements Disposable {
   #observations: readonly JobObservation[] | null = null;
   #summary: BackupSummary = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
+  #availability: ReadonlyMap<number, BackupAvailability> = new Map();
   #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
@@ -131,6 +134,11 @@ export class BackupTracker implements Disposable {
 
   get summary(): BackupSummary {
     return this.#summary;
+  }
+
+  /** Whether each guest has a usable backup, by VMID. The same map is returned until a result changes. */
+  get availability(): ReadonlyMap<number, BackupAvailability> {
+    return this.#availability;
   }
 
   /** The credential's privileges, or `null` if they are not known. */
@@ -227,7 +235,12 @@ export class BackupTracker implements Disposable {
     const coverage = isReadingAll ? this.#coverage(index, failures) : null;
     this.#storagesToList = coverage?.storagesToList() ?? new Map();
     const summary = { failed: hasTasks ? failures : null, status: coverage?.status() ?? null };
-    if (deepEqual(summary, this.#summary)) return;
+    const availability = coverage?.availability() ?? this.#availability;
+    const isSame =
+      availability.size === this.#availability.size &&
+      [...availability].every(([vmid, backup]) => deepEqual(backup, this.#availability.get(vmid)));
+    if (isSame && deepEqual(summary, this.#summary)) return;
+    if (!isSame) this.#availability = availability;
     this.#summary = summary;
     changed();
   }
@@ -309,10 +322,14 @@ export class BackupTracker implements Disposable {
     const jobs = this.#jobs.resultOf(clusterKey);
     const states = new Map<string, NodeTaskState>();
     this.content.selectNodes(this.#options.records());
+    const [cluster] = this.#options.records().clusters;
     return new BackupCoverage({
       index,
       failures,
       nodes,
+      backupStorages: this.content.storages,
+      contentOf: (storage, vmid) => this.content.guestBackups(storage, vmid, this.permissions),
+      hiddenStoragesReason: cluster === undefined ? null : explainHiddenData(cluster, 'storages'),
       observations: this.#observations ?? [],
       maxAgeHours: this.#options.records().clusters[0]?.thresholds.backupAgeHours ?? null,
       jobsProblem:
@@ -365,7 +382,13 @@ export class BackupTracker implements Disposable {
 
 /** Compares the fields of the records that the evaluation reads. */
 function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
-  const settings = ({ clusters: [cluster], nodes }: FleetRecords): unknown => [
+  const settings = ({ clusters: [cluster], nodes, storages }: FleetRecords): unknown => [
+    storages
+      .flatMap(({ id, content, unresponsiveNodes }) =>
+        content.includes('backup') ? `${id} ${unresponsiveNodes}` : [],
+      )
+      .sort(),
+    cluster?.missingPrivileges,
     cluster?.thresholds.backupAgeHours,
     cluster?.missingReadPrivileges,
     // Proxmox lists the nodes in random order.

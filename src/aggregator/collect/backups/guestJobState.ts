@@ -1,5 +1,6 @@
 import type { GuestBackupJob } from '../../../contract/model/backupCoverage.ts';
 import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import { backupStateMessages } from '../../../domain/states/backupStateMessages.ts';
 import type { BackupPresence } from './backupContent.ts';
 import type { BackupRun } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
@@ -39,11 +40,16 @@ export interface JobStateInputs {
 /** A job's state for one guest, and when its missed run was due. */
 export interface GuestJobState extends GuestBackupJob {
   readonly missedAtMs: number | null;
+  /** Whether the run was missed because Proxmox defers a job while its previous run is active. */
+  readonly isOverrunning?: boolean;
   /** `null` if no backup is expected on the job's storage, as for a guest that is newer than the last run. */
   readonly presence: BackupPresence | null;
 }
 
-type Verdict = Pick<GuestJobState, 'state'> & Partial<Pick<GuestJobState, 'reason' | 'missedAtMs'>>;
+const deferredStartMs = 2 * 60_000;
+
+type Verdict = Pick<GuestJobState, 'state'> &
+  Partial<Pick<GuestJobState, 'reason' | 'missedAtMs' | 'isOverrunning'>>;
 
 /** Evaluates one job for its guests. */
 export class JobEvaluator {
@@ -164,7 +170,13 @@ export class JobEvaluator {
       const runWithoutLog = possibleRuns(this.#job, index.sources.history.runsOn(node), timeZone).find(
         ({ log, startMs }) => log === null && startMs > (lastMs ?? 0),
       );
+      const lastRun = this.#lastRuns.get(node);
       const missedAtMs = missedAfter(runWithoutLog?.startMs ?? lastMs);
+      if (missedAtMs !== null && lastRun?.endMs === null)
+        return { state: 'missed', missedAtMs, isOverrunning: true, reason: backupStateMessages.overrun() };
+      // The deferred run starts when the scheduler next checks its jobs.
+      if (missedAtMs !== null && knownUntilMs - (lastRun?.endMs ?? 0) < deferredStartMs)
+        return { state: 'missed', missedAtMs, isOverrunning: true };
       if (missedAtMs !== null) return { state: 'missed', missedAtMs };
       if (runWithoutLog !== undefined)
         return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };

@@ -4,7 +4,7 @@ import { systemClock } from '../../../base/clock.ts';
 import type { BackupQuery, ListedBackup } from '../../../contract/operate/restore.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { backupRows } from '../../../ui/restore/backupItems.ts';
+import { backupRows, canSearchByVmid } from '../../../ui/restore/backupItems.ts';
 import { restoreViewMessages as messages } from '../../../ui/restore/restoreViewMessages.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showInfo, showWarning } from '../../dialogs.ts';
@@ -64,7 +64,7 @@ async function pickBackup(
     ({ storage, taken_at }) => `${storage}/${taken_at}` === requested,
   );
   if (match !== undefined && secondMatch === undefined) return match;
-  if (list.backups.length === 0) {
+  if (list.backups.length === 0 && (query.vmid !== undefined || !canSearchByVmid(list))) {
     const reason = list.problems.map(({ message }) => message).join(' ');
     void (reason === '' ? showInfo(messages.noBackups()) : showWarning(messages.noneVisible({ reason })));
     return undefined;

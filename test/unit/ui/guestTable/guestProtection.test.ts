@@ -55,10 +55,10 @@ describe('backups and snapshots in the guest table', () => {
     assert.deepEqual([shown.vmids, shown.grid.emptyText], [[], messages.noKnownMatches()]);
     assert.deepEqual((await shown.settle()).vmids, [101, 104]);
     const [[text, , link] = []] = shown.grid.notices;
-    assert.equal(text, messages.backupsUnknown({ count: 2 }));
+    assert.equal(text, messages.backupsUnknown({ count: 3 }));
     assert.ok(typeof link === 'object' && 'link' in link && link.action.kind === 'input');
     await shown.table.handle(link.action);
-    assert.deepEqual(shown.vmids, [102, 103]);
+    assert.deepEqual(shown.vmids.toSorted(), [102, 103, 105]);
   });
 
   it('list no guest as having no backup while storages are hidden', async () => {

@@ -111,7 +111,8 @@ export class BackupCluster {
 
   #respond({ pathname, searchParams }: URL): unknown {
     this.calls.push(pathname);
-    const response = this.responses.get(pathname);
+    const response =
+      this.responses.get(`${pathname}?vmid=${searchParams.get('vmid')}`) ?? this.responses.get(pathname);
     if (response instanceof Error) throw response;
     if (response !== undefined) return response;
     if (pathname === '/cluster/backup') return this.jobs;

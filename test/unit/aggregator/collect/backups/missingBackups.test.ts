@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import { buildGuest, buildStorage } from '../../../../support/fleetBuilders.ts';
 import { BackupCluster, finishedLine, hourMs, jobStartLine, nightly } from './backupCluster.ts';
 
@@ -43,6 +44,56 @@ describe('a backup that was removed from its storage', () => {
   it('is missing in the first result', async () => {
     assert.deepEqual(await cluster.states(), ['ok', 'missing', 'ok', 'ok']);
     assert.equal(cluster.tracker.summary.status?.jobs?.[0]?.state, 'missing');
+  });
+
+  const availability = () => [...cluster.tracker.availability.values()].map(({ state }) => state);
+
+  it('is not found although its job succeeded, and not checked without the privilege', async () => {
+    await checkAfter(0);
+    assert.deepEqual(availability(), ['usable', 'notFound', 'usable', 'usable']);
+    grant(auditor);
+    cluster.restart();
+    await checkAfter(0);
+    assert.deepEqual(availability(), Array(4).fill('notVisible'));
+  });
+
+  it('differs from a corrupt one, which stays corrupt while the storage cannot be listed', async () => {
+    const results = { 101: ['failed', 'failed'], 102: ['ok', 'failed'], 103: ['failed', 'ok'], 201: [null] };
+    cluster.responses.set(
+      contentPath,
+      Object.entries(results).flatMap(([vmid, states]) =>
+        states.map((state, ctime) => ({
+          volid: `pbs:${vmid}/${ctime}`,
+          vmid,
+          ctime,
+          verification: { state },
+        })),
+      ),
+    );
+    assert.deepEqual(await cluster.states(), ['corrupt', 'corrupt', 'ok', 'ok']);
+    assert.deepEqual(availability(), ['corrupt', 'newestCorrupt', 'usable', 'usable']);
+    cluster.responses.set(contentPath, new Error('offline'));
+    await checkAfter(hourMs);
+    assert.deepEqual(cluster.tracker.summary.status?.corruptVmids, [101, 102]);
+    assert.deepEqual(availability().slice(2), ['unknown', 'unknown']);
+  });
+
+  it('is noticed guest by guest on a storage that is too slow to list', async () => {
+    cluster.responses.set(contentPath, new HttpFailure('timeout', '', 'too slow'));
+    for (const vmid of [101, 102, 103, 201])
+      cluster.responses.set(
+        `${contentPath}?vmid=${vmid}`,
+        vmid === 102 ? [] : [{ volid: `pbs:${vmid}`, vmid }],
+      );
+    assert.deepEqual(await checkAfter(0), [[102], true]);
+    await checkAfter(hourMs / 2);
+    assert.equal(listCount(), 1 + 2 * 4);
+  });
+
+  it('is looked for less and less often on a storage that keeps failing', async () => {
+    cluster.responses.set(contentPath, new Error('offline'));
+    for (let step = 0; step < 24; step += 1) await checkAfter(hourMs / 12);
+    assert.equal(listCount(), 5);
   });
 
   it('is noticed with one request per half hour', async () => {
