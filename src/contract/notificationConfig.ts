@@ -37,29 +37,84 @@ const channelFields = {
   clusters: z.array(z.string().min(1)).min(1).optional(),
 };
 
+const httpFields = {
+  ...channelFields,
+  ...urlFields,
+  /** The service's bot token, application token or integration key. Other types send it as a bearer token. */
+  token: z.string().min(1).optional(),
+  /** Environment variable that holds the token. */
+  tokenEnv: z.string().min(1).optional(),
+};
+
 const httpChannelSchema = z
   .strictObject({
-    ...channelFields,
-    type: z.enum(['webhook', 'alertmanager', 'ntfy']),
-    ...urlFields,
-    /** Sent as a bearer token. */
-    token: z.string().min(1).optional(),
-    /** Environment variable that holds the token. */
-    tokenEnv: z.string().min(1).optional(),
+    ...httpFields,
+    type: z.enum(['webhook', 'alertmanager', 'ntfy', 'discord', 'teams', 'googlechat', 'gotify']),
   })
   .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() })
   .refine(({ token, tokenEnv }) => token === undefined || tokenEnv === undefined, {
     error: configSchemaMessages.atMostOneToken(),
   });
 
+/** The services that have a public address. `url` replaces it, for example with that of another region. */
+export const defaultChannelUrls = {
+  telegram: 'https://api.telegram.org',
+  pushover: 'https://api.pushover.net',
+  pagerduty: 'https://events.pagerduty.com',
+} as const;
+
+/** Whether a channel type needs no `url`. */
+export function hasDefaultUrl(type: string): type is keyof typeof defaultChannelUrls {
+  return Object.hasOwn(defaultChannelUrls, type);
+}
+
+const hostedChannelSchema = z
+  .strictObject(httpFields)
+  .refine(({ url, urlEnv }) => url === undefined || urlEnv === undefined, {
+    error: configSchemaMessages.oneUrl(),
+  })
+  .refine(({ token, tokenEnv }) => (token === undefined) !== (tokenEnv === undefined), {
+    error: configSchemaMessages.oneChannelToken(),
+  });
+
+/** The number of a Telegram chat, or the `@name` of a public one. */
+export const chatIdSchema = z.union(
+  [z.number().int(), z.string().regex(/^(-?\d+|@\w+)$/, configSchemaMessages.invalidChatId())],
+  {
+    error: configSchemaMessages.invalidChatId(),
+  },
+);
+
+const telegramChannelSchema = hostedChannelSchema.safeExtend({
+  type: z.literal('telegram'),
+  chatId: chatIdSchema,
+});
+
+const pagerDutyChannelSchema = hostedChannelSchema.safeExtend({ type: z.literal('pagerduty') });
+
+const pushoverChannelSchema = hostedChannelSchema
+  .safeExtend({
+    type: z.literal('pushover'),
+    /** The key of the user or group that gets the messages. */
+    user: z.string().min(1).optional(),
+    userEnv: z.string().min(1).optional(),
+  })
+  .refine(({ user, userEnv }) => (user === undefined) !== (userEnv === undefined), {
+    error: configSchemaMessages.oneUserKey(),
+  });
+
+const hostSchema = z
+  .string()
+  .regex(
+    /^(?:[A-Za-z0-9_.-]{1,253}|(?:[0-9a-fA-F]*:){2,7}[0-9a-fA-F.]+)$/,
+    configSchemaMessages.invalidHost(),
+  );
+
 const smtpSchema = z
   .strictObject({
-    host: z
-      .string()
-      .regex(
-        /^(?:[A-Za-z0-9_.-]{1,253}|(?:[0-9a-fA-F]*:){2,7}[0-9a-fA-F.]+)$/,
-        configSchemaMessages.invalidHost(),
-      ),
+    host: hostSchema,
+    /** The name in the `EHLO` greeting. Default: this host's name if it is fully qualified, or else the domain of `from`. */
+    clientName: hostSchema.optional(),
     /** Default: 465 with `security: tls`, 25 with `security: none`, otherwise 587. */
     port: z.number().int().min(1).max(65_535).optional(),
     /**
@@ -98,8 +153,19 @@ const emailChannelSchema = z.strictObject({
   }),
 });
 
-const channelSchema = z.discriminatedUnion('type', [httpChannelSchema, emailChannelSchema]);
+const channelSchema = z.discriminatedUnion('type', [
+  httpChannelSchema,
+  telegramChannelSchema,
+  pushoverChannelSchema,
+  pagerDutyChannelSchema,
+  emailChannelSchema,
+]);
 export type ChannelConfig = z.infer<typeof channelSchema>;
+export type ChannelType = ChannelConfig['type'];
+
+export const channelTypes: readonly ChannelType[] = channelSchema.options.flatMap(
+  ({ shape: { type } }): ChannelType[] => ('options' in type ? type.options : [type.value]),
+);
 
 /** A URL that the aggregator requests regularly, so that a dead man's switch notices when it stops. */
 const heartbeatSchema = z

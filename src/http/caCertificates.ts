@@ -58,3 +58,8 @@ export function systemContext(): tls.SecureContext | null {
   }
   return cachedSystemContext;
 }
+
+/** Returns Node's CAs together with the system's, or `undefined` if this version of Node cannot list them. */
+export function allTrustedCas(): string[] | undefined {
+  return tls.getCACertificates?.('default').concat(tls.getCACertificates('system'));
+}

@@ -1,74 +1,27 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
-import { type Channel, DeliveryError } from '../../src/aggregator/notifications/channels/channel.ts';
-import { openChannel } from '../../src/aggregator/notifications/channels/openChannel.ts';
+import type { Channel } from '../../src/aggregator/notifications/channels/channel.ts';
+import { defaultClientName } from '../../src/aggregator/notifications/channels/emailChannel.ts';
 import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
-import {
-  type IncidentEvent,
-  incidentKey,
-  type Notification,
-  notificationStatus,
-} from '../../src/aggregator/notifications/incident.ts';
 import { notificationText } from '../../src/aggregator/notifications/notificationText.ts';
-import { type Clock, systemClock } from '../../src/base/clock.ts';
-import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
 import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { nodeAlarm } from '../support/notifications/fakeFleet.ts';
+import {
+  digest,
+  eventOf,
+  failureOf,
+  hostile,
+  messageOf,
+  open,
+  stormAlarms,
+} from '../support/notifications/channelMessages.ts';
 import { startAlertmanager, startMailpit, startNtfy } from '../support/notifications/realReceivers.ts';
 import { startWebhookReceiver, type WebhookReceiver } from '../support/notifications/webhookReceiver.ts';
-import { freePort } from '../support/processes.ts';
-
-const hostileName = '<!channel> @here *x* [a](b)\r\nBcc: eve@example.net =?utf-8?q?y?= ü';
-const hostile = nodeAlarm('pve3', {
-  summary: `${hostileName} stopped`,
-  guests: [{ vmid: 101, name: hostileName }],
-});
-
-function open(settings: object, clock: Clock = systemClock): Channel {
-  const notifications = { channels: [{ name: 'ops', ...settings }] };
-  const [channel] = resolveConfig(parseConfig({ clusters: [], notifications }), {}).notifications.channels;
-  assert.ok(channel);
-  return openChannel(channel, clock);
-}
-
-function eventOf(
-  alarm: FleetAlarm,
-  change: IncidentEvent['change'] = 'started',
-  replaces: FleetAlarm | null = null,
-): IncidentEvent {
-  const baseline = { severity: alarm.severity, vmids: [] };
-  const incident = {
-    key: incidentKey(alarm),
-    id: 'i1',
-    alarm,
-    startedAtMs: alarm.sinceMs,
-    baseline,
-    wasAcknowledged: false,
-  };
-  return { change, atMs: Date.now() - 1_000, incident, replaces, remaining: [] };
-}
-
-function messageOf(...events: [IncidentEvent, ...IncidentEvent[]]): Notification {
-  return { id: randomUUID(), status: notificationStatus(events[0]), events };
-}
-
-async function failureOf(channel: Channel): Promise<DeliveryError> {
-  const error: unknown = await channel.send(messageOf(eventOf(hostile))).catch((reason: unknown) => reason);
-  assert.ok(error instanceof DeliveryError, String(error));
-  return error;
-}
-
-const stormAlarms = Array.from({ length: 60 }, (_, index) =>
-  nodeAlarm('pve1', { cluster: `c${index}`, summary: 'ü'.repeat(150) }),
-);
-const digest = messageOf(eventOf(hostile), ...stormAlarms.map((alarm) => eventOf(alarm)));
+import { aggregatorBundle, freePort, startOwned } from '../support/processes.ts';
 
 describe('a webhook channel', () => {
   let receiver: WebhookReceiver;
@@ -256,7 +209,37 @@ describe('the real receivers', () => {
       assert.equal(denied.message, deliveryMessages.smtpLoginFailed());
       await open({ ...mail, smtp: { ...smtp, caFile } }).send(messageOf(eventOf(hostile)));
       assert.equal((await mailpit.read()).length, 1);
+      const config = write(
+        'config.json',
+        JSON.stringify({ clusters: [], notifications: { channels: [{ name: 'mail', ...mail, smtp }] } }),
+      );
+      const withSystemCa = startOwned(
+        process.execPath,
+        [aggregatorBundle, 'test-notification', '--config', config],
+        { env: { ...process.env, SSL_CERT_FILE: caFile } },
+      );
+      assert.equal(await withSystemCa.exited, 0, withSystemCa.output());
     });
+
+  it('a mail server is greeted with a qualified name', async () => {
+    let greeting = '';
+    const server = net.createServer((socket) => {
+      socket.on('error', () => undefined).write('220 ready\r\n');
+      socket.once('data', (data) => {
+        greeting = String(data);
+        socket.end('421 closing\r\n');
+      });
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    running.push({ stop: async () => void server.close() });
+    const { port } = server.address() as net.AddressInfo;
+    await failureOf(open({ ...mail, smtp: { host: '127.0.0.1', port, clientName: 'mon.example.org' } }));
+    assert.equal(greeting, 'EHLO mon.example.org\r\n');
+    assert.deepEqual(
+      ['mon', 'localhost.localdomain', 'mon.example.org'].map((host) => defaultClientName(host, mail.from)),
+      ['example.net', 'example.net', 'mon.example.org'],
+    );
+  });
 
   it('a mail server that never responds is disconnected at the deadline', async () => {
     const server = net.createServer();

@@ -22,6 +22,31 @@ export const deliveryMessages = defineMessages('delivery', {
   notFound: 'The receiver returned HTTP {status} (not found). Check the URL.',
   rateLimited: 'The receiver is rate-limiting messages (HTTP 429).',
   httpError: 'The receiver returned HTTP {status}.',
+  requestRejected:
+    "The receiver rejected the request (HTTP {status}). Check the URL, and that the channel's type matches the service.",
+  wrongType:
+    'The receiver rejected the request (HTTP {status}), and appears to need its own message format. Set "type: {type}" for this channel.',
+  discordWebhook:
+    "Discord does not recognize the webhook (HTTP {status}). Copy its URL again from the channel's Integrations settings.",
+  discordThread:
+    'The Discord webhook belongs to a forum channel. Add ?thread_id= and the ID of a post to its URL.',
+  teamsWorkflow:
+    'Teams rejected the request (HTTP {status}). Check that the workflow is turned on, that anyone can trigger it, and that the URL is complete.',
+  telegramToken: 'Telegram rejected the bot token. Set token or tokenEnv to the token from BotFather.',
+  telegramChat:
+    'The Telegram bot cannot post to the chat. Check chatId, and add the bot to the group or send it /start.',
+  telegramMigrated: 'The Telegram group has become a supergroup. Set chatId to {chatId}.',
+  googleChatWebhook:
+    "Google Chat rejected the webhook (HTTP {status}). Copy its whole URL, including key and token, from the space's settings.",
+  gotifyToken:
+    'Gotify rejected the token. Set token or tokenEnv to the token of an application, not of a client.',
+  pushoverToken: "Pushover rejected the token. Set token or tokenEnv to the application's API token.",
+  pushoverUser:
+    'Pushover rejected the recipient. Set user or userEnv to the key of a user or group that has an active device.',
+  pushoverQuota:
+    "Pushover's monthly message limit has been reached (HTTP 429). Buy more capacity, or use another channel.",
+  pagerDutyKey:
+    'PagerDuty rejected the key. Set token or tokenEnv to the 32-character key of an Events API v2 integration.',
   smtpLoginFailed: 'The mail server rejected the login. Check the user name and the password.',
   smtpTlsFailed:
     'The TLS connection to the mail server failed: {reason}. Check the security, port and caFile settings.',

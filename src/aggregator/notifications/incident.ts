@@ -58,6 +58,11 @@ export function notificationStatus({ change }: IncidentEvent): Notification['sta
   return change === 'resolved' ? 'resolved' : 'firing';
 }
 
+/** Returns what determines the priority or color of a message. */
+export function notificationLevel({ status, events }: Notification): FleetAlarm['severity'] | 'resolved' {
+  return status === 'resolved' ? status : events[0].incident.alarm.severity;
+}
+
 /** Identifies an alarm across severities. Some alarms get a new ID when they become critical. */
 export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
   return id.replace(/ critical$/, '');

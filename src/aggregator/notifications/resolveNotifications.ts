@@ -1,6 +1,9 @@
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import {
   type ChannelConfig,
+  type ChannelType,
+  defaultChannelUrls,
+  hasDefaultUrl,
   isHttpUrl,
   type NotificationsConfig,
 } from '../../contract/notificationConfig.ts';
@@ -18,12 +21,15 @@ export interface ReceiverTls {
 export interface HttpTarget extends ReceiverTls {
   readonly url: string;
   readonly token: string | null;
+  /** The Telegram chat or the Pushover user key. */
+  readonly recipient?: string;
 }
 
 /** A mail server and the envelope of its messages. */
 export interface MailTarget extends ReceiverTls {
   readonly host: string;
   readonly port: number;
+  readonly clientName: string | null;
   /** `opportunistic` upgrades the connection if the server offers STARTTLS. */
   readonly security: 'tls' | 'starttls' | 'opportunistic' | 'none';
   readonly login: { readonly username: string; readonly password: string } | null;
@@ -39,9 +45,14 @@ export interface ChannelFilter {
   readonly clusters: readonly string[] | null;
 }
 
+/** Whether a channel receives the alarms of a cluster. `null` stands for the aggregator itself. */
+export function coversCluster({ clusters }: ChannelFilter, cluster: string | null): boolean {
+  return clusters === null || (cluster !== null && clusters.includes(cluster));
+}
+
 export type ResolvedChannel = ChannelFilter &
   (
-    | { readonly type: 'webhook' | 'alertmanager' | 'ntfy'; readonly target: HttpTarget }
+    | { readonly type: Exclude<ChannelType, 'email'>; readonly target: HttpTarget }
     | { readonly type: 'email'; readonly target: MailTarget }
   );
 
@@ -90,10 +101,30 @@ function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver
   const filter = { name: channel.name, minSeverity: channel.minSeverity, clusters: channel.clusters ?? null };
   if (channel.type === 'email')
     return { ...filter, type: channel.type, target: resolveMailTarget(channel, path, resolver) };
-  const target = resolveHttpTarget(channel, path, resolver);
-  if (channel.type === 'ntfy' && isHttpUrl(target.url) && new URL(target.url).pathname === '/')
+  const { type } = channel;
+  const url =
+    channel.url ??
+    (hasDefaultUrl(type) && channel.urlEnv === undefined ? defaultChannelUrls[type] : undefined);
+  const target = {
+    ...resolveHttpTarget({ ...channel, url }, path, resolver),
+    ...resolveRecipient(channel, path, resolver),
+  };
+  const parsed = isHttpUrl(target.url) ? new URL(target.url) : null;
+  if (type === 'ntfy' && parsed?.pathname === '/')
     resolver.report(configFileMessages.ntfyTopicMissing({ path }));
-  return { ...filter, type: channel.type, target };
+  if (type === 'gotify' && target.token === null && parsed?.searchParams.has('token') === false)
+    resolver.report(configFileMessages.gotifyTokenMissing({ path }));
+  return { ...filter, type, target };
+}
+
+function resolveRecipient(
+  channel: ChannelConfig,
+  path: string,
+  { readVariable }: Resolver,
+): Pick<HttpTarget, 'recipient'> {
+  if (channel.type === 'telegram') return { recipient: String(channel.chatId) };
+  if (channel.type !== 'pushover') return {};
+  return { recipient: (channel.user ?? readVariable(channel.userEnv ?? '', `${path}.userEnv`)).trim() };
 }
 
 function resolveHttpTarget(config: HttpConfig, path: string, { readVariable, report }: Resolver): HttpTarget {
@@ -121,6 +152,7 @@ function resolveMailTarget({ smtp, from, to }: EmailConfig, path: string, resolv
     smtp.password ?? resolver.readVariable(smtp.passwordEnv ?? '', `${path}.smtp.passwordEnv`);
   return {
     host: smtp.host,
+    clientName: smtp.clientName ?? null,
     port: smtp.port ?? defaultSmtpPorts[security],
     security,
     login: username === undefined ? null : { username, password: readPassword() },
@@ -133,8 +165,12 @@ function resolveMailTarget({ smtp, from, to }: EmailConfig, path: string, resolv
 
 /** Returns the URLs, tokens and passwords of all receivers. */
 export function notificationSecrets({ channels, heartbeat }: ResolvedNotifications): string[] {
-  return [...channels, ...(heartbeat === null ? [] : [heartbeat])].flatMap(({ target }) => {
-    if ('login' in target) return target.login === null ? [] : [target.login.password];
-    return target.token === null ? [target.url] : [target.url, target.token];
-  });
+  return [...channels, ...(heartbeat === null ? [] : [{ ...heartbeat, type: null }])].flatMap(
+    ({ type, target }) => {
+      if ('login' in target) return target.login === null ? [] : [target.login.password];
+      return [target.url, target.token, type === 'pushover' ? target.recipient : null].filter(
+        (secret) => secret != null,
+      );
+    },
+  );
 }

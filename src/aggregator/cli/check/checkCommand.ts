@@ -11,6 +11,7 @@ import { cliMessages } from '../cliMessages.ts';
 import { createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
+import { checkChannels } from './checkChannels.ts';
 import { checkCluster } from './checkCluster.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
@@ -56,6 +57,7 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
   const results: CheckResult[] = [
     { state: 'ok', subject: 'configuration', message: checkMessages.valid({ file: options.config }) },
     ...(options.offline ? [] : await checkConnections(config)),
+    ...checkChannels(config),
   ];
   // Without a store, the aggregator changes nothing.
   if (config.store !== null && !config.enforceNodeSafety)

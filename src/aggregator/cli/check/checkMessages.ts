@@ -45,6 +45,13 @@ export const checkMessages = defineMessages('cliCheck', {
   nodeSafetyOff:
     'A script can reboot or shut down a node even if that breaks quorum or blocks Ceph. Add "enforceNodeSafety: true" to the configuration.',
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',
+  channelType:
+    'The URL of the channel {name} appears to belong to a service with its own message format. Set "type: {type}".',
+  channelClusterUnknown:
+    'The channel {name} lists the cluster {cluster}, which is not in this file. Unless NetBox registers that cluster, correct the name.',
+  noChannelForCluster: 'No channel receives the alarms of {cluster}. Add it to the clusters of a channel.',
+  noChannelForAggregator:
+    'No channel receives alarms about the aggregator itself, such as a failed store. Add a channel without a clusters setting.',
   noChannel:
     'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
   channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',

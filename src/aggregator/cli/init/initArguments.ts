@@ -1,6 +1,7 @@
 import { clusterNameSchema } from '../../../contract/clusterLimit.ts';
 import { fingerprintSchema } from '../../../contract/fingerprint.ts';
 import { actorSchema } from '../../../contract/intent/permissions.ts';
+import { channelTypes } from '../../../contract/notificationConfig.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
@@ -30,11 +31,12 @@ export interface InitOptions {
 export const initVariables = {
   token: 'PROXBOX_PVE_TOKEN',
   channelUrl: 'PROXBOX_CHANNEL_URL',
+  channelToken: 'PROXBOX_CHANNEL_TOKEN',
+  channelRecipient: 'PROXBOX_CHANNEL_RECIPIENT',
   storeUrl: 'PROXBOX_POSTGRES_URL',
 } as const;
 
 export const defaultConfigFile = 'aggregator.yaml';
-export const channelTypes = ['webhook', 'alertmanager', 'ntfy', 'email'] as const;
 
 /** Parses the arguments after `aggregator init`. Returns `null` if the help was printed. @throws UsageError */
 export function readInitArguments(args: readonly string[]): InitOptions | null {
@@ -58,6 +60,8 @@ export function readInitArguments(args: readonly string[]): InitOptions | null {
       helpSection(help.variablesHeading(), {
         [initVariables.token]: help.tokenVariable(),
         [initVariables.channelUrl]: help.channelVariable(),
+        [initVariables.channelToken]: help.channelTokenVariable(),
+        [initVariables.channelRecipient]: help.channelRecipientVariable(),
         [initVariables.storeUrl]: help.storeVariable(),
       }),
     );

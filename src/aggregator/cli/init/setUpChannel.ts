@@ -1,15 +1,31 @@
 import type * as z from 'zod';
-import { isHttpUrl, notificationsConfigSchema } from '../../../contract/notificationConfig.ts';
+import {
+  type ChannelType,
+  channelTypes,
+  chatIdSchema,
+  hasDefaultUrl,
+  isHttpUrl,
+  notificationsConfigSchema,
+} from '../../../contract/notificationConfig.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
-import { channelTypes, type InitOptions, initVariables } from './initArguments.ts';
+import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter } from './prompter.ts';
 
 /** Sets up the first notification channel. */
 
-type ChannelType = (typeof channelTypes)[number];
 type ChannelInput = NonNullable<z.input<typeof notificationsConfigSchema>['channels']>[number];
 type SmtpInput = Extract<ChannelInput, { type: 'email' }>['smtp'];
+
+/** Takes a value from an environment variable, or else prompts for it. */
+type ReadValue = <T>(variable: string, question: string, parse: (text: string) => T) => Promise<T>;
+
+const tokenQuestions: Partial<Record<ChannelType, () => string>> = {
+  telegram: initMessages.askBotToken,
+  gotify: initMessages.askApplicationToken,
+  pushover: initMessages.askApplicationToken,
+  pagerduty: initMessages.askIntegrationKey,
+};
 
 /** A channel's configuration, and its secrets by environment variable name. */
 export interface NewChannel {
@@ -22,21 +38,16 @@ export async function setUpChannel(
   options: InitOptions,
   prompter: Prompter | null,
 ): Promise<NewChannel | null> {
-  const urlFromEnv = process.env[initVariables.channelUrl]?.trim() || null;
-  const type = await chooseType(options, urlFromEnv, prompter);
+  const type = await chooseType(options, prompter);
   if (type === null) return null;
-  const readUrl = async <T>(question: string, parse: (url: string) => T): Promise<T> => {
-    if (urlFromEnv !== null) return parse(urlFromEnv);
-    if (prompter === null)
-      throw new UsageError(initMessages.channelUrlRequired({ variable: initVariables.channelUrl }));
+  const read: ReadValue = async (variable, question, parse) => {
+    const value = readVariable(variable);
+    if (value !== null) return parse(value);
+    if (prompter === null) throw new UsageError(initMessages.channelVariableRequired({ type, variable }));
     return askUntilValid(() => prompter.askSecret(question), parse);
   };
-  if (type !== 'email') {
-    const url = await readUrl(initMessages.askChannelUrl(), (text) => toReceiverUrl(type, text));
-    const urlEnv = `${type.toUpperCase()}_URL`;
-    return { config: { name: type, type, urlEnv }, secrets: { [urlEnv]: url } };
-  }
-  const { smtp, secrets } = await readUrl(initMessages.askSmtpUrl(), toSmtp);
+  if (type !== 'email') return setUpHttpChannel(type, read);
+  const { smtp, secrets } = await read(initVariables.channelUrl, initMessages.askSmtpUrl(), toSmtp);
   const readMailbox = (question: string): Promise<string> => {
     if (prompter === null) throw new UsageError(initMessages.emailAddressesRequired());
     return askUntilValid(() => prompter.ask(question), toMailbox);
@@ -49,15 +60,58 @@ export async function setUpChannel(
   return { config: { name: type, type, smtp, from, to }, secrets };
 }
 
-async function chooseType(
-  { channel }: InitOptions,
-  url: string | null,
-  prompter: Prompter | null,
-): Promise<ChannelType | null> {
+async function setUpHttpChannel(type: Exclude<ChannelType, 'email'>, read: ReadValue): Promise<NewChannel> {
+  const { channelUrl, channelToken, channelRecipient } = initVariables;
+  const secrets: Record<string, string> = {};
+  const addSecret = (suffix: string, value: string): string => {
+    const variable = `${type.toUpperCase()}_${suffix}`;
+    secrets[variable] = value;
+    return variable;
+  };
+  const url =
+    hasDefaultUrl(type) && readVariable(channelUrl) === null
+      ? null
+      : await read(channelUrl, initMessages.askChannelUrl(), (text) => toReceiverUrl(type, text));
+  const question = type === 'gotify' && /[?&]token=/.test(url ?? '') ? undefined : tokenQuestions[type]?.();
+  const fields = {
+    ...(url === null ? {} : { urlEnv: addSecret('URL', url) }),
+    ...(question === undefined
+      ? {}
+      : { tokenEnv: addSecret('TOKEN', await read(channelToken, question, toToken)) }),
+  };
+  if (type === 'telegram') {
+    const chatId = await read(channelRecipient, initMessages.askChatId(), toChatId);
+    return { config: { name: type, type, ...fields, chatId }, secrets };
+  }
+  if (type === 'pushover') {
+    const userEnv = addSecret('USER', await read(channelRecipient, initMessages.askUserKey(), toToken));
+    return { config: { name: type, type, ...fields, userEnv }, secrets };
+  }
+  return { config: { name: type, type, ...fields }, secrets };
+}
+
+function readVariable(name: string): string | null {
+  return process.env[name]?.trim() || null;
+}
+
+function toToken(text: string): string {
+  if (!/^[!-~]+$/.test(text)) throw new CommandError(initMessages.invalidChannelToken());
+  return text;
+}
+
+function toChatId(text: string): string {
+  if (!chatIdSchema.safeParse(text).success) throw new CommandError(initMessages.invalidChatId());
+  return text;
+}
+
+async function chooseType({ channel }: InitOptions, prompter: Prompter | null): Promise<ChannelType | null> {
   if (channel !== undefined) return toType(channel);
   // The type of an HTTP receiver cannot be derived from its URL, and a silently missing channel would go unnoticed.
-  if (prompter === null && url !== null)
-    throw new UsageError(initMessages.channelRequired({ variable: initVariables.channelUrl }));
+  const variable = [initVariables.channelUrl, initVariables.channelToken].find(
+    (name) => readVariable(name) !== null,
+  );
+  if (prompter === null && variable !== undefined)
+    throw new UsageError(initMessages.channelRequired({ variable }));
   if (prompter === null) return null;
   return askUntilValid(
     () => prompter.ask(initMessages.askChannel({ types: channelTypes.join(', ') })),

@@ -10,7 +10,7 @@ import type { HttpReceiver } from './httpReceiver.ts';
 
 /** The notification channel for Prometheus Alertmanager. */
 
-const alertsPath = '/api/v2/alerts';
+export const alertsPath = '/api/v2/alerts';
 /** How long an alert stays active unless it is resent. It is long enough that alerts survive an aggregator restart. */
 const alertLifetimeMs = 3_600_000;
 /** How long a resolved alert keeps being resent, and how long a test alert or a single event lasts. */
@@ -22,14 +22,6 @@ interface Alert {
   readonly annotations: Readonly<Record<string, string>>;
   readonly startsAt: string;
   readonly endsAt: string;
-}
-
-/** Returns the URL of the alerts API for an Alertmanager's base URL, or for the API's own URL. */
-export function alertsUrl(configured: string): string {
-  const url = new URL(configured);
-  const path = url.pathname.replace(/\/+$/, '');
-  url.pathname = path.endsWith(alertsPath) ? path : `${path}${alertsPath}`;
-  return url.href;
 }
 
 /** Creates a channel that keeps one alert per incident active in Alertmanager, which does its own grouping. */

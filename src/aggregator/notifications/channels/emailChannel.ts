@@ -1,6 +1,9 @@
 import { Socket } from 'node:net';
+import { hostname } from 'node:os';
+import { domainToASCII } from 'node:url';
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
+import { allTrustedCas } from '../../../http/caCertificates.ts';
 import { deliveryMessages as messages } from '../deliveryMessages.ts';
 import type { Notification } from '../incident.ts';
 import { notificationText } from '../notificationText.ts';
@@ -45,11 +48,12 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
     host,
     port,
     socket,
+    name: target.clientName ?? defaultClientName(hostname(), target.from),
     secure: security === 'tls',
     requireTLS: security === 'starttls',
     ignoreTLS: security === 'none',
     ...(login === null ? {} : { auth: { user: login.username, pass: login.password } }),
-    tls: { rejectUnauthorized: verifyTls, ...(caFile === null ? {} : { ca: readReceiverCa(caFile) }) },
+    tls: { rejectUnauthorized: verifyTls, ca: caFile === null ? allTrustedCas() : readReceiverCa(caFile) },
     connectionTimeout: sendTimeoutMs,
     disableFileAccess: true,
     disableUrlAccess: true,
@@ -69,6 +73,12 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
   });
   if (rejected.length > 0)
     throw new DeliveryError('partial', messages.smtpRecipientsRejected({ recipients: rejected.join(', ') }));
+}
+
+/** Returns the name for the `EHLO` greeting. Some relays refuse a client that has no qualified name. */
+export function defaultClientName(hostName: string, from: string): string {
+  const isQualified = hostName.includes('.') && !/\.local(domain)?$/i.test(hostName);
+  return isQualified ? hostName : domainToASCII(from.replace(/^.*@|>$/g, ''));
 }
 
 function toMailError(error: unknown): DeliveryError {

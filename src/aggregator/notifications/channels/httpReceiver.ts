@@ -16,6 +16,21 @@ export interface ReceiverRequest {
   readonly method: 'GET' | 'POST';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  readonly explain?: ExplainReply | undefined;
+}
+
+/**
+ * Interprets a service's reply, given the error that its status alone means. Returns `null` if the message was accepted.
+ * The result must not quote the reply, which may contain a secret.
+ */
+export type ExplainReply = (reply: RawReply, error: DeliveryError | null) => DeliveryError | null;
+
+/** Appends the path of an API to a base URL, unless the URL already ends with it. */
+export function withApiPath(configured: string, apiPath: string): string {
+  const url = new URL(configured);
+  const path = url.pathname.replace(/\/+$/, '');
+  url.pathname = path.endsWith(apiPath) ? path : `${path}${apiPath}`;
+  return url.href;
 }
 
 const maxTimeoutMs = 60_000;
@@ -41,7 +56,7 @@ export class HttpReceiver implements Disposable {
   }
 
   /** Resolves for a 2xx status. Otherwise it rejects with a {@link DeliveryError}. */
-  async request({ headers, ...request }: ReceiverRequest): Promise<void> {
+  async request({ headers, explain, ...request }: ReceiverRequest): Promise<void> {
     const { origin, pathname, search } = this.#url;
     // Each request has its own connection. A reused one may have just been closed, which would delay the message.
     const connection = new HttpConnection({
@@ -64,7 +79,10 @@ export class HttpReceiver implements Disposable {
         timeoutMs: this.#timeoutMs,
       });
       this.#timeoutMs = Math.min(maxTimeoutMs, sendTimeoutMs + this.#clock.monotonicMs() - startedMs);
-      if (reply.status < 200 || reply.status > 299) throw statusError(reply, this.#clock.now());
+      const byStatus =
+        reply.status < 200 || reply.status > 299 ? statusError(reply, this.#clock.now()) : null;
+      const failure = explain === undefined ? byStatus : explain(reply, byStatus);
+      if (failure !== null) throw failure;
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       // Increase the timeout. Otherwise a consistently slow receiver would get the same message forever.
@@ -95,17 +113,19 @@ export class HttpReceiver implements Disposable {
 }
 
 /** Converts an HTTP error status. The response body is omitted, because receivers may echo the secret URL in it. */
-function statusError({ status, headers }: RawReply, nowMs: number): DeliveryError {
+function statusError({ status, headers, body }: RawReply, nowMs: number): DeliveryError {
   if (status === 429 || status === 408 || status >= 500) {
     const text = status === 429 ? messages.rateLimited() : messages.httpError({ status });
-    return new DeliveryError('temporary', text, parseRetryAfterMs(headers['retry-after'] ?? '', nowMs));
+    // Discord and Telegram give the delay in the body, in seconds.
+    const retryAfter = /"retry_after"\s*:\s*([\d.]+)/.exec(body)?.[1] ?? headers['retry-after'] ?? '';
+    return new DeliveryError('temporary', text, parseRetryAfterMs(retryAfter, nowMs));
   }
   if (status < 400) return new DeliveryError('rejected', messages.redirected({ status }));
   if (status === 401 || status === 403)
     return new DeliveryError('rejected', messages.unauthorized({ status }));
   if (status === 404 || status === 410) return new DeliveryError('rejected', messages.notFound({ status }));
   const kind = invalidMessageStatuses.includes(status) ? 'invalid' : 'rejected';
-  return new DeliveryError(kind, messages.httpError({ status }));
+  return new DeliveryError(kind, messages.requestRejected({ status }));
 }
 
 /** Parses a number of seconds or an HTTP date. */

@@ -1,3 +1,4 @@
+import { notificationLevel } from '../incident.ts';
 import { notificationText } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
@@ -19,16 +20,15 @@ const styles = {
 export function createNtfyChannel(receiver: HttpReceiver): Channel {
   return {
     send(notification) {
-      const { id, status, events } = notification;
       const { title, body } = notificationText(notification);
       return receiver.request({
         method: 'POST',
         headers: {
           'content-type': 'text/plain; charset=utf-8',
           title: encodeHeader(title),
-          ...styles[status === 'resolved' ? status : events[0].incident.alarm.severity],
+          ...styles[notificationLevel(notification)],
           // A resent message replaces the first copy on the user's devices.
-          'x-sequence-id': id,
+          'x-sequence-id': notification.id,
         },
         body: truncate(body),
       });

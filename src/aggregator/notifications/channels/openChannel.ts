@@ -1,25 +1,45 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { ResolvedChannel } from '../resolveNotifications.ts';
-import { alertsUrl, createAlertmanagerChannel } from './alertmanagerChannel.ts';
+import { alertsPath, createAlertmanagerChannel } from './alertmanagerChannel.ts';
 import type { Channel } from './channel.ts';
 import { createEmailChannel } from './emailChannel.ts';
-import { HttpReceiver } from './httpReceiver.ts';
+import { discordFormat } from './formats/discord.ts';
+import { googleChatFormat } from './formats/googleChat.ts';
+import { gotifyFormat } from './formats/gotify.ts';
+import { pagerDutyFormat } from './formats/pagerDuty.ts';
+import { pushoverFormat } from './formats/pushover.ts';
+import { teamsFormat } from './formats/teams.ts';
+import { telegramFormat } from './formats/telegram.ts';
+import { webhookFormat } from './formats/webhook.ts';
+import { HttpReceiver, withApiPath } from './httpReceiver.ts';
+import { createJsonChannel } from './jsonChannel.ts';
 import { createNtfyChannel } from './ntfyChannel.ts';
-import { createWebhookChannel } from './webhookChannel.ts';
+
+const formats = {
+  discord: discordFormat,
+  teams: teamsFormat,
+  telegram: telegramFormat,
+  googlechat: googleChatFormat,
+  gotify: gotifyFormat,
+  pushover: pushoverFormat,
+  pagerduty: pagerDutyFormat,
+};
 
 /** Creates the channel for a configuration. It connects only to send a message. */
 export function openChannel({ type, target }: ResolvedChannel, clock: Clock): Channel {
   switch (type) {
     case 'webhook':
-      return createWebhookChannel(new HttpReceiver(target, clock));
+      return createJsonChannel(webhookFormat(target.url), target, clock);
     case 'alertmanager':
       return createAlertmanagerChannel(
-        new HttpReceiver({ ...target, url: alertsUrl(target.url) }, clock),
+        new HttpReceiver({ ...target, url: withApiPath(target.url, alertsPath) }, clock),
         clock,
       );
     case 'ntfy':
       return createNtfyChannel(new HttpReceiver(target, clock));
     case 'email':
       return createEmailChannel(target, clock);
+    default:
+      return createJsonChannel(formats[type], target, clock);
   }
 }
