@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { announce, rootDir, withLock } from './lib/base.mjs';
-import { activationLimitBytes, buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
+import { buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
 
 try {
   const built = await withLock('package', () => buildVsix({ strict: true }));
@@ -11,9 +11,7 @@ try {
   for (const { name, bytes } of built.entries) {
     process.stdout.write(`${sizeText(bytes).padStart(10)}  ${name}\n`);
   }
-  process.stdout.write(
-    `${sizeText(built.activationBytes)} loaded at activation (limit ${sizeText(activationLimitBytes)})\n`,
-  );
+  process.stdout.write(`${sizeText(built.activationBytes)} loaded at activation\n`);
   process.stdout.write(
     `${sizeText(built.bytes)} ${path.basename(target)} (limit ${sizeText(vsixLimitBytes)})\n`,
   );

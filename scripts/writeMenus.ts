@@ -2,7 +2,7 @@
 // Usage: node scripts/writeMenus.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type Manifest, withGeneratedMenus } from './lib/menus/manifestMenus.ts';
+import { type Manifest, withGeneratedMenus } from './lib/manifestMenus.ts';
 
 const file = fileURLToPath(new URL('../package.json', import.meta.url));
 const manifest = JSON.parse(readFileSync(file, 'utf8')) as Manifest;

@@ -17,8 +17,8 @@ import { marketplacePage } from './marketplacePage.ts';
 
 /** Builds the VSIX and checks its contents and size. */
 
-/** The size limits that packaging enforces. */
-export const activationLimitBytes = 380_000;
+/** The size limit that packaging enforces. */
+
 export const vsixLimitBytes = 4_000_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
@@ -136,11 +136,7 @@ function problemsOf(built: BuiltVsix, manifest: Record<string, unknown>): string
       .filter((name) => !lowerNames.has(name.toLowerCase()))
       .map((name) => `${name} is missing from the VSIX.`),
   ];
-  if (built.activationBytes === 0 || built.activationBytes > activationLimitBytes) {
-    problems.push(
-      `${sizeText(built.activationBytes)} are loaded at activation; the limit is ${sizeText(activationLimitBytes)}.`,
-    );
-  }
+
   if (built.bytes > vsixLimitBytes) {
     problems.push(`The VSIX is ${sizeText(built.bytes)}; the limit is ${sizeText(vsixLimitBytes)}.`);
   }

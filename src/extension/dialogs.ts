@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { escapeEditorMessage } from '../base/escapeEditorMessage.ts';
-import { extensionMessages } from './extensionMessages.ts';
+import { hostMessages } from '../ui/host/hostMessages.ts';
 
 /*
  * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
@@ -93,7 +93,7 @@ export function showNotificationUntil(
   const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
   // Relabel the Cancel button, which only dismisses the notification. The API declares a boolean, but VS Code uses a
   // string as the label. Versions without that feature treat it as true.
-  const cancellable = extensionMessages.dismiss() as unknown as boolean;
+  const cancellable = hostMessages.dismiss() as unknown as boolean;
   const options = { location: vscode.ProgressLocation.Notification, title, cancellable };
   return vscode.window.withProgress(options, (progress, token) => {
     // Report zero progress, so that the bar is not animated.

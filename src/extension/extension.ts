@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
-import { CommandFeature } from './commands/commandFeature.ts';
 import { trackPaletteContext } from './commands/paletteContextKeys.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { restoreClusterOrder } from './commands/view/sortClusters.ts';
 import { modelConnections } from './connections/modelConnections.ts';
 import { FindingsFeature } from './findings/findingsFeature.ts';
+import { HostFeature } from './host/hostFeature.ts';
 import { IntentFeature } from './intent/intentFeature.ts';
 import { NetBoxFeature } from './netbox/netboxFeature.ts';
 import { NotificationFeature } from './notifications/notificationFeature.ts';
@@ -31,7 +31,7 @@ export interface TestApi {
   readonly intent: IntentFeature;
   readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
-  readonly commands: CommandFeature;
+  readonly host: HostFeature;
   readonly secretStorage: vscode.SecretStorage;
   readonly logUri: vscode.Uri;
   readonly globalStorageUri: vscode.Uri;
@@ -52,23 +52,19 @@ export function activate(context: vscode.ExtensionContext): TestApi | undefined 
     new FleetTreeView(services.tree, services.onDidChangeFilter.event, acquireData),
   );
   const quorumItem = disposables.add(new QuorumStatusBarItem(services.model, acquireData));
-  const pages: PageManager = disposables.add(
-    new PageManager(services, {
-      poller: async () => (await changes.load()).poller,
-      netbox: async () => (await netbox.load()).poller,
-      rolling: async () =>
-        (await import('./rolling/rollingActions.ts')).createRollingUpdateHost(await changes.load()),
-      plans: async (pageKey) => (await intent.load()).documents.planSources(pageKey),
-    }),
+  const pages: PageManager = disposables.add(new PageManager(() => host.load()));
+  const intent: IntentFeature = disposables.add(
+    new IntentFeature(services, async () => (await host.load()).context.plans),
   );
-  const intent = disposables.add(new IntentFeature(services, pages));
-  const changes = disposables.add(new ChangesFeature(services));
+  const changes: ChangesFeature = disposables.add(
+    new ChangesFeature(services, async (event) => (await host.load()).notifyOfRollingEvent(event)),
+  );
   const netbox = disposables.add(new NetBoxFeature(services));
   disposables.add(new FailureToleranceFeature(services));
   disposables.add(new NotificationFeature(services));
   disposables.add(new FindingsFeature(services));
-  const commands = disposables.add(
-    new CommandFeature(services, { pages, treeView, intent, changes, netbox }, context.extension.packageJSON),
+  const host: HostFeature = disposables.add(
+    new HostFeature(services, { pages, treeView, intent, changes, netbox }, context.extension.packageJSON),
   );
   const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
@@ -91,7 +87,7 @@ export function activate(context: vscode.ExtensionContext): TestApi | undefined 
         intent,
         changes,
         netbox,
-        commands,
+        host,
         secretStorage: context.secrets,
         logUri: context.logUri,
         globalStorageUri: context.globalStorageUri,

@@ -21,16 +21,3 @@ export function showMultiQuickPick<T extends vscode.QuickPickItem>(
 ): Thenable<T[] | undefined> {
   return vscode.window.showQuickPick(items, { ...options, ...keepOpenOptions, canPickMany: true });
 }
-
-/** Prompts for one of several names. Resolves to `undefined` if the user cancels. */
-export async function pickName(
-  names: readonly string[],
-  options: vscode.QuickPickOptions,
-): Promise<string | undefined> {
-  return (
-    await showQuickPick(
-      names.map((label) => ({ label })),
-      options,
-    )
-  )?.label;
-}

@@ -6,8 +6,8 @@ import { ownMarker, waitUntil } from '../../scripts/lib/processes.ts';
 import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { demoCommandMessages } from '../../src/extension/commands/demo/demoCommandMessages.ts';
-import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -126,7 +126,7 @@ describe('the demo in a workbench', function () {
       .waitFor();
     await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
     await workbench.runCommand('Proxbox: Switch Identity…');
-    await workbench.choose(new RegExp(`tom\\s*${inOrder(extensionMessages.current()).source}`));
+    await workbench.choose(new RegExp(`tom\\s*${inOrder(hostMessages.current()).source}`));
   });
 
   it('restores an unsaved document exactly once', async () => {

@@ -6,9 +6,6 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
-import { editorCommandMessages } from '../../src/extension/commands/editorCommandMessages.ts';
-import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -16,6 +13,9 @@ import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessa
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
+import { commandMessages } from '../../src/ui/flows/commandMessages.ts';
+import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
@@ -257,7 +257,7 @@ describe('changing guests with two-person approval', function () {
     await workbench.page.keyboard.press('Escape');
     await workbench.quickInput().waitFor({ state: 'hidden' });
     await workbench.runCommand('Proxbox: Verify Audit Journal');
-    await notice(messagePattern(editorCommandMessages.journalIntact, { name: 'Demo', count: /\d+/ }));
+    await notice(messagePattern(commandMessages.journalIntact, { name: 'Demo', count: /\d+/ }));
     const logs = workbench.readLogs();
     assert.ok(!/x-proxbox-api-key/i.test(logs));
   });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
-import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';

@@ -6,11 +6,11 @@ import { guestOperationMessages } from '../../src/contract/operate/guest/guestOp
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
-import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
-import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';

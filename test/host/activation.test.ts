@@ -20,7 +20,7 @@ describe('the extension in a real extension host', () => {
       .filter((command) => command.startsWith('proxbox.') && !ofViews.test(command))
       .sort();
     assert.deepEqual(registered, contributed);
-    const handlers = await (await access()).commands.load();
+    const { commands: handlers } = await (await access()).host.load();
     assert.deepEqual([...handlers.keys()].sort(), contributed);
   });
 

@@ -5,9 +5,9 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { getProtection } from '../../src/extension/settings/protectionSetting.ts';
 import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
+import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
@@ -127,7 +127,7 @@ describe('connections in a real extension host', () => {
     await waitForError('conn', 'secretUnavailable');
     const state = stateOf('conn');
     assert.ok(state?.kind === 'halted');
-    assert.match(state.error.message, messagePattern(extensionMessages.secretFormatUnknown));
+    assert.match(state.error.message, messagePattern(hostMessages.secretFormatUnknown));
     await waitForUnhealthyStatus();
     assert.deepEqual(await parts.services.secrets.read('conn').then(({ state: read }) => read), 'unreadable');
     // Only an aggregator sends requests to Proxmox.
@@ -151,7 +151,7 @@ describe('connections in a real extension host', () => {
     await eventually('the missing token to be reported', () => {
       const state = stateOf('conn');
       return state?.kind === 'halted' &&
-        messagePattern(extensionMessages.tokenNotStored, { clusters: 'lab' }).test(state.error.message)
+        messagePattern(hostMessages.tokenNotStored, { clusters: 'lab' }).test(state.error.message)
         ? true
         : undefined;
     });

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { consoleTabMessages } from '../../src/ui/consoles/consoleTabMessages.ts';
+import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
   access,
@@ -59,7 +59,7 @@ describe('consoles in a real extension host', () => {
       async () => open('guest:consoles.lab/201'),
     );
     assert.match(String(promptArgs[0]), messagePattern(changeServiceMessages.writesDisabled));
-    assert.ok(promptArgs.includes(extensionMessages.turnOnWrites()), String(promptArgs));
+    assert.ok(promptArgs.includes(hostMessages.turnOnWrites()), String(promptArgs));
     const active = parts.services.registry.active.get('consoles');
     await active?.intent.changeSettings({
       netbox_to_proxmox_enabled: true,

@@ -5,14 +5,13 @@ import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { approvalCommandMessages } from '../../src/extension/commands/approvals/approvalCommandMessages.ts';
-import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { openComparison } from '../../src/extension/intent/planComparison.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
+import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
+import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -206,7 +205,7 @@ describe('intent documents in a real extension host', () => {
     await planNow();
     const open = (await parts.intent.load()).documents.find(uri.toString());
     assert.ok(open);
-    await openComparison(open, 2);
+    await (await parts.host.load()).context.plans.document(open.key)?.openDiff(2);
     const diff = await eventually('a comparison', () =>
       openTabs().find(({ input }) => input instanceof vscode.TabInputTextDiff),
     );

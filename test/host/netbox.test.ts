@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { netboxCommandMessages } from '../../src/extension/commands/netbox/netboxCommandMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import type { NetBoxViews } from '../../src/extension/netbox/netboxViews.ts';
+import { netboxCommandMessages } from '../../src/ui/flows/netbox/netboxCommandMessages.ts';
 import { netboxFactMessages } from '../../src/ui/netbox/netboxFactMessages.ts';
 import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert';
-import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
+import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { access, setConnections } from './support/access.ts';
 import { runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
@@ -65,11 +65,11 @@ describe('notifications in a real extension host', () => {
     assert.match(
       shownTitles[0] ?? '',
       startsWith(
-        extensionMessages.criticalNotification({ text: `lab: ${quorumAlarmMessages.noQuorum()}` }),
+        hostMessages.criticalNotification({ text: `lab: ${quorumAlarmMessages.noQuorum()}` }),
         '1/3',
         messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }),
         /\]\(command:proxbox\.showAlarms\?\S+\) · /,
-        `[${extensionMessages.settings()}](command:`,
+        `[${hostMessages.settings()}](command:`,
       ),
     );
   });

@@ -30,8 +30,10 @@ describe('pages in a real extension host', () => {
       handle: () => undefined,
       dispose: () => undefined,
     };
+    const { context } = await (await access()).host.load();
     const shown = new PagePanel(
-      { ...services, logger: { ...services.logger, warn: (_message, data) => warnings.push(data) } },
+      { ...context, logger: { ...services.logger, warn: (_message, data) => warnings.push(data) } },
+      services.extensionUri,
       vscode.window.createWebviewPanel('proxbox.test', 'Page', vscode.ViewColumn.Active),
       page,
     );

@@ -2,12 +2,12 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
-import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { searchMessages } from '../../src/ui/search/searchMessages.ts';
 import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
@@ -130,7 +130,11 @@ describe('pages and searching in a real extension host', () => {
     const [task] = simulated.simulator.world.cluster('lab').world.tasks.listByNode('pve1');
     assert.ok(task);
     task.log.unshift('a line of this task');
-    await runPageAction(parts.services, { kind: 'taskLog', id: 'cluster:pages.lab', upid: task.upid });
+    await runPageAction((await parts.host.load()).context, {
+      kind: 'taskLog',
+      id: 'cluster:pages.lab',
+      upid: task.upid,
+    });
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
     assert.match(
       text,

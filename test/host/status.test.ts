@@ -4,7 +4,7 @@ import { alarmStatusMessages } from '../../src/domain/alarms/alarmStatusMessages
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -57,7 +57,7 @@ describe('the status bar item in a real extension host', () => {
 
   it('has a name, an accessible label, a tooltip table and a command', () => {
     const item = parts.quorumItem.visibleItem;
-    assert.equal(item?.name, extensionMessages.statusBarName());
+    assert.equal(item?.name, hostMessages.statusBarName());
     assert.match(
       item?.accessibilityInformation?.label ?? '',
       messagePattern(statusBarMessages.accessibleQuorum, {

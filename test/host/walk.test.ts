@@ -11,15 +11,15 @@ import { haResourceStateMessages } from '../../src/domain/states/haResourceState
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/extension/aggregatorHost.ts';
-import { haCommandMessages } from '../../src/extension/commands/operations/haCommandMessages.ts';
-import { operationCommandMessages } from '../../src/extension/commands/operations/operationCommandMessages.ts';
-import { snapshotScheme } from '../../src/extension/documentSchemes.ts';
+import { textSchemes } from '../../src/extension/documentSchemes.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { rollbackRequestMessages } from '../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
@@ -235,7 +235,7 @@ describe("an operator's day", function () {
     const comparison = `${vmLabel(103, 'db-01')}: ${snapshot} ↔ ${guestPageMessages.currentConfig()}`;
     const titles = (): string[] => openTabs().map(({ label }) => label);
     await eventually('the comparison', () => (titles().includes(comparison) ? true : undefined), titles);
-    const sides = vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === snapshotScheme);
+    const sides = vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === textSchemes.snapshot);
     assert.deepEqual(
       sides.map((side) => /^cores: 4$/m.test(side.getText())),
       [true, true],

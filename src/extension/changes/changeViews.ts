@@ -11,28 +11,26 @@ import {
 } from '../../ui/approvals/approvalRequestRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNotifier.ts';
 import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import { RollingEventDetector } from '../../ui/rolling/rollingEvents.ts';
 import { notificationSettings } from '../notifications/notificationSettings.ts';
 import { showNotification } from '../notifications/showNotification.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
-import type { ChangeContext } from './changeContext.ts';
-import { RequestComparisons } from './requestComparisons.ts';
 
 /** The Approvals and Activity views and the poller that supplies their data. */
-export class ChangeViews implements ChangeContext, Disposable {
+export class ChangeViews implements Disposable {
   readonly services: Services;
   readonly poller: ChangesPoller;
-  readonly comparisons: RequestComparisons;
+
   readonly approvals: ListView;
   readonly activity: ListView;
-  /** The IDs of the rolling updates that were started in this window. */
-  readonly startedRollingUpdates = new Set<string>();
+  readonly #onRollingEvent: (event: RollingEvent) => Promise<void>;
   readonly #rollingEvents = new RollingEventDetector();
   readonly #disposables = new DisposableStore();
   readonly #requestNotifier = new RequestNotifier(notificationSettings);
 
-  constructor(services: Services) {
+  constructor(services: Services, onRollingEvent: (event: RollingEvent) => Promise<void>) {
     this.services = services;
     const { registry } = services;
     this.poller = this.#disposables.add(
@@ -48,7 +46,7 @@ export class ChangeViews implements ChangeContext, Disposable {
           })),
       }),
     );
-    this.comparisons = new RequestComparisons(this.poller);
+    this.#onRollingEvent = onRollingEvent;
     const serverNowMs = (connectionId: string): number =>
       systemClock.now() - services.model.clockOffsetMs(connectionId);
     // A different key can belong to a different user with different permissions.
@@ -101,13 +99,9 @@ export class ChangeViews implements ChangeContext, Disposable {
     for (const notification of this.#requestNotifier.check(snapshots))
       void showNotification(this.services.logger, notification);
     for (const event of this.#rollingEvents.check(snapshots))
-      import('../rolling/rollingNotifications.ts')
-        .then(({ notifyOfRollingEvent }) =>
-          notifyOfRollingEvent(this, event, this.startedRollingUpdates.has(event.run.run_uuid)),
-        )
-        .catch((error: unknown) =>
-          this.services.logger.error('Failed to show a rolling update notification', { error }),
-        );
+      this.#onRollingEvent(event).catch((error: unknown) =>
+        this.services.logger.error('Failed to show a rolling update notification', { error }),
+      );
     const value = pendingDecisionCount(snapshots);
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
     const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);

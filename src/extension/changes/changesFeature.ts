@@ -1,28 +1,21 @@
-import * as vscode from 'vscode';
-import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
-import { journalScheme, requestComparisonScheme, snapshotScheme, taskLogScheme } from '../documentSchemes.ts';
+import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import type { Services } from '../services.ts';
 
-/**
- * Registers the documents for approvals and activity, and loads their views when the first connection is live or a
- * command or page needs them.
- */
+/** Loads the Approvals and Activity views when the first connection is live, or a command or page needs them. */
 export class ChangesFeature implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
-  /** Signals that an audit journal, task log or snapshot document must be fetched again. */
-  readonly #changed = new vscode.EventEmitter<vscode.Uri>();
+  readonly #onRollingEvent: (event: RollingEvent) => Promise<void>;
   readonly load = loadOnce(async () => {
-    const { ChangeViews } = await import('./changeViews.ts');
-    return this.#disposables.add(new ChangeViews(this.#services));
+    const { ChangeViews } = await import('../monitoring.ts');
+    return this.#disposables.add(new ChangeViews(this.#services, this.#onRollingEvent));
   });
 
-  constructor(services: Services) {
+  constructor(services: Services, onRollingEvent: (event: RollingEvent) => Promise<void>) {
     this.#services = services;
-    const register = (registration: vscode.Disposable): void => {
-      this.#disposables.add(toDisposable(() => registration.dispose()));
-    };
+    this.#onRollingEvent = onRollingEvent;
     const liveConnectionListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (!this.#hasLiveConnection()) return;
@@ -32,38 +25,6 @@ export class ChangesFeature implements Disposable {
         );
       }),
     );
-    register(
-      vscode.workspace.registerTextDocumentContentProvider(requestComparisonScheme, {
-        provideTextDocumentContent: async (uri) => (await this.load()).comparisons.text(uri),
-      }),
-    );
-    register(this.#changed);
-    register(
-      vscode.workspace.registerTextDocumentContentProvider(journalScheme, {
-        onDidChange: this.#changed.event,
-        provideTextDocumentContent: async (uri) =>
-          (await import('./journalDocument.ts')).readJournal(services, uri),
-      }),
-    );
-    register(
-      vscode.workspace.registerTextDocumentContentProvider(taskLogScheme, {
-        onDidChange: this.#changed.event,
-        provideTextDocumentContent: async (uri) =>
-          (await import('./taskLogDocument.ts')).readTaskLog(services, uri),
-      }),
-    );
-    register(
-      vscode.workspace.registerTextDocumentContentProvider(snapshotScheme, {
-        onDidChange: this.#changed.event,
-        provideTextDocumentContent: async (uri) =>
-          (await import('../snapshots/snapshotDocument.ts')).readSnapshotDocument(services, uri),
-      }),
-    );
-  }
-
-  /** Reloads an open audit journal, task log or snapshot document. */
-  refreshDocument(uri: vscode.Uri): void {
-    this.#changed.fire(uri);
   }
 
   dispose(): void {

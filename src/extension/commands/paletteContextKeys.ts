@@ -13,7 +13,7 @@ export function trackPaletteContext({ model, logger }: Services): Disposable {
   let published: Readonly<Record<string, boolean>> = {};
   let timer: Disposable | null = null;
   const publish = async (): Promise<void> => {
-    const { paletteContext } = await import('../../ui/palette/paletteContext.ts');
+    const { paletteContext } = await import('../monitoring.ts');
     const current = paletteContext(model, systemClock.now());
     for (const [key, value] of Object.entries(current))
       if (published[key] !== value) void vscode.commands.executeCommand('setContext', key, value);

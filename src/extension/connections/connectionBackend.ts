@@ -1,4 +1,6 @@
 // The code that parses connection settings and opens connections. It is loaded after activation, because it includes
 // the schemas of all server responses.
 export { parseConnectionSettings, preserveInvalidClusters } from '../settings/connectionSettings.ts';
+export { parseNetBoxSetting, toNetBoxInput } from '../settings/netboxSetting.ts';
+
 export { openConnection } from './openConnection.ts';

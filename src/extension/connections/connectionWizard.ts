@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { showModal, withProgressNotification } from '../dialogs.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
@@ -379,7 +379,7 @@ function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
         text.length === 0
           ? connectionSetupMessages.nameRequired()
           : text.length > 60
-            ? extensionMessages.maxLength({ max: 60 })
+            ? hostMessages.maxLength({ max: 60 })
             : null,
     });
     if (answer === 'back' || answer === 'cancelled') return answer;

@@ -7,8 +7,8 @@ import type {
   SocketHandlers,
   StreamHandlers,
 } from '../../client/httpClient.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator } from '../aggregatorHost.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 
 /** Runs an embedded aggregator on demand and forwards HTTP requests to it. */
 
@@ -86,7 +86,7 @@ export class EmbeddedClient implements HttpClient {
   }
 
   #ensureRunning(): Promise<RunningAggregator> {
-    if (this.#disposed) return Promise.reject(new Error(extensionMessages.connectionClosed()));
+    if (this.#disposed) return Promise.reject(new Error(hostMessages.connectionClosed()));
     if (this.#running !== null) return this.#running;
     const running = this.#startAndConnect();
     const clearRunning = (): void => {

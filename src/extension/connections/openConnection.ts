@@ -10,14 +10,17 @@ import { connectionUrl } from '../../client/connectionUrl.ts';
 import { type ConsoleClient, createConsoleClient } from '../../client/consoleClient.ts';
 import { createFleetConnection } from '../../client/fleetConnection.ts';
 import type { HttpClient } from '../../client/httpClient.ts';
+import { createHttpTransport } from '../../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../../client/intentClient.ts';
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
 import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
 import { toActorName } from '../../contract/intent/actorName.ts';
 import type { ThresholdsConfig } from '../../contract/thresholdsConfig.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
+import { startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { demoAddress } from '../demo/demoAddress.ts';
-import { extensionMessages } from '../extensionMessages.ts';
+import { joinDemo, stopDemo } from '../demo/sharedDemo.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReadResult } from '../storage/connectionSecrets.ts';
@@ -98,9 +101,9 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     },
     stopDetachedProcesses() {
       if (setting.kind !== 'demo') return;
-      import('../demo/sharedDemo.ts')
-        .then(({ stopDemo: endDemo }) => endDemo(demoAddressFor(setting, options)))
-        .catch((error: unknown) => options.logger.warn('Failed to stop the demo', { error }));
+      stopDemo(demoAddressFor(setting, options)).catch((error: unknown) =>
+        options.logger.warn('Failed to stop the demo', { error }),
+      );
     },
     dispose() {
       connection.dispose();
@@ -147,11 +150,10 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
   const start = async (): Promise<EmbeddedAggregator> => {
     const host = { programFolder: options.programFolder, logger: options.logger, proxy: options.proxy() };
     if (setting.kind === 'demo')
-      return (await import('../demo/sharedDemo.ts')).joinDemo(demoAddressFor(setting, options), {
+      return joinDemo(demoAddressFor(setting, options), {
         ...host,
         onRemoved: () => options.onRemovedElsewhere?.(),
       });
-    const { startEmbeddedAggregator } = await import('../aggregatorHost.ts');
     return startEmbeddedAggregator(
       {
         ...(await proxmoxConfig(setting, options.secrets)),
@@ -215,7 +217,6 @@ function storeConfigSection({ id }: ProxmoxSetting, { storeFolder }: OpenConnect
 }
 
 async function connectEmbedded(url: string, apiKey: () => string, logger: Logger): Promise<HttpClient> {
-  const { createHttpTransport } = await import('../../client/httpTransport.ts');
   return createHttpTransport({
     baseUrl: url,
     apiKey: async () => apiKey(),
@@ -229,7 +230,6 @@ async function connectAggregator(
   setting: AggregatorSetting,
   options: OpenConnectionOptions,
 ): Promise<HttpClient> {
-  const { createHttpTransport } = await import('../../client/httpTransport.ts');
   return createHttpTransport({
     baseUrl: connectionUrl(setting),
     apiKey: () => aggregatorKey(setting, options.secrets),
@@ -248,9 +248,7 @@ async function aggregatorKey(setting: AggregatorSetting, secrets: SecretReader):
   const secretResult = await secrets.read(setting.id);
   if (secretResult.state === 'found' && secretResult.secret.kind === 'aggregator')
     return secretResult.secret.apiKey;
-  throw secretError(
-    secretResult.state === 'unreadable' ? secretResult.reason : extensionMessages.keyNotStored(),
-  );
+  throw secretError(secretResult.state === 'unreadable' ? secretResult.reason : hostMessages.keyNotStored());
 }
 
 /**
@@ -270,7 +268,7 @@ export async function proxmoxConfig(
   const withoutToken = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
   if (withoutToken.length === setting.clusters.length)
     throw secretError(
-      extensionMessages.tokenNotStored({ clusters: withoutToken.map(({ name }) => name).join(', ') }),
+      hostMessages.tokenNotStored({ clusters: withoutToken.map(({ name }) => name).join(', ') }),
     );
   const { callDeadlineSeconds } = setting;
   return {
@@ -296,7 +294,7 @@ async function readCaFile(name: string): Promise<{ readonly name: string; readon
   try {
     return { name, bytes: await readFile(name) };
   } catch {
-    throw new ClientError(fleetError('tlsUntrusted', extensionMessages.caFileUnreadable({ file: name })));
+    throw new ClientError(fleetError('tlsUntrusted', hostMessages.caFileUnreadable({ file: name })));
   }
 }
 

@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
 import { type HostToScreenMessage, screenToHostSchema } from '../../contract/screen.ts';
+import type { ConsoleOpener } from '../../ui/consoles/consoleOpener.ts';
 import { showError } from '../dialogs.ts';
 import type { Services } from '../services.ts';
 import { pageHtml } from '../webviews/html.ts';
 import { tabIcon } from '../webviews/tabIcon.ts';
-import type { ConsoleOpener } from './consoleOpener.ts';
 
 /** Shows a VM's screen in a webview panel. The panel is not restored after a reload. */
 export function openScreen(

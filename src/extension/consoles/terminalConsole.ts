@@ -4,18 +4,12 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
 import { inputFrames, keepAliveFrame, resizeFrame } from '../../client/terminalFrames.ts';
-import type { ConsoleOpener } from './consoleOpener.ts';
-import { consoleTabMessages } from './consoleTabMessages.ts';
+import type { ConsoleOpener, TerminalOptions } from '../../ui/consoles/consoleOpener.ts';
+import { consoleTabMessages } from '../../ui/consoles/consoleTabMessages.ts';
 
 /** Shows the text console of a guest or node in a VS Code terminal. */
 
 const keepAliveIntervalMs = 30_000;
-
-export interface TerminalOptions {
-  /** A command to type, but not run, at the first root prompt after the user has logged in. */
-  readonly preparedCommand?: string;
-  readonly preserveFocus?: boolean;
-}
 
 /** Shows a text console in a VS Code terminal. */
 export function openTerminal(

@@ -16,7 +16,7 @@ export class FindingsFeature implements Disposable {
   readonly #changed = this.#disposables.add(new Emitter<vscode.Uri>());
   readonly #dataLease: ToggledSubscription;
   readonly load = loadOnce(async () => {
-    const { FindingDiagnostics } = await import('./findingDiagnostics.ts');
+    const { FindingDiagnostics } = await import('../monitoring.ts');
     return this.#disposables.add(new FindingDiagnostics(this.#services, (uri) => this.#changed.fire(uri)));
   });
 

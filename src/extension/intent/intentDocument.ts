@@ -1,17 +1,20 @@
-import type * as vscode from 'vscode';
-import type { IntentSession, IntentSessionOptions } from '../../ui/plans/intentSession.ts';
-import type { PlanAction } from '../../ui/plans/planPage.ts';
+import * as vscode from 'vscode';
+import type { PlanDocument } from '../../ui/flows/planRegistry.ts';
 
-/** An intent document and its session. The session outlives the editor while the document has a page or a run. */
-export interface IntentDocument {
+/** An intent document with a file or an editor. Its session outlives the editor while it has a page or a run. */
+export interface IntentDocument extends PlanDocument {
   readonly uri: vscode.Uri;
-  readonly session: IntentSession;
-  /** Set if a command such as Edit Tags built the document in memory, in which case it has no editor. */
-  readonly draft?: DraftOptions;
 }
 
-/** Additional options of a document that a command built in memory. */
-export interface DraftOptions extends Required<Pick<IntentSessionOptions, 'addSecrets'>> {
-  /** Additional buttons for the plan page. */
-  readonly actions: readonly PlanAction[];
+/** Reveals the line that defines a change, in the editor group that already shows the document. */
+export async function goToChange({ uri, session }: IntentDocument, index: number): Promise<void> {
+  const offset = session.offsetOf(index);
+  if (offset === null) return;
+  const document = await vscode.workspace.openTextDocument(uri);
+  const position = document.positionAt(offset);
+  const visibleEditor = vscode.window.visibleTextEditors.find((editor) => editor.document === document);
+  await vscode.window.showTextDocument(document, {
+    selection: new vscode.Range(position, position),
+    viewColumn: visibleEditor?.viewColumn ?? vscode.ViewColumn.One,
+  });
 }

@@ -1,45 +1,44 @@
-import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import { IntentSession, type IntentSessionOptions } from '../../ui/plans/intentSession.ts';
-import type { OpenIntentDocument, PlanSources } from '../../ui/plans/planPage.ts';
-import { draftScheme } from '../documentSchemes.ts';
+import type { PlanRegistry } from '../../ui/flows/planRegistry.ts';
+import type { IntentSessionOptions } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
-import { createOperationsApi } from './createOperationsApi.ts';
 import { DocumentRunStore } from './documentRunStore.ts';
-import type { DraftOptions, IntentDocument } from './intentDocument.ts';
-import { goToChange, openComparison } from './planComparison.ts';
-
-/** Tracks the open intent documents and owns their sessions. */
+import type { IntentDocument } from './intentDocument.ts';
+import { goToChange } from './intentDocument.ts';
 
 /** Delay between the last keystroke and parsing the document. */
 const parseDelayMs = 250;
 
-/** Creates a session for each intent document, and disposes it when it is no longer needed. */
+/** Keeps the session of each open intent document in sync with its text. */
 export class IntentDocumentManager implements Disposable {
   readonly #services: Services;
   readonly #runs: DocumentRunStore;
-  readonly #showRun: (intentDocument: IntentDocument) => Promise<void>;
+  readonly #plans: PlanRegistry;
   readonly #disposables = new DisposableStore();
   readonly #documents = new Map<string, IntentDocument>();
   readonly #timers = new Map<string, Disposable>();
-  /** Documents that have an open plan or run page, whose sessions must be kept. */
-  readonly #keysWithPage = new Set<string>();
-  /** The number of commands that are using each draft. */
-  readonly #retainCounts = new Map<string, number>();
+  /** Retains the sessions of the documents that are open. */
+  readonly #references = new Map<string, Disposable>();
   readonly #changed = new Emitter<IntentDocument>();
 
   /** Fires when a document's diagnostics, plan or run change. */
   readonly onDidChange: Event<IntentDocument> = this.#changed.event;
 
-  /** @param showRun opens the page of a run that continued during a reload, because VS Code may not restore its tab. */
-  constructor(services: Services, showRun: (intentDocument: IntentDocument) => Promise<void>) {
+  constructor(services: Services, plans: PlanRegistry) {
     this.#services = services;
-    this.#showRun = showRun;
+    this.#plans = plans;
+    this.#disposables.add(
+      plans.onDidRemove((key) => {
+        const removed = this.#documents.get(key);
+        this.#documents.delete(key);
+        if (removed !== undefined) this.#changed.fire(removed);
+      }),
+    );
     this.#runs = new DocumentRunStore(services);
   }
 
@@ -61,7 +60,7 @@ export class IntentDocumentManager implements Disposable {
 
   dispose(): void {
     for (const timer of this.#timers.values()) timer.dispose();
-    for (const { session } of this.#documents.values()) session.dispose();
+
     this.#disposables.dispose();
     this.#changed.dispose();
   }
@@ -92,128 +91,55 @@ export class IntentDocumentManager implements Disposable {
     if (connectionId !== undefined) this.intentDocumentFor(document)?.session.chooseConnection(connectionId);
   }
 
-  /** Creates an empty in-memory document for a command such as Edit Tags. The caller must {@link retain} it. */
-  openDraft(title: string, connectionId: string, draft: DraftOptions): IntentDocument {
-    const uri = vscode.Uri.from({ scheme: draftScheme, path: `/${randomUUID()}/${title}` });
-    const session = this.#createSession({
-      fileName: title,
-      language: 'yaml',
-      hasEditor: false,
-      addSecrets: draft.addSecrets,
-    });
-    session.chooseConnection(connectionId);
-    const intentDocument = { uri, session, draft };
-    this.#documents.set(uri.toString(), intentDocument);
-    return intentDocument;
-  }
-
-  /** Keeps a session that has no editor and no page until the result is disposed. */
-  retain({ uri }: IntentDocument): Disposable {
-    const documentKey = uri.toString();
-    this.#retainCounts.set(documentKey, (this.#retainCounts.get(documentKey) ?? 0) + 1);
-    return toDisposable(() => {
-      const count = (this.#retainCounts.get(documentKey) ?? 1) - 1;
-      if (count > 0) this.#retainCounts.set(documentKey, count);
-      else this.#retainCounts.delete(documentKey);
-      this.#release(documentKey);
-    });
-  }
-
   find(documentKey: string): IntentDocument | undefined {
     return this.#documents.get(documentKey);
   }
 
-  /**
-   * Returns the data sources for a plan or run page. Loads the document first, because it may not be open in an
-   * editor.
-   */
-  async planSources(documentKey: string): Promise<PlanSources> {
-    if (
-      !this.#documents.has(documentKey) &&
-      !['run', draftScheme].includes(documentKey.split(':', 1)[0] ?? '')
-    )
-      try {
-        this.intentDocumentFor(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
-      } catch {
-        // The document no longer exists, so it gets no page.
-      }
-    return {
-      document: (pageKey) => this.#acquireForPage(pageKey),
-      getIntentApi: (connectionId) => createOperationsApi(this.#services, connectionId),
-    };
-  }
-
-  hasOpenPage({ uri }: IntentDocument): boolean {
-    return this.#keysWithPage.has(uri.toString());
-  }
-
-  #acquireForPage(documentKey: string): OpenIntentDocument | null {
-    const intentDocument = this.#documents.get(documentKey);
-    if (intentDocument === undefined) return null;
-    this.#keysWithPage.add(documentKey);
-    return {
-      session: intentDocument.session,
-      actions: intentDocument.draft?.actions ?? [],
-      openDiff: (index) => openComparison(intentDocument, index),
-      revealChange: (index) => goToChange(intentDocument, index),
-      release: () => {
-        this.#keysWithPage.delete(documentKey);
-        this.#release(documentKey);
-      },
-    };
+  /** Creates the session for a restored plan page, whose document may not be open in an editor. */
+  async load(documentKey: string): Promise<void> {
+    if (this.#documents.has(documentKey)) return;
+    try {
+      this.intentDocumentFor(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
+    } catch {
+      // The document no longer exists, so it gets no page.
+    }
   }
 
   #ensureSession(document: vscode.TextDocument): IntentDocument | null {
     const language = intentLanguageOf(document.uri.path);
     if (language === null || document.uri.scheme === 'git') return null;
     const documentKey = document.uri.toString();
-    const existing = this.#documents.get(documentKey);
-    if (existing !== undefined) return existing;
-    const session = this.#createSession({ fileName: path.posix.basename(document.uri.path), language });
-    const intentDocument: IntentDocument = { uri: document.uri, session };
-    this.#documents.set(documentKey, intentDocument);
+    const intentDocument = this.#documents.get(documentKey) ?? this.#open(document, language);
+    if (!this.#references.has(documentKey))
+      this.#references.set(documentKey, this.#plans.retain(intentDocument));
+    return intentDocument;
+  }
+
+  #open(document: vscode.TextDocument, language: IntentSessionOptions['language']): IntentDocument {
+    const { uri } = document;
+    const description = {
+      key: uri.toString(),
+      fileName: path.posix.basename(uri.path),
+      revealChange: (index: number) => goToChange(intentDocument, index),
+    };
+    const intentDocument: IntentDocument = { ...this.#plans.open(description, { language }), uri };
+    const { key, session } = intentDocument;
+    this.#documents.set(key, intentDocument);
     session.onDidChange(() => {
       this.#runs.record(intentDocument);
       this.#changed.fire(intentDocument);
     });
     session.setText(document.getText());
+    // VS Code may not restore the tab of a run that continued during a reload.
     this.#runs
       .restore(intentDocument)
       .then((wasRunning) =>
-        wasRunning && !this.hasOpenPage(intentDocument) ? this.#showRun(intentDocument) : undefined,
+        wasRunning && !this.#plans.hasOpenPage(intentDocument)
+          ? this.#plans.openPage(intentDocument)
+          : undefined,
       )
       .catch((error: unknown) => this.#services.logger.warn('Failed to open the page of a run', { error }));
     return intentDocument;
-  }
-
-  #createSession(
-    options: Pick<IntentSessionOptions, 'fileName' | 'language' | 'hasEditor' | 'addSecrets'>,
-  ): IntentSession {
-    return new IntentSession({
-      ...options,
-      model: this.#services.model,
-      clock: systemClock,
-      getIntentApi: (connectionId) => createOperationsApi(this.#services, connectionId),
-      isTrusted: () => vscode.workspace.isTrusted,
-      newUuid: randomUUID,
-    });
-  }
-
-  /** Disposes a session unless an editor, a page, a command or a run in progress still uses it. */
-  #release(documentKey: string): void {
-    const intentDocument = this.#documents.get(documentKey);
-    if (
-      intentDocument === undefined ||
-      this.#keysWithPage.has(documentKey) ||
-      this.#retainCounts.has(documentKey)
-    )
-      return;
-    const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
-    const { follower } = intentDocument.session;
-    if (isDocumentOpen || (follower !== null && !follower.isFinished)) return;
-    this.#documents.delete(documentKey);
-    this.#changed.fire(intentDocument);
-    intentDocument.session.dispose();
   }
 
   #handleEdit(document: vscode.TextDocument): void {
@@ -233,6 +159,9 @@ export class IntentDocumentManager implements Disposable {
     const documentKey = document.uri.toString();
     this.#timers.get(documentKey)?.dispose();
     this.#timers.delete(documentKey);
-    this.#release(documentKey);
+    // A change of language also fires this event.
+    if (vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey)) return;
+    this.#references.get(documentKey)?.dispose();
+    this.#references.delete(documentKey);
   }
 }

@@ -1,28 +1,27 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
-import { planScheme } from '../documentSchemes.ts';
+import type { PlanRegistry } from '../../ui/flows/planRegistry.ts';
 import type { Services } from '../services.ts';
-import type { PageManager } from '../webviews/pageManager.ts';
 
 const intentFile = /\.proxbox-intent\.(ya?ml|json)$/i;
 
 /**
  * Loads the support for intent documents on demand: when one is opened, a command needs it, or VS Code restores a
- * plan page or diff.
+ * plan page.
  */
 export class IntentFeature implements Disposable {
   readonly #services: Services;
-  readonly #pages: PageManager;
+  readonly #loadPlans: () => Promise<PlanRegistry>;
   readonly #disposables = new DisposableStore();
   readonly load = loadOnce(async () => {
     const { IntentWorkbench } = await import('./intentWorkbench.ts');
-    return this.#disposables.add(await IntentWorkbench.create(this.#services, this.#pages));
+    return this.#disposables.add(await IntentWorkbench.create(this.#services, await this.#loadPlans()));
   });
 
-  constructor(services: Services, pages: PageManager) {
+  constructor(services: Services, loadPlans: () => Promise<PlanRegistry>) {
     this.#services = services;
-    this.#pages = pages;
+    this.#loadPlans = loadPlans;
     const register = (registration: vscode.Disposable): void => {
       this.#disposables.add(toDisposable(() => registration.dispose()));
     };
@@ -33,11 +32,7 @@ export class IntentFeature implements Disposable {
       );
     };
     register(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));
-    register(
-      vscode.workspace.registerTextDocumentContentProvider(planScheme, {
-        provideTextDocumentContent: async (uri) => (await this.load()).comparisonText(uri),
-      }),
-    );
+
     for (const document of vscode.workspace.textDocuments) loadIfIntentDocument(document);
   }
 

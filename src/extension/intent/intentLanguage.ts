@@ -5,7 +5,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type CompletionSource, completionsAt, hoverAt } from '../../ui/documents/completions.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
+import { intentCommandMessages } from '../../ui/flows/intent/intentCommandMessages.ts';
 import type { IntentDocument } from './intentDocument.ts';
 import type { IntentDocumentManager } from './intentDocumentManager.ts';
 

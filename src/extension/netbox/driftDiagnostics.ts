@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import { virtualDocumentMessages } from '../../ui/flows/virtualDocumentMessages.ts';
 import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument.ts';
 import type { NetBoxSnapshot } from '../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../ui/netbox/netboxRows.ts';
 import { netboxScheme } from '../documentSchemes.ts';
-import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
 /** Publishes the differences between NetBox and Proxmox in the Problems panel, as diagnostics of a read-only document. */
 export class DriftDiagnostics implements Disposable {

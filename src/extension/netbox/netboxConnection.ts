@@ -21,7 +21,7 @@ export async function buildNetBoxConfig(
 ): Promise<NetBoxInput | null> {
   const value = getUserSetting('netbox');
   if (value === undefined || value === null) return null;
-  const { parseNetBoxSetting, toNetBoxInput } = await import('../settings/netboxSetting.ts');
+  const { parseNetBoxSetting, toNetBoxInput } = await import('../connections/connectionBackend.ts');
   const netbox = parseNetBoxSetting(value);
   if (netbox === null) return null;
   const skip = (reason: string): null => {

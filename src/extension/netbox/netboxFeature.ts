@@ -7,7 +7,7 @@ export class NetBoxFeature implements Disposable {
   readonly #services: Services;
   readonly #disposables = new DisposableStore();
   readonly load = loadOnce(async () => {
-    const { NetBoxViews } = await import('./netboxViews.ts');
+    const { NetBoxViews } = await import('../monitoring.ts');
     return this.#disposables.add(new NetBoxViews(this.#services));
   });
 

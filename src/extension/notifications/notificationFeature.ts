@@ -30,12 +30,8 @@ export class NotificationFeature implements Disposable {
   }
 
   async #startMonitoring(): Promise<void> {
-    const [{ NotificationMonitor }, { scheduleStartupSummary }, { notificationSettings }] = await Promise.all(
-      [
-        import('../../domain/notifications/notificationMonitor.ts'),
-        import('../../domain/notifications/startupSummary.ts'),
-        import('./notificationSettings.ts'),
-      ],
+    const { NotificationMonitor, scheduleStartupSummary, notificationSettings } = await import(
+      '../monitoring.ts'
     );
     const options = {
       model: this.#services.model,

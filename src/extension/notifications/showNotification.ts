@@ -3,9 +3,9 @@ import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { waitForDismissal } from '../../domain/notifications/notificationDismissal.ts';
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { showNotificationUntil } from '../dialogs.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 import { notificationSettingKey } from './notificationSettingKey.ts';
 
 /**
@@ -19,14 +19,14 @@ export async function showNotification(logger: Logger, notification: Notificatio
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
     editorCommandLink(
-      extensionMessages.settings(),
+      hostMessages.settings(),
       'workbench.action.openSettings',
       `proxbox.${notificationSettingKey(kind)}`,
     ),
   ];
   try {
     await showNotificationUntil(
-      severity === undefined ? text : extensionMessages[`${severity}Notification`]({ text }),
+      severity === undefined ? text : hostMessages[`${severity}Notification`]({ text }),
       links,
       waitForDismissal(notification, systemClock, () => vscode.window.state.active),
     );

@@ -25,10 +25,7 @@ export class FailureToleranceFeature implements Disposable {
   }
 
   async #startMonitoring(): Promise<void> {
-    const [{ PredictionMonitor }, { precomputeExpectedGuests }] = await Promise.all([
-      import('../../domain/prediction/predictionMonitor.ts'),
-      import('../../domain/prediction/precomputeExpectedGuests.ts'),
-    ]);
+    const { PredictionMonitor, precomputeExpectedGuests } = await import('../monitoring.ts');
     this.#disposables.add(new PredictionMonitor(this.#services.model, systemClock));
     this.#disposables.add(precomputeExpectedGuests(this.#services.model, systemClock));
   }

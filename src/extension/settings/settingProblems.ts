@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { showWarning } from '../dialogs.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 import type { SettingProblem } from './connectionSettings.ts';
 import { settingProblemMessages } from './settingProblemMessages.ts';
 
@@ -41,7 +41,7 @@ function problemText({ index, id, message }: SettingProblem, omittedCount: numbe
 }
 
 async function showProblem(first: SettingProblem, omittedCount: number): Promise<void> {
-  const choice = await showWarning(problemText(first, omittedCount), extensionMessages.openSettings());
+  const choice = await showWarning(problemText(first, omittedCount), hostMessages.openSettings());
   if (choice !== undefined)
     await vscode.commands.executeCommand('workbench.action.openSettings', 'proxbox.connections');
 }

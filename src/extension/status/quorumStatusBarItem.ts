@@ -3,8 +3,8 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 import { getUserSetting } from '../settings/userSettings.ts';
 
 const backgrounds = {
@@ -27,7 +27,7 @@ export class QuorumStatusBarItem implements Disposable {
     this.#model = model;
     this.#dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
     this.#item = vscode.window.createStatusBarItem('proxbox.quorum', vscode.StatusBarAlignment.Left, -10);
-    this.#item.name = extensionMessages.statusBarName();
+    this.#item.name = hostMessages.statusBarName();
     this.#disposables.add(this.#item);
     this.#disposables.add(model.onDidChange(() => this.#render()));
     this.#disposables.add(
@@ -97,7 +97,7 @@ export class QuorumStatusBarItem implements Disposable {
     )
       return;
     this.#item.command = {
-      title: extensionMessages.open(),
+      title: hostMessages.open(),
       command,
       arguments: argument === undefined ? [] : [argument],
     };

@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import { extensionMessages } from '../extensionMessages.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
 import type { SecretWriteGuard } from './secretWriteGuard.ts';
@@ -41,7 +41,7 @@ export class ConnectionSecrets {
     } catch (error) {
       return {
         state: 'unreadable',
-        reason: error instanceof Error ? error.message : extensionMessages.unexpectedError(),
+        reason: error instanceof Error ? error.message : hostMessages.unexpectedError(),
       };
     }
     if (text === undefined) return { state: 'absent' };
@@ -49,7 +49,7 @@ export class ConnectionSecrets {
     const secret = parseConnectionSecret(text);
     if (secret !== null) this.#knownSecrets.add(secret);
     return secret === null
-      ? { state: 'unreadable', reason: extensionMessages.secretFormatUnknown() }
+      ? { state: 'unreadable', reason: hostMessages.secretFormatUnknown() }
       : { state: 'found', secret };
   }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { extensionMessages } from '../extensionMessages.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 
 /**
  * Detects that another window has stored secrets since this one was loaded. In a browser, each window writes back its
@@ -20,7 +20,7 @@ export class SecretWriteGuard {
 
   /** Throws if storing a secret now would discard what another window has stored. */
   assertWritable(): void {
-    if (this.#read() !== this.#lastSeenWriteId) throw new Error(extensionMessages.secretsChangedElsewhere());
+    if (this.#read() !== this.#lastSeenWriteId) throw new Error(hostMessages.secretsChangedElsewhere());
   }
 
   /** Records that this window has stored secrets, so that other windows can detect it. */

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { FleetTree, RowTarget, TreeRow } from '../../ui/tree/treeRow.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 import { iconColor } from '../themeTones.ts';
 import { rowUri } from './rowDecorations.ts';
 
@@ -98,10 +98,10 @@ function openCommand(target: RowTarget): vscode.Command {
     case 'guest':
       return {
         command: 'proxbox.guest.open',
-        title: extensionMessages.openGuest(),
+        title: hostMessages.openGuest(),
         arguments: [target.guestId, 'preview'],
       };
     case 'command':
-      return { command: target.command, title: extensionMessages.open(), arguments: [target.argument] };
+      return { command: target.command, title: hostMessages.open(), arguments: [target.argument] };
   }
 }

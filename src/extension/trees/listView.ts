@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { ListRow } from '../../ui/changes/listRow.ts';
-import { extensionMessages } from '../extensionMessages.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { iconColor } from '../themeTones.ts';
 
 /** A generic tree view for precomputed rows, used by the Approvals, Activity and NetBox views. */
@@ -68,7 +68,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
     if (row.open !== null)
       item.command = {
         command: row.open.command,
-        title: extensionMessages.open(),
+        title: hostMessages.open(),
         arguments: [row.open.argument],
       };
     return item;

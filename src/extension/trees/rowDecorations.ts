@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Tone, tones } from '../../contract/stateView.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { BadgeLetter } from '../../ui/text/rowFormatting.ts';
-import { extensionMessages } from '../extensionMessages.ts';
 
 /** Severity badges at the right edge of tree rows, implemented as file decorations. */
 
@@ -13,10 +13,10 @@ export function rowUri(rowId: string, letter: BadgeLetter, tone: Tone): vscode.U
 }
 
 const badgeTooltips: Readonly<Record<BadgeLetter, string>> = {
-  E: extensionMessages.badgeCritical(),
-  W: extensionMessages.badgeWarning(),
-  S: extensionMessages.badgeStale(),
-  '?': extensionMessages.badgeUnknown(),
+  E: hostMessages.badgeCritical(),
+  W: hostMessages.badgeWarning(),
+  S: hostMessages.badgeStale(),
+  '?': hostMessages.badgeUnknown(),
 };
 
 /** Registers the provider of the badges, which stay visible when a row's description is truncated. */

@@ -1,23 +1,30 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import type { PageController, PageServices } from '../../ui/pages/pageController.ts';
-import { extensionMessages } from '../extensionMessages.ts';
-import type { Services } from '../services.ts';
-import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
+import { hostMessages } from '../../ui/host/hostMessages.ts';
+import type { PageType } from '../../ui/host/pageTypes.ts';
+import { pageTypes } from '../../ui/host/pageTypes.ts';
+import type { PageController } from '../../ui/pages/pageController.ts';
 import type { PagePanel } from './pagePanel.ts';
+
+/** The lazily loaded code of the pages. */
+export interface PageLoader {
+  restoredPageKey(state: unknown): string;
+  /** Loads what {@link createPage} needs. */
+  preparePage(type: PageType, pageKey: string): Promise<void>;
+  createPage(type: PageType, pageKey: string): PageController | null;
+  createPanel(panel: vscode.WebviewPanel, page: PageController): PagePanel;
+}
 
 /** Opens and restores the extension's webview pages. A page that is already open is revealed instead. */
 export class PageManager implements Disposable {
-  readonly #services: Services;
-  readonly #sources: PageSources;
+  readonly #loadPages: () => Promise<PageLoader>;
   readonly #disposables = new DisposableStore();
   readonly #panels = new Set<PagePanel>();
 
-  constructor(services: Services, sources: PageSources) {
-    this.#services = services;
-    this.#sources = sources;
-    for (const type of Object.keys(pageKinds) as PageType[]) {
+  constructor(loadPages: () => Promise<PageLoader>) {
+    this.#loadPages = loadPages;
+    for (const type of pageTypes) {
       const serializer = vscode.window.registerWebviewPanelSerializer(type, {
         deserializeWebviewPanel: (panel, state: unknown) => this.#restore(type, panel, state),
       });
@@ -47,7 +54,7 @@ export class PageManager implements Disposable {
       return existing.page;
     }
     const page = openPage(pageKey);
-    if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
+    if (page === null) throw new Error(hostMessages.pageUnavailable({ key: pageKey }));
     const viewColumn = shouldOpenBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
     const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
@@ -77,7 +84,7 @@ export class PageManager implements Disposable {
 
   /** Fills a panel that VS Code restored after a reload, or closes it if it is a duplicate or has no content. */
   async #restore(type: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
-    const { restoredPageKey } = await import('./pagePanel.ts');
+    const { restoredPageKey } = await this.#loadPages();
     const pageKey = restoredPageKey(state);
     const { openPage, show } = await this.#load(type, pageKey);
     const page = this.#find(type, pageKey) === undefined ? openPage(pageKey) : null;
@@ -94,20 +101,12 @@ export class PageManager implements Disposable {
    * call.
    */
   async #load(type: PageType, pageKey: string) {
-    const [openPage, { PagePanel: PagePanelClass }] = await Promise.all([
-      pageKinds[type](this.#sources, pageKey),
-      import('./pagePanel.ts'),
-    ]);
-    const pageServices: PageServices = {
-      model: this.#services.model,
-      clock: systemClock,
-      run: async (command, argument) => void (await vscode.commands.executeCommand(command, argument)),
-      copy: async (text) => vscode.env.clipboard.writeText(text),
-    };
+    const loader = await this.#loadPages();
+    await loader.preparePage(type, pageKey);
     return {
-      openPage: (pageKey: string) => openPage(pageKey, pageServices),
+      openPage: (pageKey: string) => loader.createPage(type, pageKey),
       show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
-        const pagePanel = new PagePanelClass(this.#services, panel, page);
+        const pagePanel = loader.createPanel(panel, page);
         this.#panels.add(pagePanel);
         panel.onDidDispose(() => this.#panels.delete(pagePanel));
         return pagePanel;

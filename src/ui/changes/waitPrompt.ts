@@ -7,13 +7,8 @@ import { runStateMessages } from './runStateMessages.ts';
 /** Time after which the user is asked whether to keep waiting. */
 export const promptAfterMs = 120_000;
 
-/** The labels of the prompt's buttons. */
-export const waitPromptButtons = [
-  runStateMessages.keepWaiting(),
-  runStateMessages.stopWatching(),
-  runStateMessages.openTaskLog(),
-] as const;
-export type WaitPromptButton = (typeof waitPromptButtons)[number];
+/** The IDs of the prompt's buttons. */
+export type WaitPromptButton = 'keepWaiting' | 'stopWatching' | 'openTaskLog';
 
 export interface WaitPromptOptions {
   readonly clock: Clock;
@@ -44,11 +39,11 @@ export async function watchWithPrompt(options: WaitPromptOptions): Promise<'ende
   const promptOnce = async (): Promise<void> => {
     const choice = await prompt(clock.monotonicMs() - startedMs);
     // The prompt can still be visible after the operation has finished, and its button must still open the log.
-    if (choice === runStateMessages.openTaskLog()) await openLog();
+    if (choice === 'openTaskLog') await openLog();
     if (isFinished) return;
-    if (choice === runStateMessages.openTaskLog()) return promptOnce();
-    if (choice === runStateMessages.stopWatching()) stop();
-    if (choice === runStateMessages.keepWaiting()) timer = schedulePrompt();
+    if (choice === 'openTaskLog') return promptOnce();
+    if (choice === 'stopWatching') stop();
+    if (choice === 'keepWaiting') timer = schedulePrompt();
   };
   const schedulePrompt = (): Disposable => clock.setTimeout(() => void promptOnce(), limitMs);
   let timer = schedulePrompt();

@@ -16,8 +16,8 @@ import {
 } from '../../../scripts/lib/editorServer.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { ensureVsix } from '../../../scripts/lib/vsix.ts';
-import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
+import { intentCommandMessages } from '../../../src/ui/flows/intent/intentCommandMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { attemptOptions, compilePageFunction, exactly, quoted, waitMs } from './locators.ts';
 import { notificationTexts, webviewFrame } from './pages.ts';

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type * as vscode from 'vscode';
-import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import type { KnownSecrets } from '../../../src/extension/logging/knownSecrets.ts';
 import { ConnectionSecrets } from '../../../src/extension/storage/connectionSecrets.ts';
 import { SecretWriteGuard } from '../../../src/extension/storage/secretWriteGuard.ts';
+import { hostMessages } from '../../../src/ui/host/hostMessages.ts';
 
 describe('connection secrets in several browser tabs', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-secrets-'));
@@ -39,7 +39,7 @@ describe('connection secrets in several browser tabs', () => {
     const [first, second] = [openTab(), openTab()];
     await second.store('office', key('one'));
     await second.store('lab', key('two'));
-    const expectedError = { message: extensionMessages.secretsChangedElsewhere() };
+    const expectedError = { message: hostMessages.secretsChangedElsewhere() };
     await assert.rejects(first.store('edge', key('three')), expectedError);
     await assert.rejects(first.delete('office'), expectedError);
     const reloaded = openTab();

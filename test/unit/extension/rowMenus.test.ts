@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { withGeneratedMenus } from '../../../scripts/lib/menus/manifestMenus.ts';
+import { withGeneratedMenus } from '../../../scripts/lib/manifestMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
 import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
+import type { MenuEntry } from '../../../src/ui/host/menus/pageMenu.ts';
+import { pageMenu } from '../../../src/ui/host/menus/pageMenu.ts';
 import { hiddenGuestMenuTags, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
@@ -53,6 +55,31 @@ function pageContext(model: FleetModel, id: string): WhenContext {
 describe('generated commands and menus', () => {
   it('are current; run node scripts/writeMenus.ts', () => {
     assert.deepEqual(withGeneratedMenus(manifest), manifest);
+  });
+
+  it('offer the same commands as the menus that another host evaluates', () => {
+    const { model } = openModel({ demo: buildFleet('prod') });
+    const commandsOf = (entries: readonly MenuEntry[]): string[] =>
+      entries.flatMap((entry) => ('command' in entry ? entry.command : commandsOf(entry.entries)));
+    const { ids } = model.index('cluster:demo.prod');
+    for (const id of [
+      'cluster:demo.prod',
+      ...ids.node,
+      ...ids.guest,
+      ...ids.ha,
+      ...ids.rule,
+      ...ids.storage,
+    ]) {
+      const row = {
+        ...JSON.parse(rowContext(id, { hasGuest: true, hasNode: true, menuTags: menuTags(model, id) })),
+        isSimulated: false,
+      };
+      assert.deepEqual(
+        commandsOf(pageMenu(row, ['proxbox.supportsChanges', 'isWorkspaceTrusted'])).sort(),
+        menuCommands('webview/context', pageContext(model, id)).sort(),
+        id,
+      );
+    }
   });
 
   it('have at most eleven entries, and offer the same commands in the tree and on pages', () => {

@@ -1,9 +1,10 @@
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
+import { rowIdOf } from '../../../ui/flows/commandArguments.ts';
+import { UserFacingError } from '../../../ui/host/userFacingError.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
-import { rowIdOf, UserFacingError } from '../commandRegistry.ts';
 
 /** Determines which connection a command applies to. */
 

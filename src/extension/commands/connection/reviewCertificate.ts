@@ -1,5 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import type { Certificate } from '../../../contract/model/fleetError.ts';
+import { UserFacingError } from '../../../ui/host/userFacingError.ts';
 import {
   hasCaSignedNodes,
   matchClusterNodes,
@@ -20,7 +21,6 @@ import { showPickStep } from '../../connections/wizardSteps.ts';
 import { showInfo, showModal, withProgressNotification } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
-import { UserFacingError } from '../commandRegistry.ts';
 import { pickConnection } from './pickConnection.ts';
 
 /**

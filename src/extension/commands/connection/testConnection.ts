@@ -2,10 +2,10 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { haSummaryRoute } from '../../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
+import { hostMessages } from '../../../ui/host/hostMessages.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
 import { showError, showInfo, withProgressNotification } from '../../dialogs.ts';
-import { extensionMessages } from '../../extensionMessages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -33,7 +33,7 @@ async function showResult(setting: ConnectionSetting, result: Outcome): Promise<
   const failed = result.state !== 'connected' || result.clusters.some((cluster) => cluster.error !== null);
   const edit = connectionSetupMessages.editButton();
   const choice = failed
-    ? await showError(lines.join(' '), edit, extensionMessages.openLog())
+    ? await showError(lines.join(' '), edit, hostMessages.openLog())
     : await showInfo(lines.join(' '));
   if (choice === edit) await vscode.commands.executeCommand('proxbox.connection.edit', setting.id);
   else if (choice !== undefined) await vscode.commands.executeCommand('proxbox.view.openLog');

@@ -1,6 +1,6 @@
+import { UserFacingError } from '../../../ui/host/userFacingError.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
-import { UserFacingError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { demoConnectionId, postToSimulator } from './simulatorAdmin.ts';

@@ -1,9 +1,9 @@
 import { compareNatural } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { parseFleetId } from '../../../domain/fleet/fleetModel.ts';
+import { rowIdOf } from '../../../ui/flows/commandArguments.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
-import { rowIdOf } from '../commandRegistry.ts';
 import { demoClusterName } from './demoClusters.ts';
 
 /** Determines which simulated node a demo command applies to. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
+import { UserFacingError } from '../../../ui/host/userFacingError.ts';
 import type { Services } from '../../services.ts';
-import { UserFacingError } from '../commandRegistry.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
 /** Client for the admin API of the demo's simulator. */

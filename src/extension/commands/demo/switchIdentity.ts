@@ -1,14 +1,14 @@
 import { plainText } from '../../../base/text.ts';
-import type { ChangeViews } from '../../changes/changeViews.ts';
+import type { FlowContext } from '../../../ui/flows/flowContext.ts';
+import { hostMessages } from '../../../ui/host/hostMessages.ts';
+import { UserFacingError } from '../../../ui/host/userFacingError.ts';
 import { showInfo } from '../../dialogs.ts';
-import { extensionMessages } from '../../extensionMessages.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
-import { UserFacingError } from '../commandRegistry.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
 /** Switches the current user of the demo. The users' keys are generated at startup and exist only in memory. */
-export async function switchIdentity(services: Services, views: ChangeViews): Promise<void> {
+export async function switchIdentity(services: Services, views: FlowContext): Promise<void> {
   const demo = [...services.registry.active.values()].find(({ setting }) => setting.kind === 'demo');
   const identities = (await demo?.identities()) ?? null;
   if (demo === undefined || identities === null)
@@ -16,7 +16,7 @@ export async function switchIdentity(services: Services, views: ChangeViews): Pr
   const chosen = await showQuickPick(
     identities.actors.map((actor) => ({
       label: actor,
-      description: actor === identities.current ? extensionMessages.current() : '',
+      description: actor === identities.current ? hostMessages.current() : '',
       detail: demoCommandMessages.identityDetail(),
     })),
     {

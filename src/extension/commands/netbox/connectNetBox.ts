@@ -1,3 +1,4 @@
+import { netboxCommandMessages } from '../../../ui/flows/netbox/netboxCommandMessages.ts';
 import { parseAddressInput } from '../../connections/connectionDraft.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { runWizard, showInputStep, showPickStep, type WizardStep } from '../../connections/wizardSteps.ts';
@@ -5,7 +6,6 @@ import { showInfo, showModal } from '../../dialogs.ts';
 import { netboxSecretId } from '../../netbox/netboxConnection.ts';
 import type { Services } from '../../services.ts';
 import { getUserSetting, setUserSetting } from '../../settings/userSettings.ts';
-import { netboxCommandMessages } from './netboxCommandMessages.ts';
 
 /** Commands that connect the built-in aggregators to NetBox and disconnect them. */
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
+import { commandMessages } from '../../../ui/flows/commandMessages.ts';
 import type { TreeFilter } from '../../../ui/tree/treeRow.ts';
 import type { Services } from '../../services.ts';
-import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { setFilter } from './setFilter.ts';
 
 /** The command that edits the filter of the Clusters view. */
@@ -9,17 +9,17 @@ import { setFilter } from './setFilter.ts';
 type Flag = 'problemsOnly' | 'haOnly' | 'showTemplates';
 
 const flagLabels: readonly { readonly flag: Flag; readonly label: string }[] = [
-  { flag: 'problemsOnly', label: editorCommandMessages.filterProblemsOnly() },
-  { flag: 'haOnly', label: editorCommandMessages.filterHaOnly() },
-  { flag: 'showTemplates', label: editorCommandMessages.filterShowTemplates() },
+  { flag: 'problemsOnly', label: commandMessages.filterProblemsOnly() },
+  { flag: 'haOnly', label: commandMessages.filterHaOnly() },
+  { flag: 'showTemplates', label: commandMessages.filterShowTemplates() },
 ];
 
 /** Edits the tree's filter text and options in a quick pick. The tree is filtered as the user types. */
 export function editFilter(services: Services): void {
   const pick = vscode.window.createQuickPick<vscode.QuickPickItem & { readonly flag: Flag }>();
   const before = services.tree.filter;
-  pick.title = editorCommandMessages.filterTitle();
-  pick.placeholder = editorCommandMessages.filterPlaceholder();
+  pick.title = commandMessages.filterTitle();
+  pick.placeholder = commandMessages.filterPlaceholder();
   pick.canSelectMany = true;
   pick.ignoreFocusOut = true;
   pick.value = before.text;

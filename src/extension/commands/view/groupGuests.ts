@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
+import { pickerMessages } from '../../../ui/flows/pickerMessages.ts';
+import { hostMessages } from '../../../ui/host/hostMessages.ts';
 import {
   type GuestGrouping,
   guestGroupingLabels,
   guestGroupings,
   parseGuestGrouping,
 } from '../../../ui/tree/guestGrouping.ts';
-import { extensionMessages } from '../../extensionMessages.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
-import { pickerMessages } from '../pickerMessages.ts';
 
 /** Commands that change how the Clusters view groups guests. */
 
@@ -32,7 +32,7 @@ export async function pickGuestGrouping(services: Services): Promise<void> {
     guestGroupings.map((grouping) => ({
       grouping,
       label: guestGroupingLabels[grouping],
-      ...(grouping === current ? { description: extensionMessages.current() } : {}),
+      ...(grouping === current ? { description: hostMessages.current() } : {}),
     })),
     { title: pickerMessages.groupByTitle(), placeHolder: pickerMessages.groupByPlaceholder() },
   );

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { type WaitPromptButton, watchWithPrompt } from '../../../../src/ui/changes/waitPrompt.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
@@ -54,8 +53,8 @@ describe('watching a long operation', () => {
 
   it('prompts at the limit, again after opening the log, and again after waiting', async () => {
     await clock.advance(120_000);
-    await answer(runStateMessages.openTaskLog());
-    await answer(runStateMessages.keepWaiting());
+    await answer('openTaskLog');
+    await answer('keepWaiting');
     await clock.advance(120_000);
     assert.deepEqual(events, ['shown', 'prompt at 120s', 'log', 'prompt at 120s', 'prompt at 240s']);
     assert.equal(result, null);
@@ -79,14 +78,14 @@ describe('watching a long operation', () => {
     await clock.advance(120_000);
     end();
     await settle();
-    await answer(runStateMessages.openTaskLog());
+    await answer('openTaskLog');
     assert.deepEqual(events, ['shown', 'prompt at 120s', 'closed', 'log']);
     assert.equal(clock.pendingTimers, 0);
   });
 
   it('does not report an end after the user stops watching', async () => {
     await clock.advance(120_000);
-    await answer(runStateMessages.stopWatching());
+    await answer('stopWatching');
     assert.deepEqual([result, events.at(-1)], ['stopped', 'closed']);
     end();
     await clock.advance(600_000);

@@ -1,0 +1,148 @@
+import { randomUUID } from 'node:crypto';
+import * as vscode from 'vscode';
+import { systemClock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { DisposableStore } from '../../base/lifecycle.ts';
+import type { FlowContext } from '../../ui/flows/flowContext.ts';
+import { createFlowContext } from '../../ui/flows/flowContext.ts';
+import { createPage } from '../../ui/flows/pageKinds.ts';
+import { isDraftKey } from '../../ui/flows/planRegistry.ts';
+import { readText } from '../../ui/flows/readText.ts';
+import { notifyOfRollingEvent } from '../../ui/flows/rolling/rollingNotifications.ts';
+import { virtualDocumentMessages } from '../../ui/flows/virtualDocumentMessages.ts';
+import type { Host } from '../../ui/host/host.ts';
+import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
+import type { ChangesFeature } from '../changes/changesFeature.ts';
+import type { CommandHandler } from '../commands/commandRegistry.ts';
+import { runConnectionAction } from '../commands/connection/connectionAction.ts';
+import { editorCommands } from '../commands/editorCommands.ts';
+import { openScreen } from '../consoles/screenPanel.ts';
+import { openTerminal } from '../consoles/terminalConsole.ts';
+import type { IntentFeature } from '../intent/intentFeature.ts';
+import { pickDocument } from '../intent/pickDocument.ts';
+import { unusedUri } from '../intent/unusedUri.ts';
+import type { NetBoxFeature } from '../netbox/netboxFeature.ts';
+import type { Services } from '../services.ts';
+import { getProtection, setProtection } from '../settings/protectionSetting.ts';
+import type { FleetTreeView } from '../trees/fleetTreeView.ts';
+import type { PageLoader, PageManager } from '../webviews/pageManager.ts';
+import { PagePanel, restoredPageKey } from '../webviews/pagePanel.ts';
+import { editorPrompts } from './editorPrompts.ts';
+import { NotesEditor } from './notesEditor.ts';
+import { SearchPick } from './searchPick.ts';
+import { TextDocuments } from './textDocuments.ts';
+
+/** Lazy entry point for the flows and pages, with their {@link Host} for VS Code. */
+
+/** The parts of the extension that the host builds on. */
+export interface HostParts {
+  readonly pages: PageManager;
+  readonly treeView: FleetTreeView;
+  readonly intent: IntentFeature;
+  readonly changes: ChangesFeature;
+  readonly netbox: NetBoxFeature;
+}
+
+export interface EditorHost extends PageLoader, Disposable {
+  readonly context: FlowContext;
+  readonly commands: ReadonlyMap<string, CommandHandler>;
+  readDocument(uri: vscode.Uri): Promise<string>;
+  notifyOfRollingEvent(event: RollingEvent): Promise<void>;
+}
+
+/** @param reloadText makes VS Code read an open read-only document again. */
+export async function createEditorHost(
+  services: Services,
+  parts: HostParts,
+  reloadText: (uri: vscode.Uri) => void,
+): Promise<EditorHost> {
+  const { model, logger, registry, extensionUri } = services;
+  const [changes, netbox] = await Promise.all([parts.changes.load(), parts.netbox.load()]);
+  const disposables = new DisposableStore();
+  const notes = disposables.add(new NotesEditor());
+  const texts = new TextDocuments(reloadText);
+  const context = disposables.add(
+    createFlowContext({
+      host: createHost(services, parts, texts, notes),
+      model,
+      logger,
+      poller: changes.poller,
+      netbox: netbox.poller,
+      clock: systemClock,
+      newUuid: randomUUID,
+      acquireData: () => registry.acquireData(),
+      server(id) {
+        const active = registry.active.get(id);
+        return active && { ...active, id, name: active.setting.name };
+      },
+    }),
+  );
+  return {
+    context,
+    commands: editorCommands(services, context, parts.treeView, notes),
+    restoredPageKey,
+    async preparePage(type, pageKey) {
+      if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !pageKey.startsWith('run:'))
+        await (await parts.intent.load()).documents.load(pageKey);
+    },
+    createPage: (type, pageKey) => createPage(context, type, pageKey),
+    createPanel: (panel, page) => new PagePanel(context, extensionUri, panel, page),
+    async readDocument(uri) {
+      const source = texts.sourceOf(uri);
+      return source === undefined ? `# ${virtualDocumentMessages.expired()}\n` : readText(context, source);
+    },
+    notifyOfRollingEvent: (event) => notifyOfRollingEvent(context, event),
+    dispose: () => disposables.dispose(),
+  };
+}
+
+function createHost(
+  services: Services,
+  { pages, intent }: HostParts,
+  texts: TextDocuments,
+  notes: NotesEditor,
+): Host {
+  return {
+    ...editorPrompts,
+    search: (options) => new SearchPick(services.model, options).result,
+    openPage: (type, pageKey, options) => pages.open(type, pageKey, options),
+    activePageKey: (type) => pages.activePageKey(type),
+    isPageVisible: (type, pageKey) => pages.isVisible(type, pageKey),
+    showConsole(opener, session, options) {
+      if (session.display === 'screen') openScreen(services, opener, session);
+      else openTerminal(opener, session, options);
+    },
+    async showText(source) {
+      await vscode.window.showTextDocument(texts.prepare(source), { preview: true });
+    },
+    async compareText(left, right, title) {
+      await vscode.commands.executeCommand('vscode.diff', texts.prepare(left), texts.prepare(right), title, {
+        preview: true,
+      });
+    },
+    editText: (key, load) => notes.open(key, load),
+    copy: async (text) => vscode.env.clipboard.writeText(text),
+    openExternal: async (url) => void (await vscode.env.openExternal(vscode.Uri.parse(url, true))),
+    runCommand: async (...args) => void (await vscode.commands.executeCommand(...args)),
+    settings: { protection: getProtection, setProtection, isTrusted: () => vscode.workspace.isTrusted },
+    terminal(name, line, preserveFocus) {
+      const terminal = vscode.window.createTerminal({ name });
+      terminal.show(preserveFocus);
+      terminal.sendText(line, false);
+    },
+    intentDocuments: {
+      pick: async (argument, placeHolder) =>
+        pickDocument(
+          (await intent.load()).documents,
+          argument,
+          pages.activePageKey('proxbox.plan'),
+          placeHolder,
+        ),
+      async create(text, connectionId) {
+        const { documents } = await intent.load();
+        await documents.openNew(await unusedUri(documents), text, connectionId);
+      },
+    },
+    changeConnection: (action) => runConnectionAction(services, action),
+  };
+}

@@ -1,0 +1,118 @@
+import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
+import { isCoveredByAcknowledgement } from '../../../domain/alarms/acknowledgement.ts';
+import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
+import { alarmTone } from '../../../domain/alarms/alarmProminence.ts';
+import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
+import { serverAlarmId } from '../../../domain/alarms/reportedAlarms.ts';
+import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { headlineWithCluster } from '../../../domain/notifications/clusterHeadline.ts';
+import { actorName } from '../../../domain/text/actorName.ts';
+import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
+import { escapeIcons } from '../../text/markdown.ts';
+import { toneIcons } from '../../text/rowFormatting.ts';
+import { knownRecordId } from '../commandArguments.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { toSuppressionFields } from './callClusterServer.ts';
+import { promptForSuppressionOptions, type SuppressionOptions } from './promptForSuppressionOptions.ts';
+
+/**
+ * Prompts for an alarm, a duration and a comment, and acknowledges the alarm.
+ *
+ * @param argument the id of an alarm, or a row whose alarms the user can choose from.
+ */
+export async function acknowledgeAlarm(context: FlowContext, argument: unknown): Promise<void> {
+  const { model } = context;
+  const candidates = unacknowledgedAlarms(model, argument);
+  if (candidates.length === 0) return void context.host.notify('info', messages.noAlarmToAcknowledge());
+  const alarm = candidates.length === 1 ? candidates[0] : await pickAlarm(context, candidates);
+  if (alarm === undefined) return;
+  const title = messages.acknowledgeTitle({ alarm: labelOf(model, alarm) });
+  const options = await promptForSuppressionOptions(context, title, {
+    label: messages.untilAlarmEnds(),
+    isDefault: true,
+  });
+  if (options === undefined) return;
+  // The alarm may have worsened while the prompts were open. Acknowledge only what the user saw.
+  const current = model.alarms
+    .all()
+    .find((other) => isCoveredByAcknowledgement(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));
+  if (current === undefined) return void context.host.notify('warning', messages.alarmChanged());
+  await saveAcknowledgement(context, current, options);
+}
+
+/**
+ * Acknowledges an alarm without prompts, for key bindings and other extensions.
+ *
+ * @param argument as for {@link acknowledgeAlarm}. The most severe of the matching alarms is acknowledged.
+ */
+export async function acknowledgeImmediately(context: FlowContext, argument: unknown): Promise<void> {
+  const [alarm] = unacknowledgedAlarms(context.model, argument);
+  if (alarm === undefined) return void context.host.notify('info', messages.noAlarmToAcknowledge());
+  await saveAcknowledgement(context, alarm, { durationMs: null, comment: null });
+}
+
+function unacknowledgedAlarms(model: FleetModel, argument: unknown): readonly Alarm[] {
+  const alarms = model.alarms.all().filter(({ acknowledged }) => acknowledged === null);
+  const rowId = knownRecordId(model, argument);
+  if (rowId !== null)
+    return alarms.filter(({ clusterId, recordId }) => clusterId === rowId || recordId === rowId);
+  if (typeof argument !== 'string') return alarms;
+  return alarms.filter((alarm) => alarm.id === argument || toSharedAlarm(alarm).alarm === argument);
+}
+
+function labelOf(model: FleetModel, alarm: Alarm): string {
+  return headlineWithCluster(model, alarm, staticHeadline(alarm));
+}
+
+function acknowledgedScopeOf(alarm: Alarm) {
+  return { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
+}
+
+async function pickAlarm(context: FlowContext, alarms: readonly Alarm[]): Promise<Alarm | undefined> {
+  const { model } = context;
+  const items = alarms.map((alarm) => ({
+    label: `$(${severityOf(alarm) === 'info' ? 'info' : toneIcons[alarmTone(alarm)]}) ${escapeIcons(labelOf(model, alarm))}`,
+    detail: escapeIcons(alarm.explanation),
+    alarm,
+  }));
+  return (await context.host.pick(items, { placeHolder: messages.selectAlarm() }))?.alarm;
+}
+
+/** Stores the acknowledgment on the aggregator for all its users if possible, and otherwise only for this user. */
+async function saveAcknowledgement(
+  context: FlowContext,
+  alarm: Alarm,
+  options: SuppressionOptions,
+): Promise<void> {
+  if (await tryShareAcknowledgement(context, alarm, options)) return;
+  const me = context.poller.snapshot(alarm.connectionId)?.me ?? null;
+  const nowMs = context.clock.now();
+  context.model.alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), nowMs, {
+    comment: options.comment,
+    expiresAtMs: options.durationMs === null ? null : nowMs + options.durationMs,
+  });
+}
+
+/** Returns `false` if the server does not store acknowledgments or the request fails. */
+async function tryShareAcknowledgement(
+  context: FlowContext,
+  alarm: Alarm,
+  options: SuppressionOptions,
+): Promise<boolean> {
+  const { model, logger } = context;
+  const cluster = serverAlarmId(alarm) === null ? model.cluster(alarm.clusterId ?? '')?.key : null;
+  const server = context.server(alarm.connectionId);
+  if (cluster === undefined || server?.connection.state.kind !== 'live') return false;
+  try {
+    const fields = toSuppressionFields(context, alarm.connectionId, options);
+    await server.intent.acknowledge(cluster, { ...toSharedAlarm(alarm), ...fields });
+    return true;
+  } catch (error) {
+    if (!isUnsupportedRoute(error)) {
+      logger.warn('Failed to store an acknowledgment on the aggregator', { error });
+      void context.host.notify('warning', messages.acknowledgedLocally());
+    }
+    return false;
+  }
+}

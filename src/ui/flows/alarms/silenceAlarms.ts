@@ -1,0 +1,109 @@
+import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
+import { namesOf } from '../../../domain/alarms/guestNames.ts';
+import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
+import { parseStartTime } from '../../silences/startTime.ts';
+import { type SilenceCriteria, scopeText } from '../../silences/suppressionRows.ts';
+import { escapeIcons } from '../../text/markdown.ts';
+import { knownRecordId } from '../commandArguments.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { callClusterServer, toServerTime, toSuppressionFields } from './callClusterServer.ts';
+import { promptForSuppressionOptions } from './promptForSuppressionOptions.ts';
+import { criteriaOfRecord, nodeAndStorageItems } from './silenceScopes.ts';
+
+/**
+ * Prompts for the criteria, the period and the comment of a silence, and stores it on the cluster's server.
+ *
+ * @param argument the row of a cluster, node, storage or guest.
+ */
+export async function silenceAlarms(context: FlowContext, argument: unknown): Promise<void> {
+  const { model } = context;
+  const entry = model.clusterEntry(
+    (await pickClusterId(context, argument, messages.selectClusterToSilence())) ?? '',
+  );
+  if (entry === undefined) return;
+  const rowId = knownRecordId(model, argument);
+  const subject =
+    (rowId === null ? null : criteriaOfRecord(model, rowId)) ?? (await pickSubject(context, entry));
+  if (subject === undefined) return;
+  const kind = await pickKind(context, entry);
+  if (kind === undefined) return;
+  const criteria = { ...subject, kind };
+  const scope = scopeText(model, entry, criteria);
+  const title = messages.silenceTitle({ scope });
+  const startMs = await promptForStart(context, title);
+  if (startMs === undefined) return;
+  const options = await promptForSuppressionOptions(context, title, {
+    label: messages.untilRemoved(),
+    isDefault: false,
+  });
+  if (options === undefined) return;
+  const connectionId = entry.connection.id;
+  await callClusterServer(context, entry, (client) =>
+    client.silence(entry.record.key, {
+      ...criteria,
+      startsAtMs: startMs === null ? null : toServerTime(context, connectionId, startMs),
+      ...toSuppressionFields(context, connectionId, options, startMs ?? undefined),
+    }),
+  );
+  void context.host.notify('info', messages.silenced({ scope }));
+}
+
+async function pickSubject(context: FlowContext, entry: ClusterEntry): Promise<SilenceCriteria | undefined> {
+  const { model } = context;
+  const guests = [...model.index(entry.id).ids.guest]
+    .flatMap((id) => model.guest(id) ?? [])
+    .filter(({ template }) => !template)
+    .sort((a, b) => a.vmid - b.vmid)
+    .map((guest) => ({
+      label: `$(vm) ${escapeIcons(namesOf(guest).label)}`,
+      criteria: { vmid: guest.vmid },
+    }));
+  const items: { label: string; criteria: SilenceCriteria }[] = [
+    { label: `$(layers) ${messages.wholeCluster()}`, criteria: {} },
+    ...nodeAndStorageItems(model, entry),
+    ...guests,
+  ];
+  return (await context.host.pick(items, { placeHolder: messages.selectScope() }))?.criteria;
+}
+
+/** Resolves to `null` for all kinds. The kinds of the cluster's current alarms come first. */
+async function pickKind(context: FlowContext, entry: ClusterEntry): Promise<string | null | undefined> {
+  const { model } = context;
+  const alarms = model.alarms.forCluster(entry.id);
+  const items = [...new Set([...alarms.map(({ kind }) => kind), ...alarmKinds])].map((value) => {
+    const example = alarms.find(({ kind }) => kind === value);
+    return {
+      label: value,
+      description: example === undefined ? '' : escapeIcons(staticHeadline(example)),
+      value,
+    };
+  });
+  const chosen = await context.host.pick<{ label: string; value: string | null }>(
+    [{ label: messages.allKinds(), value: null }, ...items],
+    { placeHolder: messages.selectKind(), matchOnDescription: true },
+  );
+  return chosen?.value;
+}
+
+/** Resolves to the start on the local clock, or to `null` for now. */
+async function promptForStart(context: FlowContext, title: string): Promise<number | null | undefined> {
+  const chosen = await context.host.pick(
+    [
+      { label: messages.startNow(), isNow: true },
+      { label: messages.startLater(), isNow: false },
+    ],
+    { title: escapeIcons(title), placeHolder: messages.selectStart() },
+  );
+  if (chosen === undefined) return undefined;
+  if (chosen.isNow) return null;
+  const parse = (text: string): number | null => parseStartTime(text, context.clock.now());
+  const text = await context.host.input({
+    title,
+    prompt: messages.startPrompt(),
+    validateInput: (input) => (parse(input) === null ? messages.invalidStart() : null),
+  });
+  return text === undefined ? undefined : parse(text);
+}

@@ -1,0 +1,52 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Prompts and results of the general commands: views, rows, predictions, exports and the audit journal. */
+export const commandMessages = defineMessages('command', {
+  selectObjectToOpen: 'Select a guest or node to open in Proxmox',
+  selectClusterToSummarize: 'Select a cluster to copy its summary',
+  searchPlaceholder:
+    'Search by ID, name, IP address, node or tag. Filters: state:error cluster:lab node:pve2 is:ha is:problem is:down (! negates)',
+  notInNetBox: 'This object is not in NetBox yet. Review the differences, then update NetBox.',
+  noWebUiForSimulatedCluster: 'This cluster is simulated and has no Proxmox web interface.',
+  proxmoxAddressUnknown:
+    'Cannot open Proxmox because the aggregator does not report the addresses of its nodes.',
+  refreshFailed: '{name} could not be refreshed. {reason} {nextStep}',
+
+  filterTitle: 'Filter Clusters',
+  filterPlaceholder: 'Type to filter rows',
+  filterProblemsOnly: 'Problems only',
+  filterHaOnly: 'HA-managed guests only',
+  filterShowTemplates: 'Show templates',
+
+  snapshotsNotReported: 'The snapshots of {guest} could not be read. Open the guest page for details.',
+  noSnapshotsToCompare: '{guest} has no snapshots to compare.',
+  selectFirstSnapshot: 'Select a snapshot of {guest} to compare',
+  selectSecondSnapshot: 'Select a version to compare with {snapshot}',
+  currentConfigLabel: 'Now',
+  currentConfigDescription: 'Current configuration',
+
+  selectFailingNode:
+    'Select a node to simulate its failure. To select multiple nodes, run What If… on the cluster.',
+  selectFailingNodes: 'Select the nodes to fail in the simulation',
+  selectMaintenanceNode: 'Select a node to check for maintenance readiness',
+  nodesNotLoaded: 'Cannot make a prediction because the nodes of {cluster} have not been loaded yet.',
+
+  exportButton: 'Export',
+  selectTimelineCluster: 'Select a cluster to export its timeline',
+  selectTimelineServer: 'Select a server to export its timeline',
+  noEventTypes: 'There is nothing to export. Select at least one event type.',
+  exportTimelineTitle: 'Export Timeline of {name}',
+  exportingTimeline: 'Exporting the timeline of {name}',
+  timelineSaved: 'The timeline of {name} was saved as {file}.',
+
+  selectJournalToOpen: 'Select a server to open its audit journal',
+  selectJournalToExport: 'Select a server to export its audit journal',
+  noJournalServer: 'No connected server has an audit journal. Connect to an aggregator that has a store.',
+  exportJournalTitle: 'Export Audit Journal of {name}',
+  exportingJournal: 'Exporting the audit journal of {name}',
+  journalSaved: 'The audit journal of {name} was saved as {file}.',
+  journalIntact: 'The audit journal of {name} is intact ({count} {count:entry|entries}).',
+  journalIntactWithoutCount: 'The audit journal of {name} is intact.',
+  journalModified: 'The audit journal of {name} has been modified. {details}',
+  journalModifiedLocationUnknown: 'The server did not report which entry is affected.',
+});

@@ -1,0 +1,191 @@
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { editMessages } from '../drafts/editMessages.ts';
+import { acknowledgeAlarm, acknowledgeImmediately } from './alarms/acknowledge.ts';
+import { manageSuppressions, unmarkIntentionallyOff } from './alarms/manageSuppressions.ts';
+import { markIntentionallyOff } from './alarms/markIntentionallyOff.ts';
+import { silenceAlarms } from './alarms/silenceAlarms.ts';
+import { rejectRequest } from './approvals/rejectRequest.ts';
+import { requestRollback } from './approvals/requestRollback.ts';
+import { approveRequest, compareRequest, executeRequest, openRequest } from './approvals/reviewRequest.ts';
+import { exportJournal } from './audit/exportJournal.ts';
+import { openJournal } from './audit/openJournal.ts';
+import { verifyJournal } from './audit/verifyJournal.ts';
+import { onGuest, onGuests } from './chooseGuests.ts';
+import { argumentText } from './commandArguments.ts';
+import { chooseConsole } from './consoles/openConsole.ts';
+import { createGuest } from './drafts/createGuest.ts';
+import { editNotes } from './drafts/editNotes.ts';
+import { editSetting } from './drafts/editSetting.ts';
+import { editTags } from './drafts/editTags.ts';
+import type { Flow } from './flowContext.ts';
+import { exportGuests } from './guests/exportGuests.ts';
+import { showGuests } from './guests/showGuests.ts';
+import { applyPlan, cancelRemainingSteps } from './intent/applyPlan.ts';
+import { changeApprovalRules } from './intent/changeApprovalRules.ts';
+import { controlRun } from './intent/controlRun.ts';
+import { changeGuest, newDocument } from './intent/newDocument.ts';
+import { openRun } from './intent/openRun.ts';
+import { openTaskLog } from './intent/openTaskLog.ts';
+import { planDocument, showPlan } from './intent/planDocument.ts';
+import { chooseProtection } from './intent/setProtection.ts';
+import { turnOffWrites, turnOnWrites } from './intent/toggleWrites.ts';
+import { adoptInNetBox, cleanUpNetBox, compareNetBox, updateNetBox } from './netbox/updateNetBox.ts';
+import { explainUnavailable } from './operations/explainUnavailable.ts';
+import { drainNode, setNodeMaintenance } from './operations/nodeOperations.ts';
+import { runOperationCommand } from './operations/operationCommand.ts';
+import { recoverResources } from './operations/recoverResource.ts';
+import { returnGuests } from './operations/returnGuests.ts';
+import { unlockGuest } from './operations/unlockGuest.ts';
+import { pickerMessages } from './pickerMessages.ts';
+import { checkMaintenance } from './prediction/checkMaintenance.ts';
+import { openWhatIf } from './prediction/openWhatIf.ts';
+import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpdate.ts';
+import { compareSnapshots } from './row/compareSnapshots.ts';
+import type { CopyFormat } from './row/copyRow.ts';
+import { copyClusterSummary, copyRows } from './row/copyRow.ts';
+import { openInNetBox } from './row/openInNetBox.ts';
+import { openInProxmox } from './row/openInProxmox.ts';
+import { openNode } from './row/openNode.ts';
+import { exportTimeline } from './timeline/exportTimeline.ts';
+import { openTimeline } from './timeline/openTimeline.ts';
+import { openCluster, openHaStatus } from './view/openCluster.ts';
+import {
+  showAlarms,
+  showCapacity,
+  showFailedTasks,
+  showGuest,
+  showNetBox,
+  showUpdates,
+} from './view/openPages.ts';
+import { refreshAll } from './view/refreshAll.ts';
+import { searchEverything } from './view/searchEverything.ts';
+
+const copy =
+  (format: CopyFormat): Flow =>
+  (context, argument, selection) =>
+    copyRows(context, format, argument, selection);
+
+const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
+  onGuest(editMessages.selectGuest(), (context, id, argument) =>
+    editSetting(context, setting, id, argumentText(argument, 'disk')),
+  );
+
+const operationCommands = Object.entries(operationLabels).map(([operation, { command }]): [string, Flow] => [
+  command,
+  (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
+]);
+
+/**
+ * The commands that every host has, by ID. The `deletion` commands apply to all approval requests, and the `off`
+ * commands explain why an action is unavailable.
+ */
+export const commandTable: Readonly<Record<string, Flow>> = {
+  'proxbox.showOverview': ({ host }) => host.openPage('proxbox.overview', ''),
+  'proxbox.showAlarms': showAlarms,
+  'proxbox.showGuests': showGuests,
+  'proxbox.showUpdates': showUpdates,
+  'proxbox.openNode': openNode,
+  'proxbox.view.search': searchEverything,
+  'proxbox.view.refresh': refreshAll,
+  'proxbox.guests.export': exportGuests,
+
+  'proxbox.cluster.open': openCluster,
+  'proxbox.cluster.openHaStatus': openHaStatus,
+  'proxbox.cluster.copySummary': copyClusterSummary,
+  'proxbox.cluster.whatIf': openWhatIf,
+  'proxbox.cluster.timeline': openTimeline,
+  'proxbox.cluster.exportTimeline': exportTimeline,
+  'proxbox.cluster.capacity': showCapacity,
+  'proxbox.cluster.failedTasks': showFailedTasks,
+  'proxbox.cluster.setProtection': chooseProtection,
+
+  'proxbox.row.openConsole': chooseConsole,
+  'proxbox.row.openInProxmox': openInProxmox,
+  'proxbox.row.openInNetBox': openInNetBox,
+  'proxbox.row.copyId': copy('id'),
+  'proxbox.row.copyName': copy('name'),
+  'proxbox.row.copyMarkdown': copy('markdown'),
+  'proxbox.row.copyJson': copy('json'),
+
+  'proxbox.quorum.acknowledge': acknowledgeImmediately,
+  'proxbox.alarm.acknowledge': acknowledgeAlarm,
+  'proxbox.alarm.silence': silenceAlarms,
+  'proxbox.alarm.manageSilences': manageSuppressions,
+  'proxbox.alarm.markIntentionallyOff': markIntentionallyOff,
+  'proxbox.alarm.unmarkIntentionallyOff': unmarkIntentionallyOff,
+
+  ...Object.fromEntries(operationCommands),
+  'proxbox.ha.recover': onGuests(
+    pickerMessages.selectGuestToRecover(),
+    recoverResources,
+    'is:guest is:ha',
+    'recover',
+  ),
+  'proxbox.off.noQuorum': explainUnavailable,
+  'proxbox.off.nodeLost': explainUnavailable,
+  'proxbox.off.notPermitted': explainUnavailable,
+
+  'proxbox.guest.open': onGuest(pickerMessages.selectGuestToOpen(), (context, id, _argument, option) =>
+    showGuest(context, id, option),
+  ),
+  'proxbox.guest.explainPlacement': onGuest(
+    pickerMessages.selectGuestToExplain(),
+    (context, id) => showGuest(context, id, 'ha'),
+    'is:guest is:ha',
+  ),
+  'proxbox.guest.rollBack': onGuest(pickerMessages.selectGuestToRollBack(), requestRollback),
+  'proxbox.guest.compareSnapshots': onGuest(pickerMessages.selectGuestToCompare(), (context, id, argument) =>
+    compareSnapshots(context, id, argumentText(argument, 'snapshot')),
+  ),
+  'proxbox.guest.unlock': onGuest(pickerMessages.selectGuestToUnlock(), unlockGuest),
+  'proxbox.guest.change': onGuest(pickerMessages.selectGuestToChange(), changeGuest),
+
+  'proxbox.guest.createVm': (context, argument) => createGuest(context, 'qemu', argument),
+  'proxbox.guest.createContainer': (context, argument) => createGuest(context, 'lxc', argument),
+  'proxbox.guest.editTags': onGuests(editMessages.selectGuest(), editTags),
+  'proxbox.guest.editNotes': onGuest(editMessages.selectGuest(), editNotes),
+  'proxbox.guest.rename': edit('name'),
+  'proxbox.guest.editStartAtBoot': edit('onboot'),
+  'proxbox.guest.editCpu': edit('cpu'),
+  'proxbox.guest.editMemory': edit('memory'),
+  'proxbox.guest.resizeDisk': edit('disk'),
+
+  'proxbox.node.maintenanceReadiness': checkMaintenance,
+  'proxbox.node.drain': drainNode,
+  'proxbox.node.returnGuests': returnGuests,
+  'proxbox.node.enterMaintenance': (context, argument) => setNodeMaintenance(context, true, argument),
+  'proxbox.node.leaveMaintenance': (context, argument) => setNodeMaintenance(context, false, argument),
+  'proxbox.rollingUpdate.start': startRollingUpdate,
+  'proxbox.rollingUpdate.open': openRollingUpdate,
+
+  'proxbox.intent.newDocument': newDocument,
+  'proxbox.intent.plan': planDocument,
+  'proxbox.intent.planAgain': planDocument,
+  'proxbox.intent.showPlan': showPlan,
+  'proxbox.intent.apply': applyPlan,
+  'proxbox.intent.cancelRest': cancelRemainingSteps,
+  'proxbox.intent.openRun': openRun,
+  'proxbox.intent.openTaskLog': openTaskLog,
+  'proxbox.intent.turnOnWrites': turnOnWrites,
+  'proxbox.intent.turnOffWrites': turnOffWrites,
+  'proxbox.intent.changeRules': changeApprovalRules,
+  'proxbox.run.pause': (context, argument) => controlRun(context, 'pause', argument),
+  'proxbox.run.resume': (context, argument) => controlRun(context, 'resume', argument),
+  'proxbox.run.cancel': (context, argument) => controlRun(context, 'cancel', argument),
+
+  'proxbox.deletion.open': openRequest,
+  'proxbox.deletion.compare': compareRequest,
+  'proxbox.deletion.approve': approveRequest,
+  'proxbox.deletion.reject': rejectRequest,
+  'proxbox.deletion.execute': executeRequest,
+  'proxbox.deletion.refresh': ({ poller }) => poller.refresh(),
+  'proxbox.audit.open': openJournal,
+  'proxbox.audit.verify': verifyJournal,
+  'proxbox.audit.export': exportJournal,
+
+  'proxbox.netbox.open': showNetBox,
+  'proxbox.netbox.compare': compareNetBox,
+  'proxbox.netbox.update': updateNetBox,
+  'proxbox.netbox.adopt': adoptInNetBox,
+  'proxbox.netbox.sweep': cleanUpNetBox,
+};

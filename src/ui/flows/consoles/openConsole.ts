@@ -1,0 +1,103 @@
+import { ServerRejectionError } from '../../../client/apiCaller.ts';
+import { type ConsoleDisplay, consoleDisplays } from '../../../contract/consoles.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
+import type { ConsoleOpener, TerminalOptions } from '../../consoles/consoleOpener.ts';
+import { consoleTabMessages } from '../../consoles/consoleTabMessages.ts';
+import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../consoles/consoleTarget.ts';
+import { hostMessages } from '../../host/hostMessages.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { argumentText, knownRecordId } from '../commandArguments.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { pickBySearch } from '../pickers.ts';
+
+/** The command that opens the terminal of a guest or node, or the screen of a VM. */
+
+/** The fix to offer for each reason that the aggregator gives for rejecting a console. */
+const remedies: Readonly<Record<string, Remedy>> = {
+  writes_disabled: 'turnOnWrites',
+  endpoint_writes_disabled: 'turnOnWrites',
+  guest_stopped: 'start',
+};
+type Remedy = 'turnOnWrites' | 'start';
+
+/**
+ * Opens the console of a guest or node, as a terminal or as a page with the VM's screen.
+ *
+ * @param display the kind of console. If omitted, the aggregator chooses.
+ */
+export async function openConsole(
+  context: FlowContext,
+  recordId: string,
+  display?: ConsoleDisplay,
+  terminalOptions: TerminalOptions = {},
+): Promise<void> {
+  const { poller } = context;
+  const target = consoleTarget(context.model, recordId);
+  if (target === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
+  const rejection = consoleRejection(context.model, target, poller.snapshot(target.connectionId));
+  // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
+  if (rejection !== null && rejection.remedy === null)
+    throw new UserFacingError(consoleTabMessages.unavailable({ name: target.title, reason: rejection.text }));
+  const opener = createOpener(context, target, display);
+  try {
+    const session = await context.host.progress(consoleTabMessages.openingNamed({ name: target.title }), () =>
+      opener.open(),
+    );
+    context.host.showConsole(opener, session, terminalOptions);
+  } catch (error) {
+    const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
+    const message = formatIntentError(error, target.connectionName);
+    if (remedy === undefined) throw new UserFacingError(message);
+    await showErrorWithRemedy(context, target, message, remedy);
+  }
+}
+
+/** Opens the console of the row that the command was invoked on, or prompts for a guest or node. */
+export async function chooseConsole(context: FlowContext, argument: unknown): Promise<void> {
+  const id =
+    knownRecordId(context.model, argument) ??
+    (await pickBySearch(context, 'is:console', consoleTabMessages.selectTarget()))?.id;
+  const display = consoleDisplays.find((candidate) => candidate === argumentText(argument, 'display'));
+  if (id !== undefined) await openConsole(context, id, display);
+}
+
+function createOpener(
+  context: FlowContext,
+  target: ConsoleTarget,
+  requested: ConsoleDisplay | undefined,
+): ConsoleOpener {
+  let display = requested;
+  return {
+    target,
+    async open() {
+      const active = context.server(target.connectionId);
+      if (active === undefined)
+        throw new UserFacingError(hostMessages.connectionDisabled({ name: target.connectionName }));
+      const opened = await active.consoles.open({
+        ...target.request,
+        ...(display === undefined ? {} : { display }),
+      });
+      // A reopened console must be of the same kind, because it reuses the tab.
+      if (opened.display !== 'unknown') display = opened.display;
+      return opened;
+    },
+    formatError: (error) =>
+      error instanceof UserFacingError ? error.message : formatIntentError(error, target.connectionName),
+  };
+}
+
+async function showErrorWithRemedy(
+  context: FlowContext,
+  target: ConsoleTarget,
+  message: string,
+  remedy: Remedy,
+): Promise<void> {
+  const buttons = { turnOnWrites: hostMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
+  const choice = await context.host.notify('warning', message, { [remedy]: buttons[remedy] });
+  if (choice === 'turnOnWrites')
+    await context.host.runCommand(
+      'proxbox.intent.turnOnWrites',
+      `cluster:${target.connectionId}.${target.cluster}`,
+    );
+  else if (choice === 'start') await context.host.runCommand('proxbox.guest.start', target.id);
+}

@@ -1,0 +1,91 @@
+import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
+import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { editMessages } from '../../drafts/editMessages.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
+import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
+import { Draft, withDrafts } from './draft.ts';
+import { fetchWithProgress } from './prompts.ts';
+import { type ReviewOptions, type ReviewResult, reviewDrafts } from './reviewDrafts.ts';
+
+/** The steps that all guest edit commands share: checking access, reading the settings and submitting the change. */
+
+type Update = Extract<DocumentGuest, { op: 'update' }>;
+
+/** The fields that an edit sets. All others stay unchanged. */
+export type EditedFields = Omit<Update, 'op' | 'kind' | 'vmid'>;
+
+/** A guest that the user may edit, with its settings when the edit began. */
+export interface EditedGuest {
+  readonly guest: Guest;
+  readonly entry: ClusterEntry;
+  readonly access: ClusterAccess;
+  readonly settings: GuestSettings;
+  /** The name of the edit, such as "Edit Memory". */
+  readonly title: string;
+  /** The title of its prompts. */
+  readonly promptTitle: string;
+}
+
+/** Returns the entry of an intent document that updates a guest. */
+export function updateEntry({ kind, vmid }: Guest, fields: EditedFields): Update {
+  return { op: 'update', kind: kind === 'lxc' ? 'lxc' : 'qemu', vmid, ...fields };
+}
+
+/** Reads a guest's settings for editing. If the user may not edit it, shows the reason and resolves to `null`. */
+export async function beginEdit(
+  context: FlowContext,
+  guestId: string,
+  title: string,
+): Promise<EditedGuest | null> {
+  const { model } = context;
+  const [guest, entry] = [model.guest(guestId), model.entryOf(guestId)];
+  if (guest === undefined || entry === undefined) return null;
+  const access = await checkClusterAccess(
+    context,
+    entry.id,
+    title,
+    guest.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
+  );
+  if (access === null) return null;
+  const promptTitle = editMessages.titleWithSubject({ title, subject: formatGuestLabel(guest) });
+  return { guest, entry, access, title, promptTitle, settings: await readSettings(context, access, guest) };
+}
+
+/** Reads a guest's settings from its node. Rejects with a user-facing error. */
+export function readSettings(
+  context: FlowContext,
+  access: ClusterAccess,
+  guest: Guest,
+): Promise<GuestSettings> {
+  return fetchWithProgress(
+    context,
+    access,
+    editMessages.loadingSettings({ guest: formatGuestLabel(guest) }),
+    (client, cluster) => client.guestSettings(cluster, guest.vmid),
+  );
+}
+
+/**
+ * Plans an edit, and applies it once the user has confirmed the plan.
+ *
+ * @param optionsFor returns the dialog's texts, given the codes of the plan's findings
+ */
+export function finishEdit(
+  context: FlowContext,
+  { guest, entry, title }: EditedGuest,
+  fields: EditedFields,
+  optionsFor: (findingCodes: readonly string[]) => ReviewOptions,
+): Promise<ReviewResult> {
+  const draft = new Draft(context, entry, title);
+  return withDrafts([draft], async () => {
+    await context.host.progress(intentCommandMessages.planning(), () =>
+      draft.plan([updateEntry(guest, fields)]),
+    );
+    const findings = draft.document.session.verdict(0)?.findings ?? [];
+    return reviewDrafts(context, [draft], optionsFor(findings.map(({ code }) => code)));
+  });
+}

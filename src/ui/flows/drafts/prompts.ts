@@ -1,0 +1,48 @@
+import { plainText } from '../../../base/text.ts';
+import { isUnsupportedRoute, ServerRejectionError } from '../../../client/apiCaller.ts';
+import type { IntentClient } from '../../../client/intentClient.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
+import { draftMessages } from '../../drafts/draftMessages.ts';
+import type { InputParser } from '../../drafts/settingInputs.ts';
+import type { InputOptions } from '../../host/prompts.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import type { FlowContext } from '../flowContext.ts';
+import type { ClusterAccess } from '../operations/clusterAccess.ts';
+
+/** Input prompts and server reads that the commands for creating and editing guests share. */
+
+/** Prompts until the text is valid. Resolves to `null` if the user cancels. */
+export async function promptForValue<T>(
+  context: FlowContext,
+  options: InputOptions,
+  parse: InputParser<T>,
+): Promise<{ readonly value: T } | null> {
+  const text = await context.host.input({
+    ...options,
+    validateInput: (input) => {
+      const parsed = parse(input);
+      return 'error' in parsed ? parsed.error : null;
+    },
+  });
+  const parsed = text === undefined ? null : parse(text);
+  return parsed === null || 'error' in parsed ? null : parsed;
+}
+
+/** Reads from a cluster's server, with a progress notification. Rejects with a user-facing error. */
+export async function fetchWithProgress<T>(
+  context: FlowContext,
+  { active, connection, cluster }: ClusterAccess,
+  title: string,
+  read: (client: IntentClient, cluster: string) => Promise<T>,
+): Promise<T> {
+  try {
+    return await context.host.progress(title, () => read(active.intent, cluster));
+  } catch (error) {
+    const hasReason = error instanceof ServerRejectionError && error.reason !== null;
+    throw new UserFacingError(
+      isUnsupportedRoute(error) && !hasReason
+        ? `${plainText(connection.name, 60)}: ${draftMessages.serverTooOld()}`
+        : formatIntentError(error, connection.name),
+    );
+  }
+}

@@ -1,0 +1,19 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { FlowServices } from './flowServices.ts';
+import { PlanRegistry } from './planRegistry.ts';
+
+/** The services and the state that all flows of a window share. */
+export interface FlowContext extends FlowServices {
+  readonly plans: PlanRegistry;
+  /** The IDs of the rolling updates that were started in this window. */
+  readonly startedRollingUpdates: Set<string>;
+}
+
+/** A command. Its arguments come from menus, links and other programs, so it must validate them. */
+export type Flow = (context: FlowContext, argument: unknown, selection: unknown) => Promise<unknown>;
+
+/** Creates the context of one window. */
+export function createFlowContext(services: FlowServices): FlowContext & Disposable {
+  const plans = new PlanRegistry(services);
+  return { ...services, plans, startedRollingUpdates: new Set(), dispose: () => plans.dispose() };
+}

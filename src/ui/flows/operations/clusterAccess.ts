@@ -1,0 +1,87 @@
+import { plainText } from '../../../base/text.ts';
+import type { Permission } from '../../../contract/intent/permissions.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { hostMessages } from '../../host/hostMessages.ts';
+import type { Buttons } from '../../host/prompts.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import {
+  checkHaAvailable,
+  checkWriteAccess,
+  type OperationRejection,
+} from '../../operations/operationChecks.ts';
+import type { FlowContext } from '../flowContext.ts';
+import type { Server } from '../flowServices.ts';
+import { getProtection } from '../protection.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+
+/** Permission checks and confirmations that precede an operation on a cluster. */
+
+/** Shows a modal dialog. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
+export async function confirmOnCluster<Button extends string>(
+  context: FlowContext,
+  clusterId: string,
+  dialog: { readonly title: string; readonly lines: readonly string[] },
+  buttons: Buttons<Button>,
+): Promise<Button | undefined> {
+  const { model } = context;
+  const entry = model.clusterEntry(clusterId);
+  const chosen = await context.host.ask(`${dialog.title}?`, dialog.lines.join('\n'), buttons);
+  if (chosen === undefined || entry === undefined || getProtection(context, clusterId) !== 'protected')
+    return chosen;
+  const expected = clusterDisplayName(model, entry);
+  const name = plainText(expected, 60);
+  const isConfirmed = await context.host.confirm({
+    kind: 'typed',
+    title: dialog.title,
+    prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
+    expected,
+    mismatchMessage: operationCommandMessages.clusterNameMismatch(),
+  });
+  return isConfirmed ? chosen : undefined;
+}
+
+/** A cluster that the user is permitted to change, and the connection to it. */
+export interface ClusterAccess {
+  readonly active: Server;
+  readonly connection: { readonly id: string; readonly name: string };
+  /** The cluster's key. */
+  readonly cluster: string;
+}
+
+/**
+ * Checks that the user may run an operation on a cluster. If not, shows the reason and resolves to `null`.
+ *
+ * @param title the operation's title, such as "Shut Down".
+ */
+export async function checkClusterAccess(
+  context: FlowContext,
+  clusterId: string,
+  title: string,
+  permission: Permission,
+): Promise<ClusterAccess | null> {
+  const { poller } = context;
+  const entry = context.model.clusterEntry(clusterId);
+  if (entry === undefined) return null;
+  const { connection, record } = entry;
+  const findRejection = (): OperationRejection | null =>
+    checkWriteAccess(poller.snapshot(connection.id), record.key, permission) ??
+    (permission === 'manage_ha' ? checkHaAvailable(record) : null);
+  // Another user may have turned on writes since the last poll.
+  if (findRejection() !== null) await poller.refresh();
+  const rejection = findRejection();
+  if (rejection !== null) {
+    const choice = await context.host.notify(
+      'warning',
+      operationCommandMessages.notPossible({ operation: title, reason: rejection.text }),
+      { enable: rejection.remedy === null ? null : hostMessages.turnOnWrites() },
+    );
+    if (choice === undefined) return null;
+    await context.host.runCommand('proxbox.intent.turnOnWrites', clusterId);
+    await poller.refresh();
+    if (findRejection() !== null) return null;
+  }
+  const active = context.server(connection.id);
+  if (active === undefined)
+    throw new UserFacingError(hostMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
+  return { active, connection, cluster: record.key };
+}

@@ -1,0 +1,204 @@
+import { KeyedQueue } from '../../../base/keyedQueue.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { haImpact, migrationDowntime } from '../../operations/haImpact.ts';
+import {
+  type GuestRowOperation,
+  inapplicableReason,
+  isHaOperation,
+} from '../../operations/operationChecks.ts';
+import { operationConfirmation } from '../../operations/operationConfirmation.ts';
+import { placeholderGuest } from '../../operations/placeholderGuest.ts';
+import { sortForRun } from '../../operations/runOrder.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { getProtection } from '../protection.ts';
+import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
+import { haOptionPrompts } from './haOptionPrompts.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { createOptionsPrompt, type UntypedOptionsPrompt } from './optionPrompts.ts';
+import { preflightSteps } from './preflight.ts';
+import { type RunRequest, startAndTrackRun } from './trackRun.ts';
+
+/** Commands that run an operation, such as start or migrate, on one or more guests. */
+
+/** An operation that normally needs no confirmation asks for one if at least this many guests are selected. */
+const largeBatchThreshold = 10;
+
+/** State that is shared by the per-cluster runs of one command. */
+interface Batch {
+  readonly guestCount: number;
+  /** Serializes the prompts, because VS Code would dismiss one cluster's prompt when it shows the next. */
+  readonly prompts: KeyedQueue;
+  /** Canceling the prompt for one cluster also skips the clusters that follow. */
+  isCanceled: boolean;
+}
+
+/** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
+export async function runGuestOperation(
+  context: FlowContext,
+  operation: GuestRowOperation,
+  guestIds: readonly string[],
+): Promise<void> {
+  const { model } = context;
+  const byCluster = new Map<string, Guest[]>();
+  const rejections: string[] = [];
+  for (const id of guestIds) {
+    // An HA resource can outlive its guest. In that case the resource row represents the guest.
+    const resource = model.resource(id);
+    const guest = model.guest(id) ?? (resource === undefined ? undefined : placeholderGuest(resource));
+    const clusterId = model.clusterIdOf(id);
+    if (guest == null || clusterId === undefined) continue;
+    const rejection = inapplicableReason(operation, guest);
+    if (rejection !== null)
+      rejections.push(
+        operationCommandMessages.notPossibleForGuest({
+          operation: operationLabels[operation].title,
+          guest: formatGuestLabel(guest),
+          reason: rejection,
+        }),
+      );
+    else byCluster.set(clusterId, [...(byCluster.get(clusterId) ?? []), guest]);
+  }
+  if (byCluster.size === 0)
+    throw new UserFacingError(
+      rejections.length === 0
+        ? operationCommandMessages.guestsNotFound()
+        : [
+            rejections[0],
+            ...(rejections.length > 1
+              ? [operationCommandMessages.moreRejected({ count: rejections.length - 1 })]
+              : []),
+          ].join(' '),
+    );
+  const batch: Batch = { guestCount: guestIds.length, prompts: new KeyedQueue(), isCanceled: false };
+  await Promise.all(
+    [...byCluster].map(([clusterId, guests]) =>
+      runOnCluster(context, operation, clusterId, sortForRun(operation, guests), batch),
+    ),
+  );
+}
+
+/** Prompts for the options and the confirmation on one cluster. Resolves to `null` if the user cancels. */
+async function promptForSteps(
+  context: FlowContext,
+  operation: GuestRowOperation,
+  { clusterId, access }: { readonly clusterId: string; readonly access: ClusterAccess },
+  guests: readonly Guest[],
+  { guestCount }: Batch,
+): Promise<RunRequest['steps'] | null> {
+  const { model } = context;
+  const entry = model.clusterEntry(clusterId);
+  const [first, ...others] = guests;
+  if (entry === undefined || first === undefined) return null;
+  const name = clusterDisplayName(model, entry);
+  const isHa = isHaOperation(operation);
+  const { active, connection } = access;
+  const { title, warning } = operationLabels[operation];
+  const baseSteps = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
+  const prompt: UntypedOptionsPrompt | undefined = isHa
+    ? haOptionPrompts(context, clusterId)[operation]
+    : createOptionsPrompt(context, operation);
+  if (prompt !== undefined) await preflightSteps(access, title, baseSteps);
+  const options =
+    prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
+  if (options === undefined) return null;
+  const isLargeBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
+  const effects = isHa
+    ? haImpact(model, clusterId, { operation, guests, options }, context.clock.now())
+    : // Containers cannot be migrated live.
+      operation === 'migrate'
+      ? { downtime: migrationDowntime('migrate_with_ha', guests) }
+      : isLargeBatch
+        ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
+        : {};
+  const confirmation = operationConfirmation(
+    operation,
+    guests,
+    name,
+    getProtection(context, clusterId),
+    effects,
+  );
+  const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
+  if (confirmation === null) return steps;
+  await preflightSteps(access, title, steps);
+  return (await context.host.confirm(confirmation)) ? steps : null;
+}
+
+async function runOnCluster(
+  context: FlowContext,
+  operation: GuestRowOperation,
+  clusterId: string,
+  guests: readonly Guest[],
+  batch: Batch,
+): Promise<void> {
+  const access = await checkClusterAccess(
+    context,
+    clusterId,
+    operationLabels[operation].title,
+    isHaOperation(operation) ? 'manage_ha' : 'operate_guests',
+  );
+  const [only] = guests;
+  if (access === null || only === undefined) return;
+  const steps = await batch.prompts.run('', async () => {
+    if (batch.isCanceled) return null;
+    const answer = await promptForSteps(context, operation, { clusterId, access }, guests, batch);
+    batch.isCanceled = answer === null;
+    return answer;
+  });
+  if (steps === null) return;
+  const { connection, cluster } = access;
+  const request: RunRequest = {
+    connection,
+    cluster,
+    steps,
+    progressTitle: operationLabels[operation].progressTitle,
+    targetLabel:
+      guests.length === 1
+        ? formatGuestLabel(only)
+        : operationCommandMessages.guestCount({ count: guests.length }),
+    isCancellable: guests.length > 1 || operationLabels[operation].isCancellable === true,
+  };
+  await startAndTrackRun(context, {
+    ...request,
+    report: (run, summary) => promptForProtectedBackup(context, request, run, summary),
+  });
+}
+
+/**
+ * Offers a protected backup for guests whose storage is at its backup limit, as is usual with a nightly job. Resolves
+ * to `false` if no step failed for that reason.
+ */
+async function promptForProtectedBackup(
+  context: FlowContext,
+  request: RunRequest,
+  { results }: IntentRun,
+  summary: string,
+): Promise<boolean> {
+  const steps = request.steps
+    .filter((_step, index) => results[index]?.reason === 'backup_limit')
+    .map((step) => ({ ...step, options: { ...step.options, protected: true } }));
+  if (steps.length === 0) return false;
+  if (
+    (await context.host.notify('warning', summary, {
+      create: operationCommandMessages.createProtectedBackup(),
+    })) !== undefined
+  )
+    await startAndTrackRun(context, { ...request, steps });
+  return true;
+}
+
+/** Runs a prompt, and converts any aggregator error into a user-facing error. */
+async function runPrompt<T>(prompt: () => Promise<T>, connectionName: string): Promise<T> {
+  try {
+    return await prompt();
+  } catch (error) {
+    throw error instanceof UserFacingError
+      ? error
+      : new UserFacingError(formatIntentError(error, connectionName));
+  }
+}

@@ -1,0 +1,290 @@
+import { plainText } from '../../../base/text.ts';
+import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
+import type { NodeOperation } from '../../../contract/operate/nodeOperations.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import {
+  drainLines,
+  drainSteps,
+  drainSummary,
+  remainingGuestLines,
+  undecidedSteps,
+} from '../../operations/drainText.ts';
+import { nodeShutdownLines } from '../../operations/nodeShutdownText.ts';
+import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { pickBySearch } from '../pickers.ts';
+import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { preflightSteps } from './preflight.ts';
+import { openSshTerminal } from './sshTerminal.ts';
+import { startAndTrackRun } from './trackRun.ts';
+
+/** Commands that reboot, shut down, wake and drain nodes, and that toggle their maintenance mode. */
+
+/** More parallel migrations would only compete for the same network. */
+export const maxConcurrentMigrations = 2;
+const maxConcurrentWakeUps = 10;
+/** VS Code truncates a notification after this many characters. */
+const maxNotificationLength = 1_000;
+
+/** Returns the node that a command was invoked on, or prompts for one, and checks access to its cluster. */
+export async function chooseNode(
+  context: FlowContext,
+  argument: unknown,
+  placeholder: string,
+  title: string,
+  operation: NodeOperation | 'drain' = 'drain',
+) {
+  const { model } = context;
+  const commandTarget = knownRecordId(model, argument) ?? '';
+  const id =
+    model.node(commandTarget) === undefined
+      ? (await pickBySearch(context, 'is:node', placeholder, operation))?.id
+      : commandTarget;
+  const node = id === undefined ? undefined : model.node(id);
+  const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
+  if (node === undefined || clusterId === undefined) return undefined;
+  const permission = operation === 'drain' ? 'operate_guests' : 'operate_nodes';
+  const access = await checkClusterAccess(context, clusterId, title, permission);
+  return access === null ? undefined : { ...access, node: node.name, clusterId };
+}
+
+/**
+ * Reboots, shuts down or wakes a node. Operations that stop guests require the node's name as confirmation. Only
+ * waking accepts several nodes.
+ */
+export async function runNodeOperation(
+  context: FlowContext,
+  operation: NodeOperation,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
+  const { title, progressTitle, warning } = operationLabels[operation];
+  const { model } = context;
+  const rows = rowIdsOf(argument, selection).flatMap((row) => knownRecordId(model, row) ?? []);
+  const selected = rows.filter((id) => model.node(id) !== undefined);
+  if (warning !== null && selected.length > 1)
+    throw new UserFacingError(operationCommandMessages.oneNodeAtATime({ operation: title }));
+  const chosen = await chooseNode(
+    context,
+    argument,
+    operationCommandMessages.selectNode({ operation: title }),
+    title,
+    operation,
+  );
+  if (chosen === undefined) return;
+  const { node, connection, cluster, clusterId } = chosen;
+  const others = selected.flatMap((id) =>
+    model.clusterIdOf(id) === clusterId ? (model.node(id)?.name ?? []) : [],
+  );
+  const nodes = [...new Set([node, ...others])];
+  const options = warning === null ? {} : await confirmPowerOff(context, chosen, operation);
+  if (options === undefined) return;
+  await startAndTrackRun(context, {
+    connection,
+    cluster,
+    steps: nodes.map((name) => ({ operation, node: name, options })),
+    concurrency: Math.min(nodes.length, maxConcurrentWakeUps),
+    progressTitle,
+    targetLabel:
+      nodes.length === 1
+        ? operationCommandMessages.nodeLabel({ node })
+        : operationCommandMessages.nodeCount({ count: nodes.length }),
+    isCancellable: nodes.length > 1,
+  });
+}
+
+/** Asks the user to accept any risks and to type the node's name. Returns the step's options, or `undefined` on cancel. */
+async function confirmPowerOff(
+  context: FlowContext,
+  chosen: ClusterAccess & { readonly node: string; readonly clusterId: string },
+  operation: NodeOperation,
+): Promise<{ readonly accept_risks?: readonly string[] } | undefined> {
+  const { model } = context;
+  const { node, clusterId } = chosen;
+  const { title } = operationLabels[operation];
+  const [check] = await preflightSteps(chosen, title, [{ operation, node, options: {} }]);
+  const risks = check?.risks ?? [];
+  const areRisksAccepted =
+    risks.length === 0 ||
+    (await context.host.confirm({
+      kind: 'modal',
+      title: operationCommandMessages.powerOffUnsafe({ node }),
+      detail: risks.map(({ text }) => plainText(text, 400)).join('\n'),
+      button: operationCommandMessages.acceptRisks({ count: risks.length }),
+    }));
+  if (!areRisksAccepted) return undefined;
+  const effects = [
+    ...nodeShutdownLines(model, clusterId, node, operation, check?.risks),
+    ...(check?.notes ?? []).map((note) => plainText(note, 600)),
+  ];
+  const isConfirmed = await context.host.confirm({
+    kind: 'typed',
+    title: `${title} ${node}`,
+    prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
+    expected: node,
+    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
+  });
+  if (!isConfirmed) return undefined;
+  // An aggregator before 0.4.0 reports no risks, and rejects the option.
+  const isOlderAggregator = check?.verdict === 'ready' && check.risks === undefined;
+  return isOlderAggregator ? {} : { accept_risks: [...new Set(risks.map(({ kind }) => kind))] };
+}
+
+/** Shows the drain plan for a node. After confirmation, migrates the guests that can move and shuts down the rest. */
+export async function drainNode(context: FlowContext, argument: unknown): Promise<void> {
+  const chosen = await chooseNode(
+    context,
+    argument,
+    operationCommandMessages.selectNodeToDrain(),
+    operationCommandMessages.drainOperation(),
+  );
+  if (chosen === undefined) return;
+  const { node, connection, cluster, clusterId, active } = chosen;
+  const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
+    throw new UserFacingError(formatIntentError(error, connection.name));
+  });
+  if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
+  await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
+  const undecided = undecidedSteps(plan);
+
+  const choice = await context.host.ask(
+    operationCommandMessages.drainQuestion({ node }),
+    drainLines(plan).join('\n'),
+    {
+      drain: drainSteps(plan).length + undecided.length === 0 ? null : operationCommandMessages.drainButton(),
+      terminal: terminalButton(plan),
+    },
+  );
+  if (choice === 'terminal') openMaintenanceTerminal(context, chosen.clusterId, node, true);
+  if (choice !== 'drain') return;
+  const movable = undecided.filter((step) => step.possible_target !== undefined);
+  const vmidsToMigrate = await pickGuests(
+    context,
+    node,
+    movable,
+    operationCommandMessages.selectGuestsToMigrate(),
+  );
+  if (vmidsToMigrate === undefined) return;
+  const remaining = undecided.filter(({ vmid }) => !vmidsToMigrate.includes(vmid));
+  const vmidsToShutDown = await pickGuests(
+    context,
+    node,
+    remaining,
+    operationCommandMessages.selectGuestsToShutDown(),
+  );
+  if (vmidsToShutDown === undefined) return;
+  const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate);
+  if (steps.length === 0) return;
+  const isConfirmed = await context.host.confirm({
+    kind: 'typed',
+    title: operationCommandMessages.drainTitle({ node }),
+    prompt: operationCommandMessages.typeNodeName({ node }),
+    expected: node,
+    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
+  });
+  if (!isConfirmed) return;
+  await startAndTrackRun(context, {
+    connection,
+    cluster,
+    steps,
+    concurrency: maxConcurrentMigrations,
+    progressTitle: operationCommandMessages.draining(),
+    targetLabel: operationCommandMessages.nodeLabel({ node }),
+    isCancellable: true,
+    drainNode: plan.node,
+    async report(run) {
+      const lines = remainingGuestLines(plan, run);
+      if (lines.length === 0) return false;
+      const nodeId = context.model.nodeId(clusterId, node);
+      await promptToRetryDrain(context, nodeId, plan, drainSummary(node, plan, run), lines);
+      return true;
+    },
+  });
+}
+
+/** Lists the guests that are still on the node after a drain, and offers ways to finish it. */
+async function promptToRetryDrain(
+  context: FlowContext,
+  nodeId: string,
+  plan: DrainPlan,
+  summary: string,
+  lines: readonly string[],
+): Promise<void> {
+  const text = `${summary} ${lines.join(' ')}`;
+  const choice = await context.host.notify('warning', text, {
+    retry: operationCommandMessages.retryDrain(),
+    terminal: terminalButton(plan),
+    showAll: text.length > maxNotificationLength ? operationCommandMessages.showAll() : null,
+  });
+  if (choice === 'retry') await drainNode(context, nodeId);
+  if (choice === 'terminal') await setNodeMaintenance(context, true, nodeId);
+  if (choice === 'showAll') {
+    const content = [summary, '', ...lines, ''].join('\n');
+    await context.host.showText({ kind: 'text', name: operationCommandMessages.drainOperation(), content });
+  }
+}
+
+/** Prompts for a subset of the guests that the drain plan leaves to the user. Returns `undefined` on cancel. */
+async function pickGuests(
+  context: FlowContext,
+  node: string,
+  undecided: readonly DrainStep[],
+  placeHolder: string,
+): Promise<number[] | undefined> {
+  if (undecided.length === 0) return [];
+  const chosen = await context.host.pickMany(
+    undecided.map((step) => ({
+      label: formatGuestLabel(step),
+      description: plainText(step.reason ?? '', 200),
+      vmid: step.vmid,
+    })),
+    {
+      title: operationCommandMessages.drainTitle({ node }),
+      placeHolder,
+    },
+  );
+  return chosen?.map(({ vmid }) => vmid);
+}
+
+/** Enables or disables HA maintenance mode for a node. Proxmox supports this only in the node's shell. */
+export async function setNodeMaintenance(
+  context: FlowContext,
+  enable: boolean,
+  argument: unknown,
+): Promise<void> {
+  const { model } = context;
+  const commandTarget = knownRecordId(model, argument) ?? '';
+  const id =
+    model.node(commandTarget) === undefined
+      ? (await pickBySearch(context, 'is:node', operationCommandMessages.selectMaintenanceNode()))?.id
+      : commandTarget;
+  if (id === undefined) return;
+  const node = model.node(id);
+  if (node !== undefined) openMaintenanceTerminal(context, model.clusterIdOf(id), node.name, enable);
+}
+
+/** Opens a terminal with the `ha-manager` command that toggles maintenance mode. */
+function openMaintenanceTerminal(
+  context: FlowContext,
+  clusterId: string | undefined,
+  node: string,
+  enable: boolean,
+): void {
+  const args = ['ha-manager', 'crm-command', 'node-maintenance', enable ? 'enable' : 'disable', node];
+  openSshTerminal(context, {
+    clusterId,
+    node,
+    terminalName: operationCommandMessages.maintenanceTerminalName({ node }),
+    args,
+  });
+}
+
+function terminalButton({ steps }: DrainPlan): string | null {
+  return steps.some(({ action }) => action === 'maintenance')
+    ? operationCommandMessages.openMaintenanceTerminal()
+    : null;
+}

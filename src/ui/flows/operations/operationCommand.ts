@@ -1,0 +1,76 @@
+import { formatBytes } from '../../../base/format.ts';
+import {
+  declarationOf,
+  type GuestOperation,
+  isGuestOperation,
+} from '../../../contract/operate/guest/guestOperations.ts';
+import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
+import { haStackOperations } from '../../../contract/operate/haOperations.ts';
+import { nodeOperations } from '../../../contract/operate/nodeOperations.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { isHaOperation } from '../../operations/operationChecks.ts';
+import { chooseGuests } from '../chooseGuests.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { restoreBackup } from '../restore/restoreBackup.ts';
+import { runGuestOperation } from './guestOperations.ts';
+import { runHaGroupOperation, runHaRuleOperation } from './haConfigOperations.ts';
+import { runHaStackOperation } from './haStackOperations.ts';
+import { runNodeOperation } from './nodeOperations.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+
+/** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
+export async function runOperationCommand(
+  context: FlowContext,
+  operation: string,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
+  if (isGuestOperation(operation) || isHaOperation(operation)) {
+    const placeholder = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
+    const ids = await chooseGuests(context, [argument, selection], 'is:guest', placeholder, operation);
+    const targets = isGuestOperation(operation) ? await narrowTargets(context, operation, ids) : ids;
+    if (targets.length > 0) await runGuestOperation(context, operation, targets);
+  } else if (operation === 'restore') {
+    await restoreBackup(context, argument);
+  } else if (isKeyOf(nodeOperations, operation)) {
+    await runNodeOperation(context, operation, argument, selection);
+  } else if (isKeyOf(haStackOperations, operation)) {
+    await runHaStackOperation(context, operation, argument);
+  } else if (isKeyOf(haRuleOperations, operation)) {
+    await runHaRuleOperation(context, operation, argument, selection);
+  } else if (isKeyOf(haGroupOperations, operation)) {
+    await runHaGroupOperation(context, operation, argument);
+  }
+}
+
+/** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */
+async function narrowTargets(
+  context: FlowContext,
+  operation: GuestOperation,
+  ids: readonly string[],
+): Promise<readonly string[]> {
+  const { model } = context;
+  const { title, singleGuestReason } = declarationOf(operation);
+  if (ids.length < 2 || singleGuestReason === undefined) return ids;
+  const rows = ids.flatMap((id) => {
+    const guest = model.guest(id);
+    if (guest === undefined) return [];
+    const sizeBytes = guest.maxDiskBytes ?? 0;
+    const description =
+      sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
+    return { id, sizeBytes, label: formatGuestLabel(guest), description };
+  });
+  const chosen = await context.host.pick(
+    rows.sort((a, b) => b.sizeBytes - a.sizeBytes),
+    { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: singleGuestReason }) },
+  );
+  return chosen === undefined ? [] : [chosen.id];
+}
+
+function isKeyOf<Definitions extends object>(
+  definitions: Definitions,
+  operation: string,
+): operation is Extract<keyof Definitions, string> {
+  return Object.hasOwn(definitions, operation);
+}

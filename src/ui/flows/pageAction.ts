@@ -1,0 +1,71 @@
+import type { PageInput } from '../../contract/page.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
+import { toTaskReference } from '../../domain/model/taskReference.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { guestEdits } from '../drafts/editActions.ts';
+import type { FlowContext } from './flowContext.ts';
+
+/**
+ * Runs an action that a page requested. Apart from their own inputs, pages can trigger only these actions. None of
+ * them changes Proxmox without confirmation.
+ */
+export async function runPageAction(
+  context: FlowContext,
+  action: Exclude<PageAction, PageInput>,
+): Promise<void> {
+  const run = context.host.runCommand;
+  switch (action.kind) {
+    case 'open':
+      if (action.id.startsWith('guest:')) await run('proxbox.guest.open', action.id, action.tab);
+      else if (action.id.startsWith('node:')) await run('proxbox.openNode', action.id, action.tab);
+      else if (action.id.startsWith('storage:')) await run('proxbox.cluster.capacity', action.id);
+      else await run('proxbox.cluster.open', action.id, action.tab);
+      return;
+    case 'taskLog':
+      await openTaskLog(context, action);
+      return;
+    case 'operate':
+      await run(operationLabels[action.operation].command, action.ids[0], action.ids);
+      return;
+    case 'editGuest':
+      await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
+      return;
+    case 'recover':
+      await run('proxbox.ha.recover', action.ids[0], action.ids);
+      return;
+    case 'copy':
+      await context.host.copy(action.text);
+      return;
+    case 'connection':
+      await context.host.changeConnection?.(action);
+      return;
+    default:
+      await run(commands[action.kind], 'id' in action ? action.id : undefined);
+  }
+}
+
+/** The command for each remaining kind of action. It receives the action's `id`, if there is one. */
+const commands = {
+  reveal: 'proxbox.row.revealInTree',
+  timeline: 'proxbox.cluster.timeline',
+  alarms: 'proxbox.showAlarms',
+  whatIf: 'proxbox.cluster.whatIf',
+  rollingUpdate: 'proxbox.rollingUpdate.open',
+  openInProxmox: 'proxbox.row.openInProxmox',
+  openInNetBox: 'proxbox.row.openInNetBox',
+  drain: 'proxbox.node.drain',
+  refresh: 'proxbox.view.refresh',
+  openLog: 'proxbox.view.openLog',
+  removeDemo: 'proxbox.demo.remove',
+  acknowledge: 'proxbox.alarm.acknowledge',
+  turnOnWrites: 'proxbox.intent.turnOnWrites',
+  manageTrust: 'context.trust.manage',
+} as const satisfies Partial<Record<PageAction['kind'], string>>;
+
+async function openTaskLog(
+  context: FlowContext,
+  { id, upid }: Extract<PageAction, { kind: 'taskLog' }>,
+): Promise<void> {
+  const taskReference = toTaskReference(id, upid);
+  if (taskReference !== null) await context.host.runCommand('proxbox.intent.openTaskLog', taskReference);
+}

@@ -1,0 +1,47 @@
+import { openAlarmsPage } from '../alarms/alarmsPage.ts';
+import { openRequestPage } from '../approvals/requestPage.ts';
+import { openCapacityPage } from '../capacity/capacityPage.ts';
+import { openClusterPage } from '../cluster/clusterPage.ts';
+import { openGuestPage } from '../guest/guestPage.ts';
+import { openGuestsPage } from '../guestTable/guestsPage.ts';
+import type { PageType } from '../host/pageTypes.ts';
+import { openNetBoxPage } from '../netbox/netboxPage.ts';
+import { openNodePage } from '../node/nodePage.ts';
+import { openOverviewPage } from '../overview/overviewPage.ts';
+import type { PageController, PageServices } from '../pages/pageController.ts';
+import { openPlanPage } from '../plans/planPage.ts';
+import { openPredictionPage } from '../prediction/predictionPage.ts';
+import { openRollingUpdatePage } from '../rolling/rollingUpdatePage.ts';
+import { openFailedTasksPage } from '../tasks/failedTasksPage.ts';
+import { openTimelinePage } from '../timeline/timelinePage.ts';
+import { openUpdatesPage } from '../updates/updatesPage.ts';
+import type { FlowContext } from './flowContext.ts';
+import { createRollingUpdateHost } from './rolling/rollingActions.ts';
+
+type PageFactory = (pageKey: string, services: PageServices, context: FlowContext) => PageController | null;
+
+const pageKinds: Readonly<Record<PageType, PageFactory>> = {
+  // The cluster page keeps the type of the former HA status page, so that saved tabs are restored.
+  'proxbox.haStatus': (key, services, { poller }) => openClusterPage(key, services, Promise.resolve(poller)),
+  'proxbox.guest': (key, services, { poller }) => openGuestPage(key, services, poller),
+  'proxbox.node': (key, services, { poller }) => openNodePage(key, services, poller),
+  'proxbox.plan': (key, services, { plans, poller }) => openPlanPage(key, services, plans, poller),
+  'proxbox.deletion': (key, services, { poller }) => openRequestPage(key, services, poller),
+  'proxbox.difference': (key, services, { netbox }) => openNetBoxPage(key, services, netbox),
+  'proxbox.updates': (key, services, { poller }) => openUpdatesPage(key, services, poller),
+  'proxbox.rollingUpdate': (key, services, context) =>
+    openRollingUpdatePage(key, services, createRollingUpdateHost(context)),
+  'proxbox.overview': openOverviewPage,
+  'proxbox.alarms': openAlarmsPage,
+  'proxbox.timeline': openTimelinePage,
+  'proxbox.guests': openGuestsPage,
+  'proxbox.capacity': openCapacityPage,
+  'proxbox.tasks': openFailedTasksPage,
+  'proxbox.whatIf': openPredictionPage,
+};
+
+/** Creates the controller of a page. Returns `null` if the key is invalid. */
+export function createPage(context: FlowContext, type: PageType, pageKey: string): PageController | null {
+  const { model, clock, host } = context;
+  return pageKinds[type](pageKey, { model, clock, run: host.runCommand, copy: host.copy }, context);
+}

@@ -1,0 +1,51 @@
+import { joinSentences } from '../../../base/text.ts';
+import { nameText } from '../../../domain/text/labels.ts';
+import { rollingTitle } from '../../../domain/text/rollingLabels.ts';
+import type { RollingEvent } from '../../rolling/rollingEvents.ts';
+import { runPageKey } from '../../rolling/rollingPageKey.ts';
+import { rollingPageMessages } from '../../rolling/rollingPageMessages.ts';
+import { rollingUpdateState } from '../../rolling/rollingStates.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { openNodeShell } from './nodeShell.ts';
+import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
+
+/** Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal. */
+export async function notifyOfRollingEvent(
+  context: FlowContext,
+  { kind, snapshot, run }: RollingEvent,
+): Promise<void> {
+  const { connectionId } = snapshot;
+  const title = rollingTitle(run.mode, snapshot.clusterNameOf(run.cluster));
+  const state = rollingUpdateState(run);
+  const step = kind === 'manualStep' ? run.manual_step : null;
+  const count = run.leftovers.length;
+  const text =
+    step === null
+      ? joinSentences(
+          messages.ended({ title, state: state.label }),
+          count === 0 ? null : rollingPageMessages.unrevertedChangeCount({ count }),
+        )
+      : messages.manualStep({ title, node: nameText(step.node) });
+  const choice = context.host.notify(state.tone === 'warn' ? 'warning' : 'info', text, {
+    show: rollingPageMessages.showProgress(),
+  });
+  const entry = context.model
+    .clusters()
+    .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
+  if (step !== null && entry !== undefined && context.startedRollingUpdates.has(run.run_uuid)) {
+    const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
+    // A failure is only logged. The page shows the error if the user retries from there.
+    void openNodeShell(
+      context,
+      { clusterId: entry.id, node: step.node, command: step.command, via },
+      true,
+    ).catch((error: unknown) =>
+      context.logger.warn('Failed to open the terminal of a manual step', { error }),
+    );
+  }
+  if ((await choice) !== undefined)
+    await context.host.runCommand(
+      'proxbox.rollingUpdate.open',
+      runPageKey({ connectionId, runUuid: run.run_uuid }),
+    );
+}

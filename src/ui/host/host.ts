@@ -1,0 +1,122 @@
+import type { Event } from '../../base/event.ts';
+import type { ConsoleSession } from '../../client/consoleClient.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
+import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
+import type { ConsoleOpener, TerminalOptions } from '../consoles/consoleOpener.ts';
+import type { PageController } from '../pages/pageController.ts';
+import type { SearchHit } from '../search/search.ts';
+import type { PageType } from './pageTypes.ts';
+import type {
+  Buttons,
+  InputOptions,
+  InputWithButtonOptions,
+  PickItem,
+  PickOptions,
+  SearchOptions,
+} from './prompts.ts';
+import type { TextSource } from './textSource.ts';
+
+/**
+ * What flows and pages need from the program that shows them. Every prompt resolves to `undefined` if the user cancels.
+ * The members do not depend on `this`.
+ */
+export interface Host {
+  pick<Item extends PickItem>(items: readonly Item[], options: PickOptions): Promise<Item | undefined>;
+  pickMany<Item extends PickItem>(items: readonly Item[], options: PickOptions): Promise<Item[] | undefined>;
+  /** Searches all clusters as the user types. */
+  search(options: SearchOptions): Promise<SearchHit | undefined>;
+  input(options: InputOptions): Promise<string | undefined>;
+  inputWithButton(
+    options: InputWithButtonOptions,
+  ): Promise<{ readonly text: string; readonly wasButtonClicked: boolean } | undefined>;
+  confirm(confirmation: Confirmation): Promise<boolean>;
+  /** Shows a modal dialog, and resolves to the ID of the selected button. */
+  ask<Id extends string>(question: string, detail: string, buttons: Buttons<Id>): Promise<Id | undefined>;
+  /** Shows a notification. It resolves only when the notification is closed, which may never happen. */
+  notify<Id extends string = never>(
+    severity: 'info' | 'warning' | 'error',
+    text: string,
+    buttons?: Buttons<Id>,
+  ): Promise<Id | undefined>;
+  /** Shows progress while a task runs. `increment` is in percentage points. */
+  progress<T>(
+    title: string,
+    task: (report: (message: string, increment?: number) => void, onDidCancel: Event<void>) => Promise<T>,
+    options?: { readonly cancellable?: boolean },
+  ): Promise<T>;
+
+  /** Opens a page, or reveals it if it is open. */
+  openPage(
+    type: PageType,
+    pageKey: string,
+    options?: OpenPageOptions,
+  ): Promise<Pick<PageController, 'handle'>>;
+  /** Returns the key of the page that has the focus, if it is of this type. */
+  activePageKey(type: PageType): string | undefined;
+  isPageVisible(type: PageType, pageKey: string): boolean;
+  showConsole(opener: ConsoleOpener, session: ConsoleSession, options: TerminalOptions): void;
+
+  showText(source: TextSource): Promise<void>;
+  compareText(left: TextSource, right: TextSource, title: string): Promise<void>;
+  /** Reveals the open text with this key. Otherwise opens the result of `load`, unless that is `null`. */
+  editText(key: string, load: () => Promise<EditableText | null>): Promise<void>;
+  saveFile<Format extends string>(options: SaveFileOptions<Format>): Promise<SavedFile | undefined>;
+  copy(text: string): Promise<void>;
+  openExternal(url: string): Promise<void>;
+
+  /** Runs a command of the command table or of the host. The host shows the command's errors. */
+  runCommand(id: string, argument?: unknown, selection?: unknown): Promise<void>;
+  readonly settings: HostSettings;
+
+  /** Opens a terminal on the user's machine, and types a line without sending it. */
+  terminal?(name: string, line: string, preserveFocus: boolean): void;
+  /** Present if the host can edit intent documents. */
+  readonly intentDocuments?: IntentDocuments;
+  /** Present if the user configures the connections. */
+  changeConnection?(action: Extract<PageAction, { kind: 'connection' }>): Promise<void>;
+}
+
+export interface OpenPageOptions {
+  /** Opens the page next to the active one, which keeps the focus. */
+  readonly shouldOpenBeside?: boolean;
+  /** Replaces the previous preview page. */
+  readonly isPreview?: boolean;
+}
+
+/** A Markdown text that the user can edit and apply any number of times. */
+export interface EditableText {
+  readonly name: string;
+  readonly text: string;
+  readonly applyLabel: string;
+  readonly applyTooltip: string;
+  /** @param compareWith shows another version next to the user's. */
+  apply(text: string, compareWith: (other: string, title: string) => Promise<void>): Promise<void>;
+}
+
+export interface SaveFileOptions<Format extends string> {
+  readonly title: string;
+  readonly fileName: string;
+  /** File extensions. The first is the default. */
+  readonly formats: readonly [Format, ...Format[]];
+  read(format: Format): Promise<string>;
+}
+
+export interface SavedFile {
+  readonly name: string;
+  open?(): Promise<void>;
+}
+
+/** The user's personal settings. */
+export interface HostSettings {
+  protection(clusterId: string): ProtectionLevel;
+  setProtection(clusterId: string, level: ProtectionLevel): Promise<void>;
+  /** Returns whether the user trusts the source of intent documents. Otherwise no plan can be applied. */
+  isTrusted(): boolean;
+}
+
+export interface IntentDocuments {
+  /** Resolves to the `PlanRegistry` key of the document that a command applies to. */
+  pick(argument: unknown, placeHolder: string): Promise<string | undefined>;
+  /** Opens an untitled document, which is planned through the given connection. */
+  create(text: string, connectionId: string | undefined): Promise<void>;
+}

@@ -1,0 +1,37 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Buttons and messages that the hosts and several flows share. */
+export const hostMessages = defineMessages('host', {
+  open: 'Open',
+  openGuest: 'Open Guest',
+  openHaStatus: 'Open HA Status',
+  openLog: 'Open Log',
+  openSettings: 'Open Settings',
+  openTaskLog: 'Open Task Log',
+  criticalNotification: 'Critical: {text}',
+  warningNotification: 'Warning: {text}',
+  dismiss: 'Dismiss',
+  settings: 'Settings',
+  turnOnWrites: 'Enable Write Access…',
+  current: 'Current',
+  unexpectedError: 'An unexpected error occurred.',
+  connectionDisabled: 'The connection {name} is disabled. Enable it first.',
+  guestConnectionDisabled: 'The connection for this guest is disabled. Enable it first.',
+  requestConnectionDisabled: 'The connection for this request is disabled. Enable it first.',
+  maxLength: 'Enter at most {max} characters.',
+  progressCount: '{done} of {total}',
+  typedConfirmationMismatch: '{mismatchMessage} Type {expected} to confirm.',
+  pageUnavailable: 'Cannot open a page for "{key}".',
+  statusBarName: 'Proxbox Quorum',
+  badgeCritical: 'Critical',
+  badgeWarning: 'Warning',
+  badgeStale: 'Stale data',
+  badgeUnknown: 'Unknown',
+  secretsChangedElsewhere:
+    'Keys were saved in another browser tab after this tab was loaded. To avoid overwriting them, nothing was saved. Reload this tab and try again.',
+  secretFormatUnknown: 'The stored secret is in a format that this version does not support.',
+  keyNotStored: 'No API key is stored for this connection.',
+  tokenNotStored: 'No API token is stored for {clusters}.',
+  caFileUnreadable: 'The CA file {file} could not be read.',
+  connectionClosed: 'The connection is closed.',
+});

@@ -1,0 +1,20 @@
+/** All page types. VS Code restores tabs by these names, so package.json lists them in `activationEvents`. */
+export const pageTypes = [
+  'proxbox.haStatus',
+  'proxbox.guest',
+  'proxbox.node',
+  'proxbox.plan',
+  'proxbox.deletion',
+  'proxbox.difference',
+  'proxbox.updates',
+  'proxbox.rollingUpdate',
+  'proxbox.overview',
+  'proxbox.alarms',
+  'proxbox.timeline',
+  'proxbox.guests',
+  'proxbox.capacity',
+  'proxbox.tasks',
+  'proxbox.whatIf',
+] as const;
+
+export type PageType = (typeof pageTypes)[number];
