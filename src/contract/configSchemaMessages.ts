@@ -16,6 +16,7 @@ export const configSchemaMessages = defineMessages('configSchema', {
   duplicateCluster: 'cluster names must be unique, but clusters[{index}] has the same name',
   invalidPercent: 'expected a percentage as a number from 1 to 100, such as 85',
   warningAboveCritical: 'the warning threshold must not exceed the critical threshold',
+  invalidCheckInterval: 'expected a whole number from 0 (off) to 10000',
   invalidBackupAge: 'expected a positive number of hours, such as 36',
   oneKey: 'specify exactly one of key or keyEnv',
   oneStore: 'specify exactly one of sqlite, postgres or postgresEnv',

@@ -31,12 +31,16 @@ export interface PveGuestRow {
   readonly mem: number | null;
   readonly maxmem: number | null;
   readonly maxdisk: number | null;
+  /** The usage of a container's root disk, rounded down to whole percent. `null` for VMs and stopped containers. */
+  readonly diskPercent: number | null;
 }
 
 function parseGuestValues(row: RowValues): PveGuestRow | null {
   const type = row[column.type];
   const vmid = readPositiveInteger(row[column.vmid]);
   if ((type !== 'qemu' && type !== 'lxc') || vmid === null) return null;
+  const disk = readNumber(row[column.disk]);
+  const maxdisk = readNumber(row[column.maxdisk]);
   return {
     type,
     vmid,
@@ -52,7 +56,8 @@ function parseGuestValues(row: RowValues): PveGuestRow | null {
     maxcpu: readNumber(row[column.maxcpu]),
     mem: readNumber(row[column.mem]),
     maxmem: readNumber(row[column.maxmem]),
-    maxdisk: readNumber(row[column.maxdisk]),
+    maxdisk,
+    diskPercent: type === 'lxc' && disk && maxdisk ? Math.min(100, Math.floor((disk / maxdisk) * 100)) : null,
   };
 }
 
@@ -81,7 +86,8 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     previous.pool === row.pool &&
     previous.maxcpu === row.maxcpu &&
     previous.maxmem === row.maxmem &&
-    previous.maxdisk === row.maxdisk;
+    previous.maxdisk === row.maxdisk &&
+    previous.diskPercent === row.diskPercent;
   if (isSame) return previous;
   // The fields are listed explicitly, because an object that is created with a spread uses more memory.
   const { type, vmid, node, name, status, hastate, template, lock, tags, pool, maxcpu, maxmem, maxdisk } =
@@ -102,6 +108,7 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     mem,
     maxmem,
     maxdisk,
+    diskPercent: row.diskPercent,
   };
 }
 
@@ -190,7 +197,12 @@ export interface PveResources {
 }
 
 const allFields: Record<
-  keyof PveGuestRow | keyof PveNodeRow | 'storage' | 'shared' | 'plugintype' | 'content',
+  | Exclude<keyof PveGuestRow, 'diskPercent'>
+  | keyof PveNodeRow
+  | 'storage'
+  | 'shared'
+  | 'plugintype'
+  | 'content',
   true
 > = {
   type: true,

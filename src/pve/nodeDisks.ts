@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parsePveRows, pveNumber, pveText } from './values.ts';
+import { isJsonObject, parsePveRows, pveNumber, pveText } from './values.ts';
 
 /*
  * Parsers for a node's ZFS pools, physical disks and ZFS cache. Each takes the `data` of one API path and returns
@@ -20,6 +20,9 @@ const vdevSchema = z.object({
   name: z.string().min(1),
   state: pveText,
   msg: pveText,
+  read: pveNumber,
+  write: pveNumber,
+  cksum: pveNumber,
   children: z.array(z.unknown()).catch([]),
 });
 
@@ -63,6 +66,37 @@ export function readFailedZfsDevices(data: unknown): FailedZfsDevice[] {
     });
   // The top level has the pool itself and sections such as `logs`, but no devices.
   return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(findFailedDevices);
+}
+
+/**
+ * Returns the errors in the details of a pool, or `null` if the response has no error summary. Only the names of
+ * devices are returned, because Proxmox reads a counter such as `1.2K` as 1.2.
+ */
+export function readZfsErrors(data: unknown): { dataErrors?: string; errorDevices?: string[] } | null {
+  if (!isJsonObject(data) || typeof data.errors !== 'string') return null;
+  const findDevices = (rows: readonly unknown[]): string[] =>
+    parsePveRows(vdevSchema, rows).rows.flatMap(({ name, read, write, cksum, children }) => {
+      const below = findDevices(children);
+      return below.length === 0 && (read || write || cksum) ? name : below;
+    });
+  const errorDevices = findDevices([data]);
+  const [dataErrors] = /^[1-9]\d* data errors?|^Permanent errors/i.exec(data.errors) ?? [];
+  if (dataErrors === undefined && !/^No known data errors/i.test(data.errors)) return null;
+  return {
+    ...(dataErrors !== undefined && { dataErrors }),
+    ...(errorDevices.length > 0 && { errorDevices }),
+  };
+}
+
+/** WD Blue, Green and Red SATA SSDs. Their wear attribute can count upward, and Proxmox passes it on unchanged. */
+const unreliableWearPattern =
+  /WDS\d{3}[GT]\d[BGR]0[AB]|WD[ _]+(?:Blue|Red)[ _]+SA5\d0|WD[ _]+Green[ _]+(?:2\.5|M\.2)/i;
+
+/** Returns the remaining write endurance of an SSD from 0 to 100, or `null` if it is unknown. */
+export function lifeLeftOf({ wearout, model }: DiskRow): number | null {
+  return wearout === null || unreliableWearPattern.test(model ?? '')
+    ? null
+    : Math.min(100, Math.max(0, wearout));
 }
 
 export function readDisks(data: unknown): readonly DiskRow[] | null {

@@ -15,6 +15,7 @@ import {
   runCommand,
 } from './admin/adminRoute.ts';
 import { cephAdminRoutes } from './admin/cephRoutes.ts';
+import { healthAdminRoutes } from './admin/healthRoutes.ts';
 import { packageAdminRoutes } from './admin/packageRoutes.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
@@ -157,6 +158,7 @@ const routes: readonly AdminRoute[] = [
   ...writeFaultRoutes,
   ...cephAdminRoutes,
   ...packageAdminRoutes,
+  ...healthAdminRoutes,
   ...scenarioRoutes,
 ];
 

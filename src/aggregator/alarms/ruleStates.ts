@@ -4,6 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { SavedNodeState } from '../../domain/model/savedNodeState.ts';
 import type { SavedGuestState } from '../collect/clusterCollector.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
+import { savedHealthSchema } from '../collect/savedHealth.ts';
 import type { AlarmEngine } from './alarmEngine.ts';
 import type { AlarmStore } from './alarmStore.ts';
 
@@ -45,6 +46,7 @@ const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
     }),
   ),
   missedStarts: vmids,
+  health: savedHealthSchema.optional().catch(undefined),
   lastSyncs: z.array(z.object({ vmid: z.number(), target: z.string(), lastSyncMs: z.number() })).catch([]),
   backupJobs: z
     .array(z.object({ id: z.string(), settings: z.string(), sinceMs: z.number(), isChange: z.boolean() }))

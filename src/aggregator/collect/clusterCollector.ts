@@ -5,8 +5,9 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { Suppressions } from '../../contract/model/acknowledgement.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
-import type { Thresholds } from '../../contract/model/thresholds.ts';
+import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { hasPrivilege } from '../../pve/permissions.ts';
 import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
@@ -15,15 +16,22 @@ import { sharedStorages, withLocalResources } from '../model/localResourceRecord
 import { shiftBy, shiftRecords } from '../model/shiftTimestamps.ts';
 import type { JobObservation } from './backups/jobChanges.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
+import type { CheckInput } from './checks/check.ts';
+import { readClockOffset } from './checks/clockCheck.ts';
+import { ClusterChecks } from './checks/clusterChecks.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { ClusterRounds } from './clusterRounds.ts';
 import { DiskHealthTracker } from './diskHealthTracker.ts';
+import type { ClusterThresholds } from './fleetThresholds.ts';
+import { nodeThresholds } from './fleetThresholds.ts';
 import type { FreshnessTracker } from './freshnessTracker.ts';
+import { LevelTracker } from './levelTracker.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
 import type { LastSync } from './replicationPoller.ts';
+import type { SavedHealth } from './savedHealth.ts';
 import { toFleetError } from './toFleetError.ts';
 import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
@@ -47,6 +55,7 @@ const noEvents: CollectorEvents = { changed: () => undefined, internalError: () 
 /** Serializable guest state that the aggregator has observed and cannot fetch from Proxmox again. */
 export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save']> {
   readonly missedStarts: readonly number[];
+  readonly health?: SavedHealth | undefined;
   readonly lastSyncs: readonly LastSync[];
   /** `null` if the backup jobs have never been read. */
   readonly backupJobs: readonly JobObservation[] | null;
@@ -71,6 +80,9 @@ export class ClusterCollector {
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
+  readonly #checks: ClusterChecks;
+  readonly #levels = new LevelTracker();
+  #thresholds: ClusterThresholds = defaultThresholds;
   #records: FleetRecords;
   #areBackgroundReadsEnabled = false;
   /** The pending rebuild after background reads. */
@@ -115,12 +127,17 @@ export class ClusterCollector {
     this.freshness = this.#rounds.freshness;
     const getImmediately = (path: string, timeoutMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, timeoutMs);
-    const get: typeof getImmediately = (path, timeoutMs) =>
+    const inBackground = <T>(read: () => Promise<T>): Promise<T> =>
       isLargeFleet() && this.#waitingPredictions === 0
-        ? reader.endpoints.backgroundReads.track(
-            reader.queue.runInBackground(() => getImmediately(path, timeoutMs)),
-          )
-        : getImmediately(path, timeoutMs);
+        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(read))
+        : read();
+    const get: typeof getImmediately = (path, timeoutMs) =>
+      inBackground(() => getImmediately(path, timeoutMs));
+    this.#checks = new ClusterChecks(
+      { get, clock, changed: () => this.#scheduleRebuild() },
+      reader.users,
+      (node) => inBackground(() => readClockOffset(getImmediately, clock, node)),
+    );
     this.guestConfigs = new GuestConfigCache({ get, getImmediately, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       onGuestsChanged: () => {
@@ -129,7 +146,12 @@ export class ClusterCollector {
       },
       onRecordsChanged: () => this.#scheduleRebuild(),
     });
-    this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
+    this.disks = new DiskHealthTracker({
+      get,
+      clock,
+      smartIntervalHours: (node) => nodeThresholds(this.#thresholds, node).smartIntervalHours,
+      changed: () => this.#scheduleRebuild(),
+    });
     this.ceph = new CephPoller({
       get,
       clock,
@@ -143,8 +165,11 @@ export class ClusterCollector {
     reader.onDidRead(({ list, result }) => {
       if (list !== 'tasks') return;
       this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
-      if (result.state === 'read')
-        this.#rounds.shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
+      if (result.state === 'failed') this.#checks.locks.recordTasks(result.error.message);
+      if (result.state !== 'read') return;
+      const tasks = toClusterTasks(result.rows);
+      this.#rounds.shutdowns.recordTasks(tasks, clock.now());
+      this.#checks.locks.recordTasks(tasks);
     });
     reader.endpoints.onDidWrite((path) => {
       const node = nodePowerPath.exec(path)?.[1];
@@ -157,6 +182,7 @@ export class ClusterCollector {
     this.metadata = new ClusterMetadata({
       get,
       clock,
+      thresholds: () => this.#thresholds,
       records: () => this.#records,
       changed: () => this.#scheduleRebuild(),
       internalError: (error) => events.internalError(error),
@@ -200,8 +226,16 @@ export class ClusterCollector {
   }
 
   /** Sets the alarm thresholds. They persist across rounds. */
-  setThresholds(thresholds: Thresholds): void {
-    if (!deepEqual(this.#records.clusters[0]?.thresholds, thresholds)) this.#updateCluster({ thresholds });
+  setThresholds(next: ClusterThresholds): void {
+    if (deepEqual(this.#thresholds, next)) return;
+    if (!deepEqual(this.#thresholds.layers, next.layers)) {
+      this.disks.invalidate();
+      this.metadata.backups.invalidate();
+    }
+    this.#thresholds = next;
+    const { layers: _, ...thresholds } = next;
+    this.#updateCluster({ thresholds });
+    if (this.#records.nodes.length > 0) this.#rebuildNow();
   }
 
   /**
@@ -314,7 +348,14 @@ export class ClusterCollector {
 
   /** Returns the state of the guests for saving. */
   saveGuestState(): SavedGuestState {
+    const { qdevice, qdeviceVersion: version } = this.#rounds.parts;
     return {
+      health: {
+        checks: this.#checks.save(),
+        levels: this.#levels.reached,
+        flaggedDisks: Object.fromEntries(this.disks.flaggedDisks),
+        quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
+      },
       ...this.metadata.stops.save(),
       missedStarts: this.#missedStarts.list,
       lastSyncs: this.localResources.replication.lastSyncs,
@@ -328,6 +369,12 @@ export class ClusterCollector {
     this.#missedStarts.restore(state.missedStarts);
     this.localResources.replication.restore(state.lastSyncs);
     if (state.backupJobs !== null) this.metadata.backups.restore(state.backupJobs);
+    if (state.health === undefined) return;
+    const { checks, levels, flaggedDisks, quorumDevice } = state.health;
+    this.#checks.restore(checks);
+    this.#levels.reached = levels;
+    this.disks.flaggedDisks = new Map(Object.entries(flaggedDisks));
+    if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
   }
 
   /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */
@@ -356,6 +403,18 @@ export class ClusterCollector {
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
     void this.disks.readDue(this.#records);
     void this.metadata.backups.readAll();
+    this.#checks.update(this.#checkInput(this.#records)).catch(this.#events.internalError);
+  }
+
+  #checkInput(records: FleetRecords): CheckInput {
+    const { permissions } = this.metadata.backups;
+    return {
+      records,
+      guestRows: this.#rounds.parts.guests ?? [],
+      thresholds: this.#thresholds,
+      onlineNodes: records.nodes.flatMap(({ name, online }) => (online === true ? name : [])).sort(),
+      mayHave: (path, privilege) => permissions === null || hasPrivilege(permissions, path, privilege),
+    };
   }
 
   /** Publishes the results of background reads without waiting for the next round. */
@@ -453,6 +512,8 @@ export class ClusterCollector {
       this.#rounds.parts.sections.resources.readAtMs,
       records.nodes,
     );
-    return records;
+    const checks = this.#checks.results(this.#checkInput(records));
+    const clusters = records.clusters.map((cluster) => ({ ...cluster, checks }));
+    return this.#levels.apply({ ...records, clusters }, this.#thresholds, this.#clock.now());
   }
 }

@@ -22,6 +22,7 @@ import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { PartitionFilter } from './partitionFilter.ts';
 import { membershipSignature, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
+import type { SavedHealth } from './savedHealth.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 
 /** Reads a cluster's lists in each polling round, and keeps their last known rows. */
@@ -109,6 +110,15 @@ export class ClusterRounds {
 
   get parts(): ClusterParts {
     return this.#parts;
+  }
+
+  /** Restores a quorum device, which Proxmox omits while its service is stopped. Call it before the first round. */
+  restoreQuorumDevice({ version, ...device }: NonNullable<SavedHealth['quorumDevice']>): void {
+    this.#parts = {
+      ...this.#parts,
+      qdevice: { ...device, present: true, state: null, model: null },
+      qdeviceVersion: version,
+    };
   }
 
   get pveVersion(): string | null {

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import type { FlaggedDisk } from '../../contract/model/diskHealth.ts';
 import { type DiskHealth, wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -7,9 +8,11 @@ import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { readStorages, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
 import {
   type DiskRow,
+  lifeLeftOf,
   readDisks,
   readFailedZfsDevices,
   readZfsCache,
+  readZfsErrors,
   readZfsPools,
   smartStatus,
   type ZfsPoolRow,
@@ -17,15 +20,18 @@ import {
 } from '../../pve/nodeDisks.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { KnownNodeDisks } from '../model/recordInputs.ts';
+import { collectMessages } from './collectMessages.ts';
 import { KeyedPoller } from './keyedPoller.ts';
 import { ReservedSpacePoller } from './reservedSpacePoller.ts';
+import { toFleetError } from './toFleetError.ts';
 
 /** Polls the ZFS pools, thin pools and physical disks of a cluster's nodes. */
 
 const minuteMs = 60_000;
 
-/** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
-const disksIntervalMs = 60 * minuteMs;
+const hourMs = 60 * minuteMs;
+/** How often the errors of a pool are read while it has no problem. */
+const poolDetailsIntervalMs = 10 * minuteMs;
 const disksTimeoutMs = 30_000;
 /** The timeout for a pool's devices. It is short because it delays the pool's alarm, and `zpool status` can hang. */
 const poolDevicesTimeoutMs = 5_000;
@@ -48,6 +54,8 @@ export interface DiskHealthTrackerOptions {
   readonly get: ClusterApiClient['get'];
   readonly clock: Clock;
   readonly changed: () => void;
+  /** Returns 0 if SMART reads are off. Proxmox runs `smartctl` for each disk, which wakes it from standby. */
+  readonly smartIntervalHours: (node: string) => number;
 }
 
 /** Tracks the ZFS pools, ZFS cache, thin pools and physical disks of a cluster's nodes. */
@@ -62,7 +70,14 @@ export class DiskHealthTracker {
   #nodes: ReadonlyMap<string, ClusterNode> = new Map();
   #disksByNode: ReadonlyMap<string, KnownNodeDisks> | null = null;
 
-  constructor({ get, clock, changed }: DiskHealthTrackerOptions) {
+  /** The disks that needed attention when each node was last read. They must be saved across restarts. */
+  flaggedDisks = new Map<string, FlaggedDisk[]>();
+  /** When the details of each `node/pool` were read, on the monotonic clock. */
+  readonly #detailsReadAtMs = new Map<string, number>();
+  readonly #smartIntervalHours: DiskHealthTrackerOptions['smartIntervalHours'];
+
+  constructor({ get, clock, changed, smartIntervalHours }: DiskHealthTrackerOptions) {
+    this.#smartIntervalHours = smartIntervalHours;
     const common = {
       clock,
       changed: (): void => {
@@ -72,12 +87,29 @@ export class DiskHealthTracker {
     };
     const disksPath = (node: string, list: string): string =>
       `/nodes/${encodeURIComponent(node)}/disks/${list}`;
-    // Previous device names are dropped after a failed read, because the disk may have been replaced since.
-    const withFailedMembers = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
-      if (!['degraded', 'failed'].includes(zfsPoolCondition(pool.health))) return pool;
-      const path = disksPath(node, `zfs/${encodeURIComponent(pool.name)}`);
-      const failedMembers = await get(path, poolDevicesTimeoutMs).then(readFailedZfsDevices, () => []);
-      return failedMembers.length === 0 ? pool : { ...pool, failedMembers };
+    const withDetails = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
+      const key = `${node}/${pool.name}`;
+      const last = this.#zfsPools.value(node)?.find(({ name }) => name === pool.name);
+      const isUnhealthy = ['degraded', 'failed'].includes(zfsPoolCondition(pool.health));
+      const ageMs = clock.monotonicMs() - (this.#detailsReadAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
+      if (!isUnhealthy && deepEqual(last, pool) && ageMs < poolDetailsIntervalMs) return pool;
+      this.#detailsReadAtMs.set(key, clock.monotonicMs());
+      // Previous failed devices are dropped after a failed read, because the disk may have been replaced since.
+      const { failedMembers: _, ...kept }: PoolHealth = { ...last, ...pool };
+      try {
+        const details = await get(
+          disksPath(node, `zfs/${encodeURIComponent(pool.name)}`),
+          poolDevicesTimeoutMs,
+        );
+        const failedMembers = isUnhealthy ? readFailedZfsDevices(details) : [];
+        return {
+          ...pool,
+          ...(readZfsErrors(details) ?? { ...kept, detailsError: collectMessages.unexpectedFormat() }),
+          ...(failedMembers.length > 0 && { failedMembers }),
+        };
+      } catch (error) {
+        return { ...kept, detailsError: toFleetError(error, clock.now(), null).message };
+      }
     };
     this.#reservedSpace = new ReservedSpacePoller(get, common);
     this.#locations = new KeyedPoller({
@@ -93,7 +125,7 @@ export class DiskHealthTracker {
         const before = this.#zfsPools.value(node)?.map(({ name, health }) => ({ name, health }));
         // A pool usually changes its state because a disk has failed or was replaced.
         if (before !== undefined && !deepEqual(pools, before)) this.#disks.invalidate(node);
-        return Promise.all(pools.map((pool) => withFailedMembers(node, pool)));
+        return Promise.all(pools.map((pool) => withDetails(node, pool)));
       },
       intervalMs: (pools) => (pools.length === 0 ? 30 : 2) * minuteMs,
     });
@@ -110,11 +142,17 @@ export class DiskHealthTracker {
     this.#disks = new KeyedPoller({
       ...common,
       read: async (node) => {
-        const disks = readDisks(await get(disksPath(node, 'list'), disksTimeoutMs));
-        return disks === null ? null : summarizeDisks(disks);
+        const list = smartIntervalHours(node) === 0 ? 'list?skipsmart=1' : 'list';
+        const disks = readDisks(await get(disksPath(node, list), disksTimeoutMs));
+        if (disks === null) return null;
+        const summary = summarizeDisks(disks, this.flaggedDisks.get(node) ?? []);
+        this.flaggedDisks.set(node, summary.flagged);
+        return summary;
       },
-      intervalMs: () => disksIntervalMs,
-      maxRetryMs: disksIntervalMs,
+      // Without SMART, the list only shows whether a failed disk was replaced.
+      intervalMs: ({ flagged }, node) =>
+        (smartIntervalHours(node) || (flagged.length > 0 ? 24 : Number.POSITIVE_INFINITY)) * hourMs,
+      maxRetryMs: hourMs,
     });
   }
 
@@ -151,6 +189,7 @@ export class DiskHealthTracker {
   invalidate(node?: string): void {
     for (const poller of [this.#zfsPools, this.#zfsCache, this.#thinPools, this.#disks])
       poller.invalidate(node);
+    this.#detailsReadAtMs.clear();
     if (node !== undefined) return;
     this.#locations.invalidate();
     this.#reservedSpace.invalidate();
@@ -202,6 +241,7 @@ export class DiskHealthTracker {
         zfsPools:
           this.#zfsPools.value(node)?.map((pool) => ({ ...pool, storages: storagesIn(pool.name) })) ?? null,
         disks: this.#disks.value(node),
+        ...(this.#smartIntervalHours(node) === 0 && { isSmartOff: true }),
         readErrors: errors.flatMap(([part, reason]) => (reason == null ? [] : [{ part, reason }])),
       },
     };
@@ -240,18 +280,34 @@ function toMetadataRatios(data: unknown): Map<string, number> | null {
 }
 
 /** Keeps only the disks that need attention, because a node's record is sent with every update. */
-function summarizeDisks(rows: readonly DiskRow[]): NonNullable<DiskHealth['disks']> {
-  const disks = rows.map(({ devpath, model, serial, health, wearout }) => ({
-    path: devpath,
-    model,
-    serial,
-    smartFailure: smartStatus(health) === 'failed' ? health : null,
-    lifeLeftPercent: wearout === null ? null : Math.min(100, Math.max(0, wearout)),
-  }));
+function summarizeDisks(
+  rows: readonly DiskRow[],
+  flagged: readonly FlaggedDisk[],
+): NonNullable<DiskHealth['disks']> {
+  const disks = rows.map((row) => {
+    const { devpath: path, model, serial, health } = row;
+    const status = smartStatus(health);
+    // A dying disk often stops responding to `smartctl`, so an unknown result does not replace the last one.
+    const last =
+      status === 'unknown'
+        ? flagged.find((disk) =>
+            serial && serial !== 'unknown' ? disk.serial === serial : disk.path === path,
+          )
+        : undefined;
+    return {
+      path,
+      model,
+      serial,
+      smartFailure: status === 'failed' ? health : (last?.smartFailure ?? null),
+      lifeLeftPercent: lifeLeftOf(row) ?? last?.lifeLeftPercent ?? null,
+    };
+  });
   const lifeLeftPercents = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
   return {
     count: rows.length,
-    unknownCount: rows.filter(({ health }) => smartStatus(health) === 'unknown').length,
+    unknownCount: rows.filter(
+      ({ health }, index) => smartStatus(health) === 'unknown' && disks[index]?.smartFailure === null,
+    ).length,
     minLifeLeftPercent: lifeLeftPercents.length === 0 ? null : Math.min(...lifeLeftPercents),
     flagged: disks.filter(
       ({ smartFailure, lifeLeftPercent }) =>

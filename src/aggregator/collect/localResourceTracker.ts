@@ -142,6 +142,8 @@ export class LocalResourceTracker implements Disposable {
     this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
+    for (const { name, diskHealth } of records.nodes)
+      if (diskHealth?.zfsPools?.some((pool) => pool.dataErrors ?? pool.errorDevices)) atRisk.add(name);
     const ceph = clusters[0]?.ceph ?? null;
     if (
       this.#clock.monotonicMs() < this.#trackAllUntilMs ||

@@ -23,6 +23,9 @@ const bootGraceSeconds = 10 * 60;
  */
 const refreshAfterMs = { missed: 30 * 60_000, started: 6 * 60 * 60_000 };
 
+/** The status of a guest lags behind its lock, as after a backup in `stop` mode. */
+const unlockGraceMs = 60_000;
+
 /** How many recent tasks are searched. Most of them are backups and consoles. */
 const taskLimit = 200;
 
@@ -43,6 +46,8 @@ export class MissedStartDetector {
   #bootTimes: ReadonlyMap<string, number> = new Map();
   /** Guests that had missed their start before a restart, and have not been checked again yet. */
   #restored: readonly number[] = [];
+  /** When each stopped guest last had a lock that explains why it is stopped, on the monotonic clock. */
+  readonly #lockedAtMs = new Map<number, number>();
 
   constructor(cache: GuestConfigCache) {
     this.#cache = cache;
@@ -78,6 +83,7 @@ export class MissedStartDetector {
     const nowMs = this.#cache.clock.now();
     const before = this.#bootTimes;
     this.#bootTimes = new Map(nodes.flatMap((node) => toBootTimeEntry(node, nowMs)));
+    this.#recordLocks(guests, clusters[0]?.checks?.staleLocks ?? []);
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
     const stopped = guests.filter(
@@ -97,11 +103,22 @@ export class MissedStartDetector {
     if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
   }
 
-  #isCandidate({ status, template, lock, haManaged, kind, node }: Guest): boolean {
+  /** A stale lock explains nothing, and neither does a backup of a guest that had already missed its start. */
+  #recordLocks(guests: readonly Guest[], staleLocks: readonly number[]): void {
+    const nowMs = this.#cache.clock.monotonicMs();
+    for (const [vmid, atMs] of this.#lockedAtMs)
+      if (nowMs - atMs >= unlockGraceMs) this.#lockedAtMs.delete(vmid);
+    for (const { vmid, lock, status } of guests)
+      if (lock !== null && status === 'stopped') this.#lockedAtMs.set(vmid, nowMs);
+    for (const vmid of [...staleLocks, ...this.list]) this.#lockedAtMs.delete(vmid);
+  }
+
+  #isCandidate({ vmid, status, template, lock, haManaged, kind, node }: Guest): boolean {
     return (
       status === 'stopped' &&
       !template &&
-      lock === null &&
+      lock !== 'suspended' &&
+      !this.#lockedAtMs.has(vmid) &&
       haManaged === 'notManaged' &&
       kind !== 'unknown' &&
       node !== null &&

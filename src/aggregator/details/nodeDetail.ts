@@ -20,7 +20,12 @@ const timeoutMs = 12_000;
 /** Reads the requested parts of a node's details in parallel. Never rejects; each part has its own error. */
 export async function readNodeDetail(
   { key, get }: ClusterApiClient,
-  { name, online, offlineSinceMs }: Pick<ClusterNode, 'name' | 'online' | 'offlineSinceMs'>,
+  {
+    name,
+    online,
+    offlineSinceMs,
+    diskHealth,
+  }: Pick<ClusterNode, 'name' | 'online' | 'offlineSinceMs'> & Partial<ClusterNode>,
   options: NodePartOptions & { readonly parts: readonly string[] },
   clock: Clock,
 ): Promise<NodeDetail> {
@@ -40,7 +45,8 @@ export async function readNodeDetail(
         }),
       );
     try {
-      const response = await get(`/nodes/${encodeURIComponent(name)}${part.path(options)}`, timeoutMs);
+      const path = part.path({ ...options, isSmartOff: diskHealth?.isSmartOff === true });
+      const response = await get(`/nodes/${encodeURIComponent(name)}${path}`, timeoutMs);
       const parsed = part.parse(response, options);
       return parsed === null
         ? failed(fleetError('unexpectedShape', detailReadMessages.malformedResponse()))

@@ -12,7 +12,7 @@ import {
   pvePackageRow,
   pveServiceRow,
 } from '../../pve/nodeDetail.ts';
-import { diskSchema, smartStatus } from '../../pve/nodeDisks.ts';
+import { diskSchema, lifeLeftOf, smartStatus } from '../../pve/nodeDisks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 
 /** Defines the Proxmox request and the response parser for each section of a node's details. */
@@ -20,6 +20,7 @@ import { parsePveRows } from '../../pve/values.ts';
 export interface NodePartOptions {
   readonly timeframe: LoadTimeframe;
   readonly lines: number;
+  readonly isSmartOff?: boolean;
 }
 
 interface ParsedPart<T> {
@@ -107,7 +108,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     })),
   },
   disks: {
-    path: () => '/disks/list',
+    path: ({ isSmartOff }) => `/disks/list${isSmartOff ? '?skipsmart=1' : ''}`,
     privilege: 'Sys.Audit',
     parse: createRowsParser(diskSchema.extend(pveDiskLayout.shape), (row) => ({
       path: truncate(row.devpath) ?? '',
@@ -121,7 +122,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
         .slice(0, maxListItems),
       smart: smartStatus(row.health),
       smartText: truncate(row.health),
-      lifeLeftPercent: row.wearout === null ? null : Math.max(0, row.wearout),
+      lifeLeftPercent: lifeLeftOf(row),
     })),
   },
   network: {

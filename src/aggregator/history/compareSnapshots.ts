@@ -14,6 +14,7 @@ import {
   observeLrm,
   observeNode,
   observeRequestedState,
+  observeRestart,
   observeRule,
   observeService,
 } from './observe.ts';
@@ -92,6 +93,8 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
 
   // These subjects always exist, so their first observation is not an event.
   for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
+  for (const restart of cluster.checks?.restarts ?? [])
+    record(observeRestart(restart, known), false, afterMs);
   // The first LRM state or requested state is not an event either, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
   for (const resource of comparison.records.resources) {

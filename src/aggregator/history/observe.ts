@@ -4,12 +4,14 @@ import { haMasterSchema } from '../../contract/model/cluster.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import type { UncleanRestart } from '../../contract/model/healthChecks.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import { wireValue } from '../../contract/wireNames.ts';
 import type { Completeness } from './completeness.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
+import type { KnownStates } from './knownStates.ts';
 
 /** Extracts the states that the event timeline tracks, such as quorum and node status, from the fleet records. */
 
@@ -78,6 +80,15 @@ export function observeNode(node: ClusterNode, completeness: Completeness): Obse
     state: nodeState(node, completeness),
     node: node.name,
   };
+}
+
+/** Observes a restart without a shutdown. The state includes the boot time, so that each restart is an event. */
+export function observeRestart({ node, bootMs }: UncleanRestart, known: KnownStates): Observation {
+  const subject = `restart:${node}`;
+  const before = known.get(subject)?.state ?? '';
+  // Each aggregator computes a slightly different boot time.
+  const isRecorded = bootMs - Number(before.split(' ')[1]) < 30_000;
+  return { ...defaults, subject, kind: 'node', state: isRecorded ? before : `restarted ${bootMs}`, node };
 }
 
 /** Returns the stored state code. `unseen` means that a node without quorum reports this node as offline. */

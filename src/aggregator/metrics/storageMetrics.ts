@@ -1,4 +1,5 @@
 import { cephMetrics } from './cephMetrics.ts';
+import { checkMetrics } from './checkMetrics.ts';
 import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
 import { diskAndBackupMetrics } from './diskAndBackupMetrics.ts';
 import type { Metric } from './metric.ts';
@@ -14,4 +15,5 @@ export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   ...diskAndBackupMetrics,
   ...cephMetrics,
+  ...checkMetrics,
 ];

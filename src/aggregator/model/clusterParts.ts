@@ -218,9 +218,9 @@ function mergeQuorumDevice(
 ): Pick<ClusterParts, 'qdevice' | 'qdeviceVersion'> {
   if (reported.present || known.qdevice?.present !== true)
     return { qdevice: reported, qdeviceVersion: version };
-  if (version === null || version !== known.qdeviceVersion)
+  if (version === null ? known.status !== null : version !== known.qdeviceVersion)
     return { qdevice: reported, qdeviceVersion: version };
-  return { qdevice: { ...known.qdevice, state: null }, qdeviceVersion: version };
+  return { qdevice: { ...known.qdevice, state: null }, qdeviceVersion: known.qdeviceVersion };
 }
 
 /** Returns the corosync configuration version from the cluster status. */

@@ -75,6 +75,8 @@ export const backupStatusSchema = z.object({
   stalled: lenientRows(stalledBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,
+  /** The lowest of the limits that those guests exceed. Absent if there are none. */
+  tooOldHours: z.number().optional().catch(undefined),
   /** The guests whose newest backup failed verification. Omitted by older servers, like the next two fields. */
   corruptVmids: z.array(z.number()).optional().catch(undefined),
   /** The number of guests that have no usable backup, without templates. */

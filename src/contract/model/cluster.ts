@@ -8,6 +8,7 @@ import { cephSchema } from './ceph.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
+import { healthChecksSchema } from './healthChecks.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
 import {
   delayedReplicationSchema,
@@ -255,6 +256,8 @@ export const clusterSchema = z.object({
     })
     .optional()
     .catch(undefined),
+  /** Absent if the server runs no background checks. */
+  checks: healthChecksSchema.optional().catch(undefined),
   /** The alarm thresholds from the server's configuration. */
   thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
   ...suppressionsSchema.shape,

@@ -9,6 +9,12 @@ export const zfsPoolSchema = z.object({
   health: lenientText,
   /** The names of the storages in this pool. */
   storages: z.array(z.string()).catch([]),
+  /** ZFS's report of permanent data errors, such as `7 data errors`. Omitted if none is known. */
+  dataErrors: z.string().optional().catch(undefined),
+  /** The devices with read, write or checksum errors. Omitted if none is known. */
+  errorDevices: z.array(z.string()).optional().catch(undefined),
+  /** Why the pool's errors could not be read. The previous ones are kept. */
+  detailsError: z.string().optional().catch(undefined),
   /** The devices that are not working, with their state in ZFS. Omitted if none is known. */
   failedMembers: z
     .array(z.object({ name: z.string(), state: z.string() }))
@@ -46,6 +52,8 @@ export const diskHealthSchema = z.object({
     .nullable()
     .catch(null)
     .default(null),
+  /** Present if SMART reads are turned off for the node. */
+  isSmartOff: z.boolean().optional().catch(undefined),
   /** The parts whose last read failed, with the reason. Their previous values are kept. */
   readErrors: lenientRows(
     z.object({ part: openEnum(['zfsPools', 'disks', 'thinPools', 'zfsCache']), reason: z.string() }),

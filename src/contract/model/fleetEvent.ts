@@ -52,7 +52,7 @@ export const fleetEventSchema = z.object({
   kind: openEnum(fleetEventKinds),
   /**
    * The object that changed: `vm:105`, `wanted:vm:105` (its requested state), `guest:105`, `node:pve1`, `lrm:pve1`,
-   * `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
+   * `restart:pve1`, `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
    */
   subject: z.string(),
   /** The affected guest. */

@@ -4,6 +4,7 @@ import { wireName } from '../wireNames.ts';
 import { diskHealthSchema } from './diskHealth.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
 import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
+import { effectiveLevelsSchema } from './thresholds.ts';
 
 /** Schemas of a cluster node and its HA local resource manager. */
 
@@ -57,6 +58,8 @@ export const clusterNodeSchema = z.object({
   zfsCacheBytes: lenientNumber,
   diskBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
+  /** Absent while the cluster's thresholds apply unchanged. */
+  levels: effectiveLevelsSchema.optional().catch(undefined),
   uptimeSeconds: wireName('uptimeS', lenientNumber),
   /** Corosync votes of this node; `null` when not reported. */
   votes: lenientNumber,

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
+import { effectiveLevelsSchema } from './thresholds.ts';
 
 /**
  * A storage of a cluster (`storage` rows of `/cluster/resources`). A shared storage has one record, and a local
@@ -34,5 +35,7 @@ export const clusterStorageSchema = z.object({
   poolHealth: lenientText,
   /** The metadata usage of an LVM thin pool from 0 to 1. `null` for other types, and if it is unknown. */
   metadataRatio: lenientNumber,
+  /** Absent while the cluster's thresholds apply unchanged. */
+  levels: effectiveLevelsSchema.optional().catch(undefined),
 });
 export type ClusterStorage = z.infer<typeof clusterStorageSchema>;

@@ -1,13 +1,13 @@
 import type { ClusterStorage } from './storage.ts';
 import type { Thresholds } from './thresholds.ts';
-import { usageLevel } from './usageLevel.ts';
+import { levelsOf, usageLevel } from './usageLevel.ts';
 import { zfsPoolCondition } from './zfsPoolCondition.ts';
 
 /** Determines whether a storage puts guests at risk. */
 
 /** Returns whether a storage is nearly full. Returns `false` if its usage was not reported. */
-export function isNearlyFull({ usedRatio }: ClusterStorage, thresholds: Thresholds): boolean {
-  return usageLevel(usedRatio, thresholds.storage) !== null;
+export function isNearlyFull({ usedRatio, levels }: ClusterStorage, thresholds: Thresholds): boolean {
+  return usageLevel(usedRatio, levelsOf({ levels }, 'storage', thresholds)) !== null;
 }
 
 /** Returns whether a storage can hold guest disks. That is assumed if its content types were not reported. */
@@ -22,14 +22,14 @@ export function isPreallocated({ type }: ClusterStorage): boolean {
 
 /** Returns whether the ZFS pool of a storage is unhealthy, or the metadata of its thin pool is nearly full. */
 export function hasPoolProblem(
-  { poolHealth, metadataRatio }: ClusterStorage,
+  { poolHealth, metadataRatio, levels }: ClusterStorage,
   thresholds: Thresholds,
 ): boolean {
   const condition = zfsPoolCondition(poolHealth);
   return (
     condition === 'degraded' ||
     condition === 'failed' ||
-    usageLevel(metadataRatio, thresholds.storage) !== null
+    usageLevel(metadataRatio, levelsOf({ levels }, 'metadata', thresholds)) !== null
   );
 }
 

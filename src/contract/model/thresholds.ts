@@ -15,3 +15,18 @@ export const thresholdsSchema = z.object({
   backupAgeHours: z.number().nullable(),
 });
 export type Thresholds = z.infer<typeof thresholdsSchema>;
+
+/**
+ * The levels that currently apply to one node or storage, where they differ from its cluster's. They include
+ * overrides, and a level that was reached is lowered until the usage has clearly dropped.
+ */
+export const effectiveLevelsSchema = z
+  .object({
+    cpu: usageLevelsSchema,
+    memory: usageLevelsSchema,
+    storage: usageLevelsSchema,
+    metadata: usageLevelsSchema,
+    systemDisk: usageLevelsSchema,
+  })
+  .partial();
+export type EffectiveLevels = z.infer<typeof effectiveLevelsSchema>;

@@ -1,4 +1,4 @@
-import type { Thresholds, UsageLevels } from './thresholds.ts';
+import type { EffectiveLevels, Thresholds, UsageLevels } from './thresholds.ts';
 
 /** Classifies a usage as warning or critical by the alarm thresholds. */
 
@@ -20,4 +20,18 @@ export function usageLevel(
   const percent = Math.round(ratio * 1e6) / 1e4;
   if (critical !== null && percent >= critical) return 'critical';
   return percent >= warning ? 'warning' : null;
+}
+
+/** Returns the levels that apply to a usage of a node or storage. */
+export function levelsOf(
+  { levels }: { readonly levels?: EffectiveLevels | undefined },
+  usage: keyof EffectiveLevels,
+  thresholds: Thresholds,
+): UsageLevels {
+  return levels?.[usage] ?? thresholds[usage === 'cpu' || usage === 'memory' ? usage : 'storage'];
+}
+
+/** Returns a usage from 0 to 1, rounded down to whole percent. Proxmox reports an unknown disk usage as 0 bytes. */
+export function diskUsageRatio(usedBytes: number | null, maxBytes: number | null): number | null {
+  return !usedBytes || !maxBytes ? null : Math.min(1, Math.floor((usedBytes / maxBytes) * 100) / 100);
 }

@@ -42,7 +42,7 @@ export function hasRuleInputs(
   if (recordId !== null && !isReported(context, recordId)) return false;
   const concernsGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (concernsGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
-  return isKnown?.(context, recordId, topic) ?? true;
+  return isKnown?.(context, recordId, topic, vmids) ?? true;
 }
 
 /** Returns the name of a node, or of the node that a record is on. */

@@ -18,6 +18,8 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
     'The backups succeeded, but {storage} no longer contains any backups of {count:this guest|these guests}.',
   missingNextStep: 'Back up these guests now, and find out what removed their backups.',
 
+  corrupt: 'failed verification',
+  withoutUsableBackup: '{count} {count:guest|guests} without a usable backup',
   stalled: 'stalled',
   stalledExplanation:
     'The backup started at {time} and is still running. No other backup can run on this node until it ends.',

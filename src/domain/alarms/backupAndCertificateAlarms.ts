@@ -14,8 +14,8 @@ import { namesOf } from './guestNames.ts';
 
 /** The alarm rules for failed backups and expiring certificates. */
 
-/** A certificate raises an alarm 14 days before it expires. */
-const expiryWarningMs = 14 * 24 * 3_600_000;
+/** A certificate or token raises an alarm 14 days before it expires. */
+export const expiryWarningMs = 14 * 24 * 3_600_000;
 
 /**
  * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the

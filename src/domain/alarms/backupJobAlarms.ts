@@ -1,7 +1,9 @@
+import { formatNameList } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupJob, BackupStatus, StalledBackup } from '../../contract/model/backupStatus.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
+import { backupStateMessages } from '../states/backupStateMessages.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
@@ -25,6 +27,7 @@ export function backupJobAlarms(input: AlarmContext): Alarm[] {
       ...missedRunAlarms(input, job),
       ...missingBackupAlarms(input, job),
     ]),
+    ...corruptBackupAlarms(input, backups),
     ...backupAgeAlarms(input, backups),
     ...noBackupJobAlarms(input, backups),
   ];
@@ -99,8 +102,35 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
   ];
 }
 
-function backupAgeAlarms(input: AlarmContext, { tooOldVmids }: BackupStatus): Alarm[] {
-  const hours = input.entry.record.thresholds.backupAgeHours;
+function corruptBackupAlarms(input: AlarmContext, { corruptVmids = [] }: BackupStatus): Alarm[] {
+  const guests = guestsWithVmids(input, corruptVmids);
+  if (guests.length === 0) return [];
+  const results = guests.flatMap(({ id }) => input.source.guest(id)?.backup ?? []);
+  const count = results.filter(({ state }) => state === 'corrupt').length;
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupCorrupt',
+      tone: 'warn',
+      icon: 'archive',
+      subject: dataProtectionAlarmMessages.backupOfGuest({
+        guest: formatNameList(
+          guests.map(({ label }) => label),
+          2,
+        ),
+      }),
+      condition: messages.corrupt,
+      impact: count === 0 ? null : messages.withoutUsableBackup.message({ count }),
+      explanation: plainText(joinSentences(...new Set(results.map(({ reason }) => reason))), 500),
+      nextStep: backupStateMessages.corruptNextStep(),
+      guests,
+      headlineIncludesGuest: true,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function backupAgeAlarms(input: AlarmContext, { tooOldVmids, tooOldHours }: BackupStatus): Alarm[] {
+  const hours = tooOldHours ?? input.entry.record.thresholds.backupAgeHours;
   const guests = guestsWithVmids(input, tooOldVmids);
   if (hours === null || guests.length === 0) return [];
   return [

@@ -18,6 +18,13 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   possibleGuests: '{count} {count:guest|guests} may have disks on this storage.',
   morePossibleGuests: '{count} more {count:guest|guests} may have disks on it.',
 
+  systemDisk: 'System disk of {node}',
+  nodeAtRisk: 'node at risk',
+  systemDiskExplanation:
+    'The database behind /etc/pve and the task logs are on this disk. When it is full, tasks, logins and configuration changes fail.',
+  storageOnSystemDisk: 'Storage {storage} is on the same disk.',
+  systemDiskNextStep:
+    'Remove old backups, ISO images, kernels or logs. Run "du -xh -d 2 /" on the node to find them.',
   outOfMemory: 'low on memory',
   outOfMemoryExplanation: 'The kernel will kill guests when the node runs out of memory.',
   cpuOverloaded: 'CPU overloaded',

@@ -1,9 +1,12 @@
-import { compareNatural } from '../../base/text.ts';
+import { formatPercent } from '../../base/format.ts';
+import { compareNatural, joinSentences } from '../../base/text.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isPreallocated, mayHoldDisks } from '../../contract/model/storageRisk.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
+import { diskUsageRatio, levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { isOnSystemDisk, systemDiskLevel } from '../model/systemDisk.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
@@ -43,6 +46,7 @@ function storageAlarm(
   const nodes = isFull ? storage.nodes : storage.unresponsiveNodes;
   const affectsGuests = mayHoldDisks(storage) && !(isFull && isPreallocated(storage));
   const { guests, unknownCount } = runningGuestsOn(input, affectsGuests ? nodes : [], [storage.name]);
+  const node = input.source.node(input.source.nodeId(input.entry.id, storage.node ?? ''));
   return clusterAlarm(input.entry, {
     kind,
     ...fieldsFromState(state),
@@ -51,6 +55,14 @@ function storageAlarm(
     condition: storageCondition(state),
     impact: storageImpact(storage, isFull, state.tone === 'fail', guests.length, unknownCount),
     explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+    ...(isFull &&
+      node !== undefined &&
+      isOnSystemDisk(storage, node) &&
+      systemDiskTexts(
+        node,
+        messages.storageOnSystemDisk({ storage: nameText(storage.name) }),
+        ...describeStorageUsers(guests.length, unknownCount),
+      )),
     guests,
     actions: [
       ...(isFull && guests.length > 0
@@ -59,6 +71,45 @@ function storageAlarm(
       { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
     ],
   });
+}
+
+/** Returns alarms for full system disks, unless the alarm of a storage on the same disk reports them. */
+export function systemDiskAlarms({ source, entry }: AlarmContext): Alarm[] {
+  const { ids } = source.index(entry.id);
+  return [...ids.node].flatMap((id) => {
+    const node = source.node(id);
+    const level = node?.online === true ? systemDiskLevel(node, entry.record.thresholds) : null;
+    if (node === undefined || level === null) return [];
+    const tone = level === 'critical' ? 'fail' : 'warn';
+    const isReported = [...ids.storage].some((storageId) => {
+      const storage = source.storage(storageId);
+      const storageTone = source.health(storageId)?.storageProblems?.full?.tone;
+      return (
+        storage !== undefined &&
+        isOnSystemDisk(storage, node) &&
+        (storageTone === tone || storageTone === 'fail')
+      );
+    });
+    if (isReported) return [];
+    const percent = formatPercent(diskUsageRatio(node.diskBytes, node.maxDiskBytes) ?? 0);
+    return clusterAlarm(entry, {
+      kind: 'systemDiskFull',
+      tone,
+      icon: 'database',
+      recordId: id,
+      condition: messages.storageFull.message({ percent }),
+      ...systemDiskTexts(node),
+    });
+  });
+}
+
+function systemDiskTexts({ name }: ClusterNode, ...details: string[]) {
+  return {
+    subject: messages.systemDisk({ node: nameText(name) }),
+    impact: messages.nodeAtRisk,
+    explanation: joinSentences(messages.systemDiskExplanation(), ...details),
+    nextStep: messages.systemDiskNextStep(),
+  };
 }
 
 /** Returns the first 100 ids, which is enough for a picker. */
@@ -92,7 +143,7 @@ function storageImpact(
 }
 
 /** High load must last this long to raise an alarm. */
-const minOverloadMs = 2 * 60_000;
+export const minOverloadMs = 2 * 60_000;
 
 /** Returns alarms for nodes that are out of memory or CPU. */
 export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
@@ -103,10 +154,10 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
     const { cpuRatio, maxMemoryBytes } = node;
     const usedBytes = usedMemoryBytes(node);
     const memory = usedBytes === null || !maxMemoryBytes ? null : usedBytes / maxMemoryBytes;
-    const levels = entry.record.thresholds.memory;
+    const levels = levelsOf(node, 'memory', entry.record.thresholds);
     // The usage may consist mostly of a ZFS cache that shrinks on demand.
     const memoryLevel = usageLevel(memory, hasUnknownZfsCache(node) ? { ...levels, critical: null } : levels);
-    const cpuLevel = usageLevel(cpuRatio, entry.record.thresholds.cpu);
+    const cpuLevel = usageLevel(cpuRatio, levelsOf(node, 'cpu', entry.record.thresholds));
     const level = cpuLevel === 'critical' ? cpuLevel : (memoryLevel ?? cpuLevel);
     if (level === null) return [];
     const isOutOfMemory = memoryLevel === level;

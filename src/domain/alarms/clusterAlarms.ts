@@ -6,8 +6,9 @@ import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { backupAlarms, certificateAlarms } from './backupAndCertificateAlarms.ts';
 import { backupJobAlarms } from './backupJobAlarms.ts';
-import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
+import { loadAlarms, storageAlarms, systemDiskAlarms } from './capacityAlarms.ts';
 import { cephAlarms } from './cephAlarms.ts';
+import { checkAlarms } from './checkAlarms.ts';
 import { connectivityAlarms } from './connectivityAlarms.ts';
 import { diskAlarms } from './diskAlarms.ts';
 import { failedNodes } from './failedNodes.ts';
@@ -21,6 +22,7 @@ import { rejoinedNodeAlarms } from './rejoinedNodeAlarms.ts';
 import { replicationAlarms } from './replicationAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
+import { skippedCheckAlarms } from './skippedChecks.ts';
 
 /** Runs all alarm rules for one cluster. */
 
@@ -40,6 +42,9 @@ const currentDataRules = [
   backupJobAlarms,
   replicationAlarms,
   certificateAlarms,
+  checkAlarms,
+  skippedCheckAlarms,
+  systemDiskAlarms,
   haStackAlarms,
   voteAlarms,
   riskAlarms,

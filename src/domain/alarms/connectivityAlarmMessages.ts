@@ -4,6 +4,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   unreachable: 'Unreachable',
   allAddressesFail: 'All {count} addresses are unreachable, so the status of the guests is unknown.',
+  hostOff: 'intentionally off',
+  hostOffExplanation:
+    'The host is unreachable and marked as intentionally off. No guests were running on it.',
+  hostOffNextStep: 'Remove the mark if the host should be running.',
   noData: 'No data',
   noDataExplanation: 'No new data is being received.',
   dataTimestamp: 'The data shown is from {time}.',

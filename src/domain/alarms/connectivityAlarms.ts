@@ -3,6 +3,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { defaultTimedText, timedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/fleetRecordLookup.ts';
+import { intentionallyOffMarkOf } from '../model/intentionallyOff.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
 import { failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
@@ -46,7 +47,13 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   if (staleReason === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
   const isFirstRead = staleReason === 'neverLoaded' && error === null && consecutiveFailures === 0;
-  return isFirstRead ? [] : [plannedUnreachableAlarm(input, error) ?? unreachableAlarm(input, error, false)];
+  return isFirstRead
+    ? []
+    : [
+        hostOffAlarm(input, error) ??
+          plannedUnreachableAlarm(input, error) ??
+          unreachableAlarm(input, error, false),
+      ];
 }
 
 /**
@@ -164,6 +171,23 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
     sinceMs: readAtMs,
     explanation: nodeAlarmMessages.plannedUnreachableExplanation({ node: nameText(node.name) }),
     nextStep: nodeAlarmMessages.waitForNode(),
+  });
+}
+
+/** Returns the notice for a single host that is marked as intentionally off, unless guests were running on it. */
+function hostOffAlarm(input: AlarmContext, error: FleetError | null): Alarm | null {
+  const { entry } = input;
+  const host = entry.record.checks?.idleHost ?? null;
+  if (host === null || intentionallyOffMarkOf(entry.record, 'node', host) === undefined) return null;
+  if ((error !== null && isRejection(error.code)) || expectedGuests(input).length > 0) return null;
+  return clusterAlarm(entry, {
+    kind: 'hostOff',
+    tone: 'warn',
+    icon: 'circle-slash',
+    subject: nameText(host),
+    condition: messages.hostOff,
+    explanation: messages.hostOffExplanation(),
+    nextStep: messages.hostOffNextStep(),
   });
 }
 

@@ -5,6 +5,14 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   pool: 'ZFS pool {pool} on {node}',
   poolDegraded: 'degraded',
   poolFailed: 'not working ({health})',
+  dataErrors: 'has corrupt data',
+  dataErrorsExplanation: 'ZFS reports "{errors}" that it could not repair.',
+  dataErrorsNextStep:
+    'Run "zpool status -v {pool}" on the node, and restore the affected files or guests from a backup.',
+  deviceErrors: 'has device errors',
+  deviceErrorsExplanation: 'Read, write or checksum errors occurred on {devices}.',
+  deviceErrorsNextStep:
+    'Check the disks and cables. Then run "zpool scrub {pool}", and "zpool clear {pool}" if it finds no errors.',
   member: '{name} ({state})',
   failedMembers: 'The affected {count:device is|devices are} {members}.',
   guestsBlocked: '{count} {count:guest|guests} cannot use {count:its|their} disks',

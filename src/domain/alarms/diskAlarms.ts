@@ -21,7 +21,10 @@ export function diskAlarms(input: AlarmContext): Alarm[] {
     if (node?.diskHealth == null || source.isOffline(entry.id, node.name)) return [];
     const { zfsPools, disks } = node.diskHealth;
     return [
-      ...(zfsPools ?? []).flatMap((pool) => poolAlarms(input, id, node, pool)),
+      ...(zfsPools ?? []).flatMap((pool) => [
+        ...poolAlarms(input, id, node, pool),
+        ...poolErrorAlarms(input, id, node, pool),
+      ]),
       ...(disks?.flagged ?? []).map((disk) => diskAlarm(input, id, node, disk)),
     ];
   });
@@ -62,13 +65,49 @@ function poolAlarms(
   ];
 }
 
+function poolErrorAlarms(
+  input: AlarmContext,
+  nodeId: string,
+  node: ClusterNode,
+  { name, health, storages, dataErrors, errorDevices = [] }: ZfsPool,
+): Alarm[] {
+  const hasLostData = dataErrors !== undefined;
+  // The alarm about an unhealthy pool already names its devices.
+  if (!hasLostData && (errorDevices.length === 0 || zfsPoolState(health) !== null)) return [];
+  const explanation = joinSentences(
+    hasLostData ? messages.dataErrorsExplanation({ errors: plainText(dataErrors, 80) }) : null,
+    errorDevices.length === 0
+      ? null
+      : messages.deviceErrorsExplanation({
+          devices: formatNameList(
+            errorDevices.map((device) => plainText(device, 120)),
+            4,
+          ),
+        }),
+  );
+  const pool = nameText(name);
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'zfsErrors',
+      id: alarmIdOf('zfsErrors', nodeId, hasLostData ? `${name} critical` : name),
+      tone: hasLostData ? 'fail' : 'warn',
+      icon: 'database',
+      recordId: nodeId,
+      ...affectedGuestFields(input, node.name, storages, explanation),
+      subject: messages.pool({ pool, node: nameText(node.name) }),
+      condition: hasLostData ? messages.dataErrors : messages.deviceErrors,
+      nextStep: (hasLostData ? messages.dataErrorsNextStep : messages.deviceErrorsNextStep)({ pool }),
+    }),
+  ];
+}
+
 function metadataAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
   return ids.sort(compareNatural).flatMap((id) => {
     const storage = source.storage(id);
     if (storage?.node == null || source.isOffline(entry.id, storage.node)) return [];
-    const state = metadataState(storage.metadataRatio, entry.record.thresholds);
+    const state = metadataState(storage, entry.record.thresholds);
     if (state === null) return [];
     return clusterAlarm(entry, {
       kind: 'thinMetadataFull',

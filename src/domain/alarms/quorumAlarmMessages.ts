@@ -37,6 +37,10 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
     '{minority} {count:is|are} running without quorum. The partition that contains {majority} has quorum.',
   alsoUnreachable: '{nodes} {count:is|are} also unreachable.',
 
+  deviceVanished: 'Quorum device not reporting',
+  deviceVanishedExplanation:
+    'The quorum device is still configured, but the connected node no longer reports it. Without its vote, a node failure may break quorum.',
+  deviceVanishedNextStep: 'Run "systemctl status corosync-qdevice" and "pvecm status" on each node.',
   deviceDisconnected: 'Quorum device disconnected',
   noMargin: 'No spare votes',
   votesPresent: '{votes} of {expected} present',

@@ -324,6 +324,20 @@ export function voteAlarms({ entry, context, hasOfflineNodes }: AlarmContext): A
         impact: marginMessage(margin),
       }),
     );
+  const { state: deviceState, host, algorithm } = entry.record.quorum.device;
+  if (deviceState === 'unknown' && (host ?? algorithm) !== null)
+    alarms.push(
+      clusterAlarm(entry, {
+        kind: 'quorumDeviceLost',
+        tone: 'warn',
+        icon: 'debug-disconnect',
+        // The service also stops briefly during an update or a shutdown.
+        delayMs: 30_000,
+        condition: messages.deviceVanished,
+        explanation: messages.deviceVanishedExplanation(),
+        nextStep: messages.deviceVanishedNextStep(),
+      }),
+    );
   // An offline node or a disconnected device already has its own alarm.
   if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasOfflineNodes)
     alarms.push(

@@ -1,7 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
+import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from './states.ts';
@@ -10,11 +10,8 @@ import { storageStateMessages as messages } from './storageStateMessages.ts';
 /** Maps the problems of ZFS pools and thin pools to display states. */
 
 /** Returns the problem of the ZFS pool or thin pool that holds a storage, or `null` if none is known. */
-export function poolState(
-  { poolHealth, metadataRatio }: ClusterStorage,
-  thresholds: Thresholds,
-): StateView | null {
-  return zfsPoolState(poolHealth) ?? metadataState(metadataRatio, thresholds);
+export function poolState(storage: ClusterStorage, thresholds: Thresholds): StateView | null {
+  return zfsPoolState(storage.poolHealth) ?? metadataState(storage, thresholds);
 }
 
 /** Returns the state of a ZFS pool that is degraded or not working, and otherwise `null`. */
@@ -39,8 +36,11 @@ export function zfsPoolState(health: string | null): StateView | null {
 }
 
 /** Returns the state of a thin pool whose metadata is nearly full, and otherwise `null`. */
-export function metadataState(ratio: number | null, thresholds: Thresholds): StateView | null {
-  const level = usageLevel(ratio, thresholds.storage);
+export function metadataState(
+  { metadataRatio: ratio, levels }: ClusterStorage,
+  thresholds: Thresholds,
+): StateView | null {
+  const level = usageLevel(ratio, levelsOf({ levels }, 'metadata', thresholds));
   if (ratio === null || level === null) return null;
   return stateView(
     messages.metadataFull.message({ percent: formatPercent(ratio) }),

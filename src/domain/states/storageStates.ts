@@ -8,7 +8,7 @@ import {
   type StorageSpace,
 } from '../../contract/model/storageRisk.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
+import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { blockedStorageState } from './cephStates.ts';
 import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
@@ -86,7 +86,7 @@ export function storageProblems(storage: ClusterStorage, context: StorageContext
 
 function fullState(storage: ClusterStorage, thresholds: Thresholds): StateView | null {
   const { usedRatio } = storage;
-  const level = usageLevel(usedRatio, thresholds.storage);
+  const level = usageLevel(usedRatio, levelsOf(storage, 'storage', thresholds));
   if (usedRatio === null || level === null) return null;
   const label = messages.full.message({ percent: formatPercent(usedRatio) });
   return isPreallocated(storage)

@@ -15,6 +15,21 @@ const standardPaths = ['/', '/access', '/access/groups', '/nodes', '/pool', '/sd
 
 /** Routes that list the caller's privileges by path. The unauthenticated ticket call is handled in `nodeApi.ts`. */
 export const accessRoutes: readonly Route[] = [
+  // Only the caller is listed. A token without the privilege does not even see its own user.
+  get('/access/users', null, ({ view, user, query, hasPrivilege }) => {
+    const [userid, tokenid] = user.split('!');
+    if (tokenid !== undefined && !hasPrivilege('/access/groups', 'Sys.Audit')) return reply([]);
+    const tokens = [{ tokenid, privsep: 1, expire: view.cluster.tokenExpirySeconds ?? 0 }];
+    return reply([
+      {
+        userid,
+        enable: 1,
+        expire: 0,
+        'realm-type': userid?.split('@').at(-1),
+        ...(tokenid !== undefined && query.get('full') === '1' && { tokens }),
+      },
+    ]);
+  }),
   get('/access/permissions', null, ({ view, query, hasPrivilege, grantedPaths }) => {
     const requestedPath = query.get('path');
     const all = [...privileges, ...(view.cluster.release.haRules ? agentPrivileges : ['VM.Monitor'])];

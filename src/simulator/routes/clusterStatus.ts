@@ -88,7 +88,7 @@ function totem(view: ClusterView): Record<string, unknown> {
 
 function qdevice(view: ClusterView): Record<string, string> {
   const { cluster } = view;
-  if (cluster.qdevice === 'none') return {};
+  if (cluster.qdevice === 'none' || cluster.isQdeviceHidden) return {};
   const isConnected = cluster.qdevice === 'connected' && view.node.member;
   const timestamp = new Date(Math.floor(view.nowMs / 10_000) * 10_000).toISOString().slice(0, 19);
   return {

@@ -39,8 +39,12 @@ export const diskRoutes: readonly Route[] = [
         state === 'ONLINE' || (state === 'DEGRADED' && index === 0) ? 'ONLINE' : 'FAULTED',
       ),
     );
+    disks[1] = { ...disks[1], cksum: diskFaults.checksumErrors ?? 0 };
+    const errors = diskFaults.dataErrors
+      ? `${diskFaults.dataErrors} data errors, use '-v' for a list`
+      : 'No known data errors';
     const children = [vdev(name, state, [vdev('mirror-0', state, disks)])];
-    return reply({ name, state, errors: 'No known data errors', leaf: 0, children });
+    return reply({ name, state, errors, leaf: 0, children });
   }),
   get('/nodes/{node}/disks/lvmthin', ['/', 'Sys.Audit'], (context) => {
     const { name: node, diskFaults } = nodeFromPath(context);
@@ -68,6 +72,7 @@ export const diskRoutes: readonly Route[] = [
         osdid: -1,
         health: (index === 1 ? diskFaults.smartHealth : undefined) ?? 'PASSED',
         wearout: (index === 1 ? diskFaults.remainingLifePercent : undefined) ?? 97 - index,
+        ...(context.query.get('skipsmart') === '1' && { health: 'UNKNOWN', wearout: 'N/A' }),
       })),
     );
   }),

@@ -1,4 +1,5 @@
 import { PveError } from '../pveError.ts';
+import { usedFilesystemBytes } from '../world/broadcast.ts';
 import { hasAgent } from '../world/guestLifecycle.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
@@ -23,6 +24,7 @@ export const guestAgentRoutes: readonly Route[] = [
     const guest = guestFromPath(context);
     if (!hasAgent(guest)) throw new PveError(500, 'No QEMU guest agent configured\n');
     if (guest.startedAtMs === null) throw new PveError(500, `VM ${guest.vmid} is not running\n`);
+    if (guest.isAgentStopped) throw new PveError(500, 'QEMU guest agent is not running\n');
     return reply({ result: handler(guest, view.cluster.name) });
   }),
   get('/nodes/{node}/lxc/{vmid}/interfaces', ['/vms/{vmid}', 'VM.Audit'], (context) => {
@@ -40,6 +42,24 @@ export const guestAgentRoutes: readonly Route[] = [
 ];
 
 const agentCommands: Readonly<Record<string, (guest: SimGuest, cluster: string) => unknown>> = {
+  'get-fsinfo': (guest) => [
+    {
+      name: 'sda1',
+      mountpoint: '/',
+      type: 'ext4',
+      'used-bytes': usedFilesystemBytes(guest),
+      'total-bytes': guest.diskBytes,
+      disk: [],
+    },
+    {
+      name: 'sr0',
+      mountpoint: '/media/cdrom',
+      type: 'iso9660',
+      'used-bytes': 374_784,
+      'total-bytes': 374_784,
+      disk: [],
+    },
+  ],
   'get-host-name': ({ name }) => ({ 'host-name': name }),
   'get-osinfo': ({ osType }) =>
     osType.startsWith('w')

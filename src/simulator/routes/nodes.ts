@@ -57,8 +57,8 @@ export const nodeRoutes: readonly Route[] = [
       ...(wakeOnLanMac === null ? {} : { wakeonlan: wakeOnLanMac }),
     });
   }),
-  get('/nodes/{node}/time', ['/nodes/{node}', 'Sys.Audit'], ({ view }) => {
-    const time = Math.floor(view.nowMs / 1000);
+  get('/nodes/{node}/time', ['/nodes/{node}', 'Sys.Audit'], (context) => {
+    const time = Math.floor(context.view.nowMs / 1000) + (nodeFromPath(context).clockOffsetSeconds ?? 0);
     return reply({ timezone: 'Etc/UTC', time, localtime: time });
   }),
   get('/nodes/{node}/status', ['/nodes/{node}', 'Sys.Audit'], (context) =>

@@ -11,6 +11,7 @@ const rrdRules: Rules = {
 /** The query parameters of each path, from the API schema. Unlisted paths take none. */
 const byTemplate: Readonly<Record<string, Rules>> = {
   '/access/permissions': { path: text(), userid: text() },
+  '/access/users': { enabled: flag, full: flag },
   '/cluster/config/join': { node: text() },
   '/cluster/ha/resources': { type: allowedValues('ct', 'vm') },
   '/cluster/ha/rules': { resource: text(), type: allowedValues('node-affinity', 'resource-affinity') },

@@ -1,4 +1,4 @@
-import { get, type Route, reply } from './route.ts';
+import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 /** The route that lists a node's system services. */
 
@@ -20,12 +20,14 @@ const services = {
   sshd: 'OpenBSD Secure Shell server',
 };
 
-/** `/nodes/{node}/services`: the services of a healthy node. Corosync is inactive on a standalone node. */
+/** `/nodes/{node}/services`: the services of a node. Corosync is inactive on a standalone node. */
 export const serviceRoutes: readonly Route[] = [
-  get('/nodes/{node}/services', ['/nodes/{node}', 'Sys.Audit'], ({ view }) =>
+  get('/nodes/{node}/services', ['/nodes/{node}', 'Sys.Audit'], (context) =>
     reply(
       Object.entries(services).map(([name, desc]) => {
-        const isRunning = name !== 'corosync' || !view.cluster.standalone;
+        const isRunning =
+          (name !== 'corosync' || !context.view.cluster.standalone) &&
+          !nodeFromPath(context).stoppedServices?.includes(name);
         return {
           service: name,
           name,

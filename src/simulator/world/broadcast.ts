@@ -14,7 +14,7 @@ export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): G
     maxmem: guest.memoryBytes,
     mem: guest.usedMemoryBytes,
     maxdisk: guest.diskBytes,
-    disk: guest.usedDiskBytes,
+    disk: guest.type === 'lxc' && guest.startedAtMs !== null ? usedFilesystemBytes(guest) : 0,
     netin: guest.netInBytes,
     netout: guest.netOutBytes,
     diskread: guest.diskReadBytes,
@@ -27,4 +27,11 @@ export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): G
 /** Returns the memory that a guest uses on its host. */
 export function hostMemory(guest: SimGuest): number {
   return guest.startedAtMs === null ? 0 : Math.floor(guest.usedMemoryBytes * 1.04) + 180_000_000;
+}
+
+/** Returns the used space of a running guest's root file system. */
+export function usedFilesystemBytes({ filesystemRatio, usedDiskBytes, diskBytes }: SimGuest): number {
+  return Math.ceil(
+    filesystemRatio === undefined ? usedDiskBytes || diskBytes / 4 : diskBytes * filesystemRatio,
+  );
 }

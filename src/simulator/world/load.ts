@@ -73,7 +73,9 @@ export function refreshNode(node: SimNode, guests: Iterable<SimGuest>, nowMs: nu
   node.cpu = roundLikePerl(clamp(busyCores / node.cores, 0.002, 1));
   node.usedMemoryBytes = Math.floor(Math.min(memory, node.memoryBytes * 0.985));
   node.usedRootBytes = Math.floor(
-    node.rootBytes * (0.08 + 0.05 * smoothNoise(node.loadSeed ^ 0x33, nowMs, 48 * hourMs)),
+    node.rootBytes *
+      (node.diskFaults.systemDiskRatio ??
+        0.08 + 0.05 * smoothNoise(node.loadSeed ^ 0x33, nowMs, 48 * hourMs)),
   );
 }
 

@@ -116,6 +116,9 @@ export interface SimNode {
   usedMemoryBytes: number;
   usedRootBytes: number;
   diskFaults: DiskFaults;
+  /** How far `/time` is ahead of the true time. */
+  clockOffsetSeconds?: number | undefined;
+  stoppedServices?: readonly string[] | undefined;
   readonly packages: SimPackages;
   /** `compress` in the node's `vzdump.conf`. */
   backupCompression?: string;
@@ -173,6 +176,9 @@ export interface SimGuest {
   cpu: number;
   usedMemoryBytes: number;
   usedDiskBytes: number;
+  /** The usage of its root file system from 0 to 1, if a fault has set it. */
+  filesystemRatio?: number | undefined;
+  isAgentStopped?: boolean | undefined;
   netInBytes: number;
   netOutBytes: number;
   diskReadBytes: number;
@@ -342,6 +348,10 @@ export interface SimCluster {
   readonly tasks: TaskStore;
   readonly store: ClusterStore;
   qdevice: QdeviceState;
+  /** Whether the nodes omit the quorum device, as they do while `corosync-qdevice` is stopped. */
+  isQdeviceHidden?: boolean | undefined;
+  /** The expiration date that the user list reports for tokens, in epoch seconds. */
+  tokenExpirySeconds?: number | undefined;
   /** The main partition has quorum. */
   quorate: boolean;
   /** Incremented in every step. Large responses are cached per revision. */
@@ -391,6 +401,11 @@ export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string): v
 export interface DiskFaults {
   /** The state of its ZFS pools, such as `DEGRADED`. */
   readonly poolHealth?: string;
+  /** The permanent errors of its ZFS pools, and the checksum errors of their second disk. */
+  readonly dataErrors?: number;
+  readonly checksumErrors?: number;
+  /** The usage of its root file system, from 0 to 1. */
+  readonly systemDiskRatio?: number;
   /** The SMART result and the remaining endurance of its second disk. */
   readonly smartHealth?: string;
   readonly remainingLifePercent?: number;

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import { freeBytesOf } from '../../contract/model/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
@@ -122,7 +123,13 @@ export function storageTable(
   const rows = entries.flatMap((entry) => {
     const cluster = clusterDisplayName(model, entry);
     return [...model.index(entry.id).ids.storage].flatMap(
-      (id) => storageRow(model, id, cluster, entry.record.thresholds.storage) ?? [],
+      (id) =>
+        storageRow(
+          model,
+          id,
+          cluster,
+          levelsOf(model.storage(id) ?? {}, 'storage', entry.record.thresholds),
+        ) ?? [],
     );
   });
   return {

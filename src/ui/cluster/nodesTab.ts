@@ -1,9 +1,13 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { LineFact } from '../../contract/page.ts';
 import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/pageElements.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
+import { skippedCheckLabel } from '../../domain/alarms/skippedChecks.ts';
 import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
@@ -39,6 +43,10 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
     handle: ({ name }) =>
       name === topCpu ? run('proxbox.showGuests', { preset: topCpu, clusterId }) : undefined,
     blocks: ({ entry, context, nowMs }) => {
+      const skipped = (entry.record.checks?.notChecked ?? []).map((check) => ({
+        label: skippedCheckLabel(check),
+        value: plainText(check.reason, 300),
+      }));
       const { title, state, facts } = clusterCard(model, entry, context);
       return [
         liveTable('nodeList', clusterId, table),
@@ -58,6 +66,9 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
             facts: [{ label: title, line: [{ state }] }, ...facts],
           }),
         ),
+        ...(skipped.length === 0
+          ? []
+          : [section('notChecked', alarmKind('notChecked').name, { kind: 'facts', facts: skipped })]),
       ];
     },
   };
@@ -144,7 +155,7 @@ function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode):
       used === null || !max
         ? allocationCell(null)
         : { ...allocationCell({ used, max }), text: formatPercent(used / max) },
-    disk: diskCell(node, entry.record.thresholds.storage),
+    disk: diskCell(node, levelsOf(node, 'systemDisk', entry.record.thresholds)),
     uptime:
       uptimeSeconds === null
         ? { text: commonMessages.unknown(), sort: -1 }

@@ -1,5 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Cell } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMilestones, failoverOf } from '../../domain/alarms/failover.ts';
@@ -86,7 +87,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     },
     lrm: stateCell(isLrmOutdated ? lastKnownState(lrm) : lrm),
     ha: { text: String(resources), sort: resources },
-    cpu: ratioCell(node.cpuRatio, entry.record.thresholds.cpu, null),
+    cpu: ratioCell(node.cpuRatio, levelsOf(node, 'cpu', entry.record.thresholds), null),
     memory: withTone(
       ratioCell(
         node.memoryBytes === null || node.maxMemoryBytes === null || node.maxMemoryBytes === 0
@@ -97,7 +98,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
           ? null
           : haTableMessages.totalMemory({ size: formatBytes(node.maxMemoryBytes) }),
       ),
-      nodeMemoryTone([node], entry.record.thresholds.memory),
+      nodeMemoryTone([node], levelsOf(node, 'memory', entry.record.thresholds)),
     ),
     watchdog:
       watchdog === null

@@ -2,6 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { NodeLoadPoint } from '../../contract/model/nodeDetail.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { ChartBlock, Line, Tile } from '../../contract/page.ts';
 import { usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -56,7 +57,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
           : coloredUsage(
               messages.cpuUsage({ percent: formatPercent(cpuRatio), count: maxCpu }),
               cpuRatio,
-              thresholds.cpu,
+              levelsOf(node, 'cpu', thresholds),
             ),
       ...historySummary(cpu, isLoadOutdated ? null : cpuRatio),
       ...chart(
@@ -73,7 +74,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
           : coloredUsage(
               usageText(memoryBytes, maxMemoryBytes),
               (usedMemoryBytes(node) ?? 0) / maxMemoryBytes,
-              thresholds.memory,
+              levelsOf(node, 'memory', thresholds),
             ),
       ...historySummary(
         memory,

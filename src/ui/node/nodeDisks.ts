@@ -3,6 +3,7 @@ import { compareNatural, plainText } from '../../base/text.ts';
 import { wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { NodeDisk } from '../../contract/model/nodeDetail.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -199,7 +200,7 @@ function storageUsage({ entry, node, isOutdated }: NodeContext, storage: Cluster
   if (unresponsiveNodes.includes(node.name))
     return [{ coloredText: messages.storageUnavailable(), tone: 'warn' }];
   const usedBytes = usedRatio === null || maxBytes === null ? null : usedRatio * maxBytes;
-  const usage = usageLine(usedBytes, maxBytes, entry.record.thresholds.storage);
+  const usage = usageLine(usedBytes, maxBytes, levelsOf(storage, 'storage', entry.record.thresholds));
   return metadataRatio === null
     ? usage
     : [...usage, ' ', { muted: messages.metadata({ percent: formatPercent(metadataRatio) }) }];

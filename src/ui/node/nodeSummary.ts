@@ -1,6 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
 import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
@@ -105,7 +106,7 @@ function usageFacts({ entry, node, isLoadOutdated, partResult }: NodeContext): L
       line: usageLine(
         isLoadOutdated ? null : node.diskBytes,
         node.maxDiskBytes,
-        entry.record.thresholds.storage,
+        levelsOf(node, 'systemDisk', entry.record.thresholds),
       ),
     },
     {

@@ -1,5 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -69,7 +70,7 @@ const rankStorages: Ranker = (model, entry) =>
     const storage = model.storage(id);
     if (storage?.usedRatio == null || model.isOffline(entry.id, storage.node)) return [];
     const ratio = storage.usedRatio;
-    const tone = usageTone(ratio, entry.record.thresholds.storage);
+    const tone = usageTone(ratio, levelsOf(storage, 'storage', entry.record.thresholds));
     return { id, entry, label: () => storageLabel(storage), node: null, ratio, tone };
   });
 
@@ -77,12 +78,14 @@ const rankStorages: Ranker = (model, entry) =>
 export const rankers = {
   guestCpu: rankGuests(({ cpuRatio }) => cpuRatio),
   guestMemory: rankGuests(({ memoryBytes, maxMemoryBytes }) => memoryRatio(memoryBytes, maxMemoryBytes)),
-  nodeCpu: rankNodes(({ cpuRatio: ratio }, { record }) =>
-    ratio === null ? null : { ratio, tone: usageTone(ratio, record.thresholds.cpu) },
+  nodeCpu: rankNodes(({ cpuRatio: ratio, levels }, { record }) =>
+    ratio === null ? null : { ratio, tone: usageTone(ratio, levelsOf({ levels }, 'cpu', record.thresholds)) },
   ),
   nodeMemory: rankNodes((node, { record }) => {
     const ratio = memoryRatio(node.memoryBytes, node.maxMemoryBytes);
-    return ratio === null ? null : { ratio, tone: nodeMemoryTone([node], record.thresholds.memory) };
+    return ratio === null
+      ? null
+      : { ratio, tone: nodeMemoryTone([node], levelsOf(node, 'memory', record.thresholds)) };
   }),
   storage: rankStorages,
 } satisfies Record<string, Ranker>;

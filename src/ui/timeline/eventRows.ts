@@ -63,8 +63,9 @@ export function subjectText(
     const name = event.name ?? nameOf(vmid);
     return plainText(name === null || name === '' ? String(vmid) : `${vmid} ${name}`, 80);
   }
-  const [, prefix, name = ''] = /^(node|lrm|rule|group):(.*)$/s.exec(subject) ?? [];
-  if (prefix === 'node' || prefix === 'lrm') return plainText(changeTextMessages.node({ name }), 80);
+  const [, prefix, name = ''] = /^(node|lrm|restart|rule|group):(.*)$/s.exec(subject) ?? [];
+  if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')
+    return plainText(changeTextMessages.node({ name }), 80);
   if (prefix === 'rule' || prefix === 'group') return plainText(changeTextMessages[prefix]({ name }), 80);
   return plainText(clusterSubjectLabels[subject]?.() ?? subject.replace(':', ' '), 80);
 }
@@ -110,7 +111,8 @@ export function stateBefore(event: FleetEvent): StateView | null {
 export function changeText(event: FleetEvent): string {
   const after = stateAfter(event);
   const before = stateBefore(event);
-  if (event.kind === 'task' || event.kind === pollingEventName) return after.label;
+  if (event.kind === 'task' || event.kind === pollingEventName || event.subject.startsWith('restart:'))
+    return after.label;
   if (before === null) return timelinePageMessages.newState({ state: after.label });
   return before.label === after.label ? after.label : `${before.label} → ${after.label}`;
 }

@@ -4,6 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const recordedStateMessages = defineMessages('recordedState', {
   onNode: '{state} on {node}',
   lrm: 'LRM: {state}',
+  restarted: 'Restarted without a shutdown',
   rule: 'Rule configuration',
   ruleExplanation: 'The configuration of the rule or group.',
   downNodeOffline: 'Down ({node} offline)',

@@ -5,6 +5,7 @@ import { pollingEventName, requestedStatePrefix } from '../../contract/model/fle
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire, parseWire } from '../../contract/wireNames.ts';
+import { checkAlarmMessages } from '../../domain/alarms/checkAlarmMessages.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
 import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
@@ -32,6 +33,13 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       return withNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
     case 'node':
     case 'fencing':
+      if (subject.startsWith('restart:'))
+        return stateView(
+          recordedStateMessages.restarted,
+          'warn',
+          'debug-restart',
+          checkAlarmMessages.restartedExplanation(),
+        );
       return subject.startsWith('lrm:') ? recordedLrmState(state) : recordedNodeState(state);
     case 'quorum':
       return subject === 'quorumDevice' ? recordedDeviceState(state) : recordedQuorumState(state);

@@ -259,6 +259,7 @@ function createReader(endpoints: readonly InProcessEndpoint[], clock: FakeClock)
   return new PveClusterReader({
     key: clusterKey,
     addresses: configs.map(({ endpointId }, index) => ({ endpointId, host: `host${index}`, port: 8006 })),
+    users: [tokenId],
     endpoints: new EndpointSet(configs, clock),
     clock,
     requestTimeoutMs: 5_000,

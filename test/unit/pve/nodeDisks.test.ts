@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFailedZfsDevices } from '../../../src/pve/nodeDisks.ts';
+import { lifeLeftOf, readFailedZfsDevices } from '../../../src/pve/nodeDisks.ts';
 
 describe('the failed members of a ZFS pool', () => {
   it('are its failed devices at any depth, without groups and spares', () => {
@@ -37,5 +37,22 @@ describe('the failed members of a ZFS pool', () => {
   it('are empty for a response without devices', () => {
     for (const data of [null, 'text', [], { name: 'tank', children: [{ name: 'tank', state: 'FAULTED' }] }])
       assert.deepEqual(readFailedZfsDevices(data), []);
+  });
+});
+
+describe('the wear of an SSD', () => {
+  it('is unknown for models whose attribute can count upward', () => {
+    const models = [
+      'WDC_WDS500G2B0A-00SM50',
+      'WD_Blue_SA510_2.5_1TB',
+      'WDC WDS500G2B0C-00PXH0',
+      'Samsung_SSD_870',
+    ];
+    assert.deepEqual(
+      models.map((model) =>
+        lifeLeftOf({ devpath: '/dev/sda', model, serial: null, health: 'PASSED', wearout: 2 }),
+      ),
+      [null, null, 2, 2],
+    );
   });
 });

@@ -37,7 +37,7 @@ export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, St
   readonly hiddenStoragesReason: string | null;
   /** The online nodes. */
   readonly nodes: readonly string[];
-  readonly maxAgeHours: number | null;
+  readonly maxAgeHoursOf: (guest: BackupCandidate) => number | null;
   /** Why the jobs are unknown or not current. */
   readonly jobsProblem: string | null;
   readonly isPoolVisible: (pool: string) => boolean;
@@ -183,6 +183,7 @@ export class BackupCoverage {
     const results = guests.flatMap(({ guest, coverage }) =>
       guest.template === true ? [] : [hasUsableBackup(coverage)],
     );
+    const tooOld = covered.filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs));
     const problems = [
       jobsProblem,
       this.#selectionProblem,
@@ -195,9 +196,10 @@ export class BackupCoverage {
     return {
       jobs: index.sources.jobs === null ? null : jobs,
       stalled: [...this.#stalledBackups],
-      tooOldVmids: covered
-        .filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs))
-        .map(({ guest }) => guest.vmid),
+      tooOldVmids: tooOld.map(({ guest }) => guest.vmid),
+      ...(tooOld.length > 0 && {
+        tooOldHours: Math.min(...tooOld.map(({ guest }) => this.#inputs.maxAgeHoursOf(guest) ?? 0)),
+      }),
       corruptVmids: guests.flatMap(({ guest, coverage }) => (hasCorruptBackup(coverage) ? guest.vmid : [])),
       withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
       uncheckedCount: results.filter((isUsable) => isUsable === null).length,
@@ -218,8 +220,10 @@ export class BackupCoverage {
   }
 
   /** Returns whether a guest's last backup is too old. False while an unread task log could contain a newer backup. */
-  #isTooOld({ node }: BackupCandidate, lastSuccessMs: number | null): boolean {
-    const { maxAgeHours, nodeState } = this.#inputs;
+  #isTooOld(guest: BackupCandidate, lastSuccessMs: number | null): boolean {
+    const { maxAgeHoursOf, nodeState } = this.#inputs;
+    const { node } = guest;
+    const maxAgeHours = maxAgeHoursOf(guest);
     if (maxAgeHours === null || lastSuccessMs === null || node === null) return false;
     const oldestAllowedMs = (nodeState(node).knownUntilMs ?? 0) - maxAgeHours * hourMs;
     return (

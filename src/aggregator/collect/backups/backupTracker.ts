@@ -6,12 +6,15 @@ import type { BackupAvailability } from '../../../contract/model/backupAvailabil
 import type { BackupStatus } from '../../../contract/model/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import { readBackupJobs, readNodeTime } from '../../../pve/clusterRecords.ts';
 import { canSeeBackups, hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
 import type { ClusterTask } from '../../history/historyStore.ts';
 import { toClusterTasks } from '../../history/taskEvents.ts';
+import type { ClusterThresholds } from '../fleetThresholds.ts';
+import { guestThresholds } from '../fleetThresholds.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import { BackupContent, type BackupPresence } from './backupContent.ts';
 import { BackupCoverage } from './backupCoverage.ts';
@@ -48,6 +51,8 @@ export interface BackupTrackerOptions {
   readonly records: () => FleetRecords;
   /** Returns the credential's privileges, or `null` if they are not known. */
   readonly permissions: () => PvePermissions | null;
+  /** Returns the thresholds with their overrides. Default: those in the cluster's record. */
+  readonly thresholds?: () => ClusterThresholds;
   readonly changed: () => void;
   readonly internalError: (error: unknown) => void;
 }
@@ -331,7 +336,9 @@ export class BackupTracker implements Disposable {
       contentOf: (storage, vmid) => this.content.guestBackups(storage, vmid, this.permissions),
       hiddenStoragesReason: cluster === undefined ? null : explainHiddenData(cluster, 'storages'),
       observations: this.#observations ?? [],
-      maxAgeHours: this.#options.records().clusters[0]?.thresholds.backupAgeHours ?? null,
+      maxAgeHoursOf: (guest) =>
+        guestThresholds(this.#options.thresholds?.() ?? cluster?.thresholds ?? defaultThresholds, guest)
+          .backupAgeHours,
       jobsProblem:
         jobs === undefined
           ? backupMessages.jobsNotLoaded()
@@ -401,7 +408,10 @@ function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
       const other = after.guests[position];
       return (
         guest === other ||
-        (guest.vmid === other?.vmid && guest.node === other.node && guest.pool === other.pool)
+        (guest.vmid === other?.vmid &&
+          guest.node === other.node &&
+          guest.pool === other.pool &&
+          guest.tags === other.tags)
       );
     })
   );

@@ -34,6 +34,7 @@ export interface BackupCandidate {
   readonly node: string | null;
   readonly pool: string | null;
   readonly template?: boolean;
+  readonly tags?: readonly string[];
 }
 
 /** A backup job with its parsed schedule. */

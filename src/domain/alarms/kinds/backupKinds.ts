@@ -1,3 +1,4 @@
+import { hasUsableBackup } from '../../states/backupStates.ts';
 import { areAllNodesOnline, dataProtectionProblem } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
@@ -93,5 +94,22 @@ export const backupKinds = {
     isRisk: true,
     isPersistent: true,
     isInformational: true,
+  },
+  backupCorrupt: {
+    name: 'Backup corrupt',
+    description: "A guest's newest backup on a storage failed verification.",
+    severities: ['warning'],
+    area: 'backups',
+    order: 315,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: ({ source, clusterId, cluster }, _recordId, _topic, vmids = []) =>
+        cluster.backups !== null &&
+        vmids
+          .flatMap((vmid) => source.guest(source.guestId(clusterId, vmid)) ?? [])
+          .every((guest) => hasUsableBackup(guest) !== null),
+    },
+    ...dataProtectionProblem,
   },
 } as const satisfies AlarmKindDefinitions;

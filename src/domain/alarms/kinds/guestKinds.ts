@@ -1,4 +1,4 @@
-import { guestDown, guestInputs } from './commonProperties.ts';
+import { guestDown, guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 
 /** The kinds of alarms about guests. */
@@ -38,5 +38,36 @@ export const guestKinds = {
     isPersistent: true,
     isInformational: true,
     scope: 'guests',
+  },
+  guestDiskFull: {
+    name: 'Guest disk full',
+    description:
+      "A container's root disk, or a file system that a VM's guest agent reports, is above a threshold.",
+    severities: ['warning', 'critical'],
+    area: 'guests',
+    order: 235,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context, recordId) => wasChecked(context, 'guestDisks', recordId),
+    },
+    escalates: true,
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
+  staleLock: {
+    name: 'Stale lock',
+    description: "No running task has owned a guest's lock for five minutes, or for 30s after a failed task.",
+    severities: ['warning'],
+    area: 'guests',
+    order: 415,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: ({ source }, recordId) => source.guest(recordId ?? '')?.lock == null,
+    },
+    isRisk: true,
+    isUrgentWarning: true,
+    notification: { kind: 'resource', settleMs: 30_000 },
   },
 } as const satisfies AlarmKindDefinitions;

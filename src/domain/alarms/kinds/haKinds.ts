@@ -85,12 +85,16 @@ export const haKinds = {
   quorumDeviceLost: {
     name: 'Quorum device disconnected',
     shortLabel: 'QDevice offline',
-    description: 'The quorum device is disconnected. It is critical if no spare vote is left.',
+    description:
+      'The quorum device is disconnected, or its service has stopped. It is critical if no spare vote is left.',
     severities: ['warning', 'critical'],
     area: 'ha',
     order: 460,
     outageRole: 'independent',
-    inputs: { sections: ['status', 'qdevice'] },
+    inputs: {
+      sections: ['status', 'qdevice'],
+      isKnown: ({ cluster }) => cluster.quorum.device.state !== 'unknown',
+    },
     isRisk: true,
     isUrgentWarning: true,
     notification: { kind: 'quorumDevice', settleMs: 5_000 },

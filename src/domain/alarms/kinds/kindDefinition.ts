@@ -46,7 +46,12 @@ export interface AlarmInputs {
   /** Whether the rule also reports on offline nodes, and on the guests and storages of such nodes. */
   readonly coversOfflineNodes?: boolean;
   /** Returns whether the rule's other inputs are known. */
-  readonly isKnown?: (context: InputContext, recordId: string | null, topic?: string) => boolean;
+  readonly isKnown?: (
+    context: InputContext,
+    recordId: string | null,
+    topic?: string,
+    vmids?: readonly number[],
+  ) => boolean;
 }
 
 /** The topic of a kind. It selects the tab that shows its alarms, and its section in the reference. */

@@ -1,4 +1,4 @@
-import { guestInputs, haSections } from './commonProperties.ts';
+import { guestInputs, haSections, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
 const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
@@ -90,5 +90,40 @@ export const monitoringKinds = {
     isUrgentWarning: true,
     scope: 'cluster',
     channelSettleMs: 30_000,
+  },
+  tokenExpiry: {
+    name: 'Token expiry',
+    description: "The aggregator's API token or its user expires within 14 days.",
+    severities: ['warning'],
+    area: 'monitoring',
+    order: 495,
+    outageRole: 'independent',
+    inputs: { sections: [], isKnown: (context) => wasChecked(context, 'credential', null) },
+    isRisk: true,
+    notification: { kind: 'connectivity', settleMs: 5_000 },
+  },
+  hostOff: {
+    name: 'Intentionally off',
+    description:
+      'A single host that is marked as intentionally off is unreachable, and no guests were running on it.',
+    severities: ['info'],
+    area: 'monitoring',
+    order: 125,
+    outageRole: 'independent',
+    inputs: { sections: [], isKnown: isResponding },
+    isInformational: true,
+  },
+  notChecked: {
+    name: 'Not checked',
+    description:
+      'A check has been unable to run for two minutes, for example because of a missing privilege.',
+    severities: ['info'],
+    area: 'monitoring',
+    order: 535,
+    outageRole: 'independent',
+    inputs: { sections: ['status', 'resources'], isKnown: ({ cluster }) => cluster.backups !== null },
+    isRisk: true,
+    isPersistent: true,
+    isInformational: true,
   },
 } as const satisfies AlarmKindDefinitions;

@@ -1,4 +1,4 @@
-import { guestInputs } from './commonProperties.ts';
+import { guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 
 /** The kinds of alarms about nodes. */
@@ -123,5 +123,55 @@ export const nodeKinds = {
     inputs: { sections: [], isKnown: ({ cluster }) => cluster.certificateExpiryMs !== null },
     isRisk: true,
     escalates: true,
+  },
+  nodeRestarted: {
+    name: 'Node restarted',
+    description:
+      'A node restarted without a shutdown, and no other node reported it offline. The alarm lasts 30 minutes.',
+    severities: ['warning'],
+    area: 'nodes',
+    order: 145,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context, recordId) => wasChecked(context, 'restarts', recordId),
+    },
+    isUrgentWarning: true,
+    notification: { kind: 'node', settleMs: 0 },
+  },
+  clockDrift: {
+    name: 'Clock drift',
+    description:
+      "A node's clock is 10s off from the others, or all clocks are two minutes off from the aggregator's.",
+    severities: ['warning'],
+    area: 'nodes',
+    order: 482,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status'],
+      isKnown: (context, recordId) =>
+        wasChecked(context, 'clock', recordId) &&
+        context.source.node(recordId ?? '')?.lrm?.state !== 'clockDrift',
+    },
+    isRisk: true,
+    notification: { kind: 'node', settleMs: 90_000 },
+  },
+  serviceStopped: {
+    name: 'Service stopped',
+    description: 'An essential service of a node is enabled but not running.',
+    severities: ['warning'],
+    area: 'nodes',
+    order: 484,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status'],
+      isKnown: (context, recordId, name) =>
+        wasChecked(context, 'services', recordId) &&
+        !context.cluster.checks?.stoppedServices.some(
+          ({ node, service }) => service === name && node === context.source.node(recordId ?? '')?.name,
+        ),
+    },
+    isRisk: true,
+    notification: { kind: 'node', settleMs: 0 },
   },
 } as const satisfies AlarmKindDefinitions;

@@ -1,6 +1,7 @@
 import type { DiskHealth } from '../../../contract/model/diskHealth.ts';
+import { systemDiskLevel } from '../../model/systemDisk.ts';
 import { isProblemTone } from '../../states/states.ts';
-import { guestInputs } from './commonProperties.ts';
+import { guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
 
 const storageProblem = {
@@ -9,12 +10,12 @@ const storageProblem = {
 } as const;
 
 /** Returns the inputs of a rule that reads a part of its node's disk health. */
-function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
+function diskInputs(isRead: (health: DiskHealth, topic?: string) => boolean): AlarmInputs {
   return {
     sections: ['status'],
-    isKnown: ({ source }, recordId) => {
+    isKnown: ({ source }, recordId, topic) => {
       const node = source.node(recordId ?? '');
-      return node === undefined || (node.diskHealth !== null && isRead(node.diskHealth));
+      return node === undefined || (node.diskHealth !== null && isRead(node.diskHealth, topic));
     },
   };
 }
@@ -105,5 +106,43 @@ export const storageKinds = {
     inputs: diskInputs(({ disks }) => disks !== null),
     isRisk: true,
     notification: storageProblem.notification,
+  },
+  zfsErrors: {
+    name: 'ZFS errors',
+    description:
+      'A ZFS pool has permanent data errors (critical), or a device has read, write or checksum errors.',
+    severities: ['warning', 'critical'],
+    area: 'storage',
+    order: 155,
+    outageRole: 'independent',
+    inputs: diskInputs(({ zfsPools }, name) => {
+      const pool = zfsPools?.find((other) => other.name === name);
+      return pool === undefined
+        ? zfsPools !== null
+        : pool.health === 'ONLINE' && pool.detailsError === undefined;
+    }),
+    ...storageProblem,
+    escalates: true,
+  },
+  systemDiskFull: {
+    name: 'System disk full',
+    description:
+      "A node's root file system is above a threshold. If a storage is on it, `storageFull` reports both.",
+    severities: ['warning', 'critical'],
+    area: 'storage',
+    order: 165,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context, recordId, topic) => {
+        const node = context.source.node(recordId ?? '');
+        if (node === undefined) return true;
+        const level = systemDiskLevel(node, context.cluster.thresholds);
+        return wasChecked(context, 'systemDisk', recordId) && level !== (topic ?? 'warning');
+      },
+    },
+    escalates: true,
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
   },
 } as const satisfies AlarmKindDefinitions;

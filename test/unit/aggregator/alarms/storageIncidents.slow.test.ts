@@ -63,12 +63,13 @@ describe('storage incidents', () => {
     assert.deepEqual(await alarmsAfter(3 * minuteMs), []);
   });
 
-  it('name the failed member of a pool, which is read only while the pool is unhealthy', async () => {
+  it('name the failed member of a pool, which is read again as soon as the pool is unhealthy', async () => {
     const detailPath = `/nodes/${node}/disks/zfs/tank`;
     const namedDisks = (): string[] =>
       cluster.alarms('zfsPoolUnhealthy')[0]?.explanation.match(/SIM\d+/g) ?? [];
     await cluster.run(5_000);
     setFaults({ poolHealth: 'DEGRADED' });
+    cluster.requests.length = 0;
     await cluster.run(2 * minuteMs + 10_000);
     assert.deepEqual(namedDisks(), [`SIM${cluster.actualState.nodes.get(node)?.nodeId}01`]);
     assert.deepEqual(
@@ -85,7 +86,10 @@ describe('storage incidents', () => {
     [{ metadataRatio: 1 }, ['thinMetadataFull critical']],
     [{ remainingLifePercent: -4 }, ['diskWornOut warning']],
     [{ smartHealth: 'FAILURE PREDICTION THRESHOLD EXCEEDED [asc=5d, ascq=0]' }, ['diskFailing warning']],
-    [{ smartHealth: 'SMART Disabled', remainingLifePercent: 11, poolHealth: 'NEW-STATE' }, []],
+    [
+      { smartHealth: 'SMART Disabled', remainingLifePercent: 11, poolHealth: 'NEW-STATE' },
+      ['zfsErrors warning'],
+    ],
   ] as const)
     it(`judge ${JSON.stringify(faults)} right after the start`, async () => {
       setFaults(faults);

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { thresholdsOf } from '../../../../src/aggregator/collect/fleetThresholds.ts';
+import {
+  guestThresholds,
+  storageThresholds,
+  thresholdsOf,
+} from '../../../../src/aggregator/collect/fleetThresholds.ts';
 import { ConfigError, parseConfig, resolveConfig } from '../../../../src/aggregator/config.ts';
 import { defaultThresholds, usageLevel } from '../../../../src/contract/model/usageLevel.ts';
 
@@ -36,6 +40,37 @@ describe('configured thresholds', () => {
     });
   });
 
+  it('prefer the most specific override', () => {
+    const { own } = resolve(
+      {
+        storages: { tank: { warning: 50 } },
+        tags: { DB: { backupAgeHours: 6, guestDisk: { warning: 70 } } },
+      },
+      {
+        storage: { warning: 80 },
+        nodes: { a: { storage: { warning: 60 } } },
+        guests: { 101: { backupAgeHours: null } },
+      },
+    );
+    const storages = [
+      { name: 'tank', node: 'a' },
+      { name: 'local', node: 'a' },
+      { name: 'nas', node: null },
+    ];
+    assert.deepEqual(
+      storages.map((storage) => storageThresholds(own, storage).warning),
+      [50, 60, 80],
+    );
+    const guests = [100, 101].map((vmid) => guestThresholds(own, { vmid, tags: ['db'] }));
+    assert.deepEqual(
+      guests.map(({ backupAgeHours, guestDisk }) => [backupAgeHours, guestDisk.warning]),
+      [
+        [6, 70],
+        [null, 70],
+      ],
+    );
+  });
+
   it('move an inherited level that would contradict the configured one', () => {
     const { own } = resolve({ storage: { warning: 97 } }, { memory: { critical: 80 } });
     assert.deepEqual(own.storage, { warning: 97, critical: 97 });
@@ -49,6 +84,8 @@ describe('configured thresholds', () => {
     [{ cpu: { warning: 90, critical: 80 } }, 'cpu.warning'],
     [{ backupAgeHours: 0 }, 'backupAgeHours'],
     [{ disk: {} }, 'disk'],
+    [{ smartIntervalHours: -1 }, 'smartIntervalHours'],
+    [{ guests: { web: {} } }, 'guests.web'],
   ] as const)
     it(`reject ${JSON.stringify(value)} with its path`, () => {
       assert.throws(

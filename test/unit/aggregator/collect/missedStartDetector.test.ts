@@ -3,6 +3,7 @@ import { MissedStartDetector } from '../../../../src/aggregator/collect/missedSt
 import { GuestConfigCache } from '../../../../src/aggregator/guestConfigs/guestConfigCache.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
+import { healthChecksSchema } from '../../../../src/contract/model/healthChecks.ts';
 import type { MissingPrivilege } from '../../../../src/contract/model/missingPrivilege.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
@@ -78,6 +79,39 @@ describe('missed start detection', () => {
       ).found,
       [],
     );
+  });
+
+  it('waits for the status after a lock is released, but not for a stale lock', async () => {
+    const clock = new FakeClock();
+    const start = {
+      upid: 'UPID:pve1:1:1:1:qmstart:101:root@pam:',
+      node: 'pve1',
+      type: 'qmstart',
+      starttime: 1,
+    };
+    const cache = new GuestConfigCache({
+      clock,
+      random: () => 0.5,
+      get: async (path) => (path.endsWith('/config') ? { digest: 'x', onboot: 1 } : [start]),
+    });
+    const starts = new MissedStartDetector(cache);
+    cache.setEnabled(true);
+    const observe = async (lock: string | null, staleLocks: number[] = []) => {
+      starts.update({
+        ...emptyRecords(),
+        clusters: [buildCluster('prod', { checks: healthChecksSchema.parse({ staleLocks }) })],
+        nodes: [buildNode('pve1', { uptimeSeconds: 3_600 })],
+        guests: [buildGuest(101, { ...off, lock })],
+      });
+      await clock.advance(15_000);
+      return starts.list;
+    };
+    assert.deepEqual([await observe('backup'), await observe(null)], [[], []]);
+    assert.deepEqual(
+      [await observe('snapshot', [101]), await observe(null), await observe('backup')],
+      [[101], [101], [101]],
+    );
+    cache.dispose();
   });
 
   it('ignores backup tasks', async () => {

@@ -1,0 +1,85 @@
+import type { Clock } from '../../../base/clock.ts';
+import { compareNatural } from '../../../base/text.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { CheckName, SkippedCheck } from '../../../contract/model/healthChecks.ts';
+import type { PveGuestRow } from '../../../pve/clusterResources.ts';
+import type { ClusterApiClient } from '../../clusterApiClient.ts';
+import type { ClusterThresholds } from '../fleetThresholds.ts';
+import { checkMessages } from './checkMessages.ts';
+
+/** The interface that all background checks share, and how they report a missing result. */
+
+export interface CheckOptions {
+  readonly get: ClusterApiClient['get'];
+  readonly clock: Clock;
+  /** Publishes a changed result. */
+  readonly changed: () => void;
+}
+
+/** The latest data of a cluster. */
+export interface CheckInput {
+  readonly records: FleetRecords;
+  readonly guestRows: readonly PveGuestRow[];
+  readonly onlineNodes: readonly string[];
+  readonly thresholds: ClusterThresholds;
+  /** Returns `false` only if the credential is known to lack a privilege. */
+  readonly mayHave: (path: string, privilege: string) => boolean;
+}
+
+/** Why a check has no current result for a node, a guest, or else the cluster. */
+export interface CheckGap extends Pick<SkippedCheck, 'cause' | 'reason'> {
+  readonly check: CheckName;
+  readonly node?: string;
+  readonly vmid?: number;
+}
+
+export interface BackgroundCheck {
+  /** Processes a round's data, and reads what is due. A failed read becomes a gap. */
+  update(input: CheckInput): Promise<void> | void;
+  gaps(input: CheckInput): readonly CheckGap[];
+}
+
+/** Returns the gap for a read. `error` is `undefined` before the first read, and `null` after a successful one. */
+export function readGaps(
+  check: CheckName,
+  error: string | null | undefined,
+  subject: Pick<CheckGap, 'node' | 'vmid'> = {},
+): CheckGap[] {
+  if (error === null) return [];
+  return [
+    {
+      check,
+      ...subject,
+      cause: error === undefined ? 'pending' : 'failed',
+      reason: error ?? checkMessages.pending(),
+    },
+  ];
+}
+
+/** The cluster's record is sent with every update, so its lists are limited. */
+const maxVmids = 100;
+
+const groupsByList = new WeakMap<readonly CheckGap[], SkippedCheck[]>();
+
+/** Merges the gaps that have the same check and reason, in a stable order. The result is cached per list. */
+export function groupGaps(gaps: readonly CheckGap[]): SkippedCheck[] {
+  const cached = groupsByList.get(gaps);
+  if (cached !== undefined) return cached;
+  const byReason = new Map<string, SkippedCheck[]>();
+  for (const { check, cause, reason, node, vmid } of gaps) {
+    const groups = byReason.get(reason) ?? [];
+    let group = groups.find((other) => other.check === check);
+    if (group === undefined) {
+      group = { check, cause, reason, nodes: [], vmids: [], guestCount: 0 };
+      byReason.set(reason, [...groups, group]);
+    }
+    if (node !== undefined && !group.nodes.includes(node)) group.nodes.push(node);
+    if (vmid !== undefined && group.guestCount++ < maxVmids) group.vmids.push(vmid);
+  }
+  const sorted = [...byReason.values()]
+    .flat()
+    .map((group) => ({ ...group, nodes: group.nodes.sort() }))
+    .sort((a, b) => compareNatural(a.check + a.reason, b.check + b.reason));
+  groupsByList.set(gaps, sorted);
+  return sorted;
+}

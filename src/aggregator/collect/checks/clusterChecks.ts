@@ -1,0 +1,117 @@
+import * as z from 'zod';
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { fullFilesystemSchema, uncleanRestartSchema } from '../../../contract/model/healthChecks.ts';
+import type { BackgroundCheck, CheckInput, CheckOptions } from './check.ts';
+import { groupGaps } from './check.ts';
+import { ClockCheck } from './clockCheck.ts';
+import { CredentialCheck } from './credentialCheck.ts';
+import { FilesystemCheck } from './filesystemCheck.ts';
+import { LockCheck } from './lockCheck.ts';
+import { nodeBootSchema, RestartCheck } from './restartCheck.ts';
+import { ServiceCheck } from './serviceCheck.ts';
+import { backupGaps, diskGaps } from './storageGaps.ts';
+
+/** The observations of the checks that cannot be read from Proxmox again after a restart of the aggregator. */
+export const savedChecksSchema = z.object({
+  fullFilesystems: z.array(fullFilesystemSchema),
+  restarts: z.array(uncleanRestartSchema),
+  boots: z.record(z.string(), nodeBootSchema),
+  idleHost: z.string().nullable(),
+});
+export type SavedChecks = z.infer<typeof savedChecksSchema>;
+
+/** Boot times change with every round, and every change of the saved state is a write. */
+const bootSaveIntervalMs = 4 * 60_000;
+
+/** Runs the background checks of one cluster, and combines their results for its record. */
+export class ClusterChecks {
+  readonly locks: LockCheck;
+  readonly #filesystems: FilesystemCheck;
+  readonly #clocks: ClockCheck;
+  readonly #services: ServiceCheck;
+  readonly #restarts: RestartCheck;
+  readonly #credentials: CredentialCheck;
+  readonly #all: readonly BackgroundCheck[];
+  #idleHost: string | null = null;
+  #savedBoots: SavedChecks['boots'] = {};
+
+  /**
+   * @param users the user names and token IDs of the cluster's endpoints.
+   * @param readOffset returns how many seconds a node's clock is ahead.
+   */
+  constructor(
+    options: CheckOptions,
+    users: readonly string[],
+    readOffset: (node: string) => Promise<number>,
+  ) {
+    this.locks = new LockCheck(options.clock);
+    this.#filesystems = new FilesystemCheck(options);
+    this.#clocks = new ClockCheck(options, readOffset);
+    this.#services = new ServiceCheck(options);
+    this.#restarts = new RestartCheck(options, readOffset);
+    this.#credentials = new CredentialCheck(options, users);
+    this.#all = [
+      this.locks,
+      this.#filesystems,
+      this.#clocks,
+      this.#services,
+      this.#restarts,
+      this.#credentials,
+    ];
+  }
+
+  /** Processes a round's data, and reads what is due. Rejects only on an internal error. */
+  async update(input: CheckInput): Promise<void> {
+    const { clusters, nodes, guests } = input.records;
+    if (clusters[0]?.sections.resources.state !== 'read' || nodes.length === 0) return;
+    const host = nodes.length === 1 ? nodes[0] : undefined;
+    // Guests that the shutdown itself stops count as running.
+    if (host?.shutdownSinceMs == null)
+      this.#idleHost = guests.every(({ status }) => status === 'stopped') ? (host?.name ?? null) : null;
+    await Promise.all(this.#all.map((check) => check.update(input)));
+  }
+
+  /** Returns the current results, without any I/O. */
+  results(input: CheckInput): HealthChecks {
+    return {
+      notChecked: [
+        backupGaps(input.records),
+        diskGaps(input.records),
+        ...this.#all.map((check) => check.gaps(input)),
+      ].flatMap(groupGaps),
+      fullFilesystems: [...this.#filesystems.full.values()],
+      staleLocks: this.locks.stale,
+      clockOffsets: this.#clocks.offsets,
+      stoppedServices: this.#services.stopped(input),
+      restarts: this.#restarts.restarts,
+      credentials: this.#credentials.credentials,
+      idleHost: this.#idleHost,
+    };
+  }
+
+  /** Returns the state for saving. */
+  save(): SavedChecks {
+    const { boots, restarts } = this.#restarts;
+    const isCurrent =
+      boots.size === Object.keys(this.#savedBoots).length &&
+      [...boots].every(([node, { seenMs, bootMs }]) => {
+        const savedMs = this.#savedBoots[node]?.seenMs ?? 0;
+        return bootMs < savedMs && seenMs - savedMs < bootSaveIntervalMs;
+      });
+    if (!isCurrent) this.#savedBoots = Object.fromEntries(boots);
+    return {
+      fullFilesystems: [...this.#filesystems.full.values()],
+      restarts,
+      boots: this.#savedBoots,
+      idleHost: this.#idleHost,
+    };
+  }
+
+  /** Restores a saved state. Call it before the first round. */
+  restore({ fullFilesystems, restarts, boots, idleHost }: SavedChecks): void {
+    for (const filesystem of fullFilesystems) this.#filesystems.full.set(filesystem.vmid, filesystem);
+    this.#restarts.restarts = restarts;
+    this.#restarts.boots = new Map(Object.entries(boots));
+    this.#idleHost = idleHost;
+  }
+}

@@ -1,0 +1,161 @@
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { FullFilesystem } from '../../../contract/model/healthChecks.ts';
+import type { UsageLevels } from '../../../contract/model/thresholds.ts';
+import { usageLevel } from '../../../contract/model/usageLevel.ts';
+import { readGuestFilesystems } from '../../../pve/guestFilesystems.ts';
+import { guestThresholds } from '../fleetThresholds.ts';
+import { withHysteresis } from '../levelTracker.ts';
+import { toFleetError } from '../toFleetError.ts';
+import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from './check.ts';
+import { readGaps } from './check.ts';
+import { checkMessages } from './checkMessages.ts';
+
+const minuteMs = 60_000;
+/** The pause between two agent requests in a cluster. An unresponsive agent occupies a Proxmox worker for 3s. */
+const agentPauseMs = 4_000;
+const agentTimeoutMs = 15_000;
+/** A full file system is read this many times as often, and a VM without an agent this many times less often. */
+const intervalFactor = 5;
+
+/** A cluster with thousands of guests is not scanned in every round. */
+const scanPauseMsPerGuest = 20;
+
+type Usage = Pick<FullFilesystem, 'mountPoint' | 'usedRatio'>;
+type Skip = Pick<CheckGap, 'cause' | 'reason'>;
+
+const skips = {
+  pending: { cause: 'pending', reason: checkMessages.pending() },
+  off: { cause: 'off', reason: checkMessages.turnedOff() },
+  agentDisabled: { cause: 'off', reason: checkMessages.agentDisabled() },
+  agentNotRunning: { cause: 'failed', reason: checkMessages.agentNotRunning() },
+  noUsage: { cause: 'failed', reason: checkMessages.noUsage() },
+} as const satisfies Record<string, Skip>;
+
+/** Finds full file systems: those of containers in the resource list, and those of VMs through their guest agents. */
+export class FilesystemCheck implements BackgroundCheck {
+  /** By VMID. An entry stays while its guest is stopped or its agent fails, because a full disk can cause both. */
+  readonly full = new Map<number, FullFilesystem>();
+  readonly #options: CheckOptions;
+  /** The last agent request of each VM, on the monotonic clock. */
+  readonly #reads = new Map<number, { readonly atMs: number; readonly skip: Skip | null }>();
+  #gaps: CheckGap[] = readGaps('guestDisks', undefined);
+  #nextReadMs = Number.NEGATIVE_INFINITY;
+  #nextScanMs = Number.NEGATIVE_INFINITY;
+  /** The VMs whose agent is due, most overdue last. */
+  #due: { readonly vmid: number; readonly overdue: number }[] = [];
+
+  constructor(options: CheckOptions) {
+    this.#options = options;
+  }
+
+  async update(input: CheckInput): Promise<void> {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs >= this.#nextScanMs) this.#scan(input, nowMs);
+    const next = nowMs >= this.#nextReadMs ? this.#due.pop() : undefined;
+    const guest = next && input.records.guests.find(({ vmid }) => vmid === next.vmid);
+    if (guest?.lock === null && guest.status === 'running')
+      await this.#read(guest, guestThresholds(input.thresholds, guest).guestDisk);
+  }
+
+  /** Evaluates the containers, and selects the VMs to read. */
+  #scan(input: CheckInput, nowMs: number): void {
+    const { records, guestRows, thresholds, onlineNodes } = input;
+    this.#nextScanMs = nowMs + records.guests.length * scanPauseMsPerGuest;
+    const forbiddenReason = checkMessages.missingPrivilege({
+      privilege: (records.clusters[0]?.pveMajor ?? 9) < 9 ? 'VM.Monitor' : 'VM.GuestAgent.Audit',
+    });
+    const gaps: CheckGap[] = [];
+    this.#due = [];
+    for (const [index, guest] of records.guests.entries()) {
+      const { vmid } = guest;
+      if (guest.status !== 'running' || !onlineNodes.includes(guest.node ?? '')) continue;
+      const { guestDisk: levels, guestAgentIntervalMinutes: minutes } = guestThresholds(thresholds, guest);
+      let skip: Skip | null = null;
+      if (guest.kind === 'lxc') {
+        const row =
+          guestRows[index]?.vmid === vmid ? guestRows[index] : guestRows.find((other) => other.vmid === vmid);
+        if (row?.diskPercent == null) skip = skips.noUsage;
+        else this.#judge(vmid, { mountPoint: '/', usedRatio: row.diskPercent / 100 }, levels);
+      } else if (minutes === 0) {
+        skip = skips.off;
+        this.full.delete(vmid);
+      } else if (!mayQueryAgent(input, vmid)) skip = { cause: 'failed', reason: forbiddenReason };
+      else {
+        const last = this.#reads.get(vmid);
+        skip = last === undefined ? skips.pending : last.skip;
+        const factor = this.full.has(vmid)
+          ? 1 / intervalFactor
+          : skip === skips.agentDisabled
+            ? intervalFactor
+            : 1;
+        const overdue =
+          last === undefined
+            ? Number.MAX_SAFE_INTEGER / factor
+            : (nowMs - last.atMs) / (minutes * minuteMs * factor);
+        // A backup or snapshot needs the agent to freeze the file systems, and the agent runs one command at a time.
+        if (guest.lock === null && overdue > 1) this.#due.push({ vmid, overdue });
+      }
+      if (skip !== null) gaps.push({ check: 'guestDisks', vmid, cause: skip.cause, reason: skip.reason });
+    }
+    this.#gaps = gaps;
+    this.#removeDeleted(records);
+    this.#due.sort((a, b) => a.overdue - b.overdue || b.vmid - a.vmid);
+  }
+
+  gaps(): CheckGap[] {
+    return this.#gaps;
+  }
+
+  #removeDeleted({ guests, clusters: [cluster] }: FleetRecords): void {
+    if (this.full.size === 0 && this.#reads.size <= guests.length) return;
+    if (
+      cluster?.sections.resources.droppedRows ||
+      cluster?.missingReadPrivileges?.some(({ part }) => part === 'guests')
+    )
+      return;
+    const vmids = new Set(guests.map(({ vmid }) => vmid));
+    for (const map of [this.full, this.#reads])
+      for (const vmid of map.keys()) if (!vmids.has(vmid)) map.delete(vmid);
+  }
+
+  #judge(vmid: number, usage: Usage, levels: UsageLevels): void {
+    const last = this.full.get(vmid);
+    const level = usageLevel(
+      usage.usedRatio,
+      last === undefined ? levels : withHysteresis(levels, last.isCritical ? 'critical' : 'warning'),
+    );
+    if (level === null) this.full.delete(vmid);
+    else this.full.set(vmid, { vmid, ...usage, isCritical: level === 'critical' });
+  }
+
+  async #read({ vmid, node }: Guest, levels: UsageLevels): Promise<void> {
+    const { get, clock } = this.#options;
+    this.#nextReadMs = Number.POSITIVE_INFINITY;
+    let skip: Skip | null = null;
+    try {
+      const data = await get(
+        `/nodes/${encodeURIComponent(node ?? '')}/qemu/${vmid}/agent/get-fsinfo`,
+        agentTimeoutMs,
+      );
+      const [fullest] = (readGuestFilesystems(data) ?? []).sort((a, b) => b.usedRatio - a.usedRatio);
+      if (fullest === undefined) skip = skips.noUsage;
+      else this.#judge(vmid, fullest, levels);
+    } catch (error) {
+      const { message } = toFleetError(error, clock.now(), null);
+      if (message.includes('No QEMU guest agent configured')) skip = skips.agentDisabled;
+      else if (message.includes('is not running')) skip = skips.agentNotRunning;
+      // Without the VMID, all guests with this error share one entry.
+      else skip = { cause: 'failed', reason: message.replace(new RegExp(`(?<=VM |/)${vmid}\\b`, 'g'), '…') };
+    }
+    this.#reads.set(vmid, { atMs: clock.monotonicMs(), skip });
+    this.#nextReadMs = clock.monotonicMs() + agentPauseMs;
+  }
+}
+
+/** Proxmox VE 9 replaced `VM.Monitor` with the guest agent privileges. */
+function mayQueryAgent({ mayHave }: CheckInput, vmid: number): boolean {
+  return ['VM.GuestAgent.Audit', 'VM.GuestAgent.Unrestricted', 'VM.Monitor'].some((privilege) =>
+    mayHave(`/vms/${vmid}`, privilege),
+  );
+}

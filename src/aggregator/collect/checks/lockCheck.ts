@@ -1,0 +1,94 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import { isBlockedByLock } from '../../../domain/alarms/guestLocks.ts';
+import type { ClusterTask } from '../../history/historyStore.ts';
+import type { BackgroundCheck, CheckGap, CheckInput } from './check.ts';
+import { readGaps } from './check.ts';
+import { checkMessages } from './checkMessages.ts';
+
+/** How long a lock must have no owner. It is shorter after a failed task, which is how locks are left behind. */
+const graceMs = { unexplained: 5 * 60_000, afterFailure: 30_000 };
+
+const consoleTaskPattern = /^(?:vnc|spice|term)(?:proxy|shell)$/;
+
+/** The tasks that can own a lock although they do not have the guest's VMID. */
+const indirectOwners: ReadonlyMap<string | null, RegExp> = new Map([
+  ['backup', /^vzdump$/],
+  ['clone', /clone$/],
+  ['create', /(?:clone|restore|import|tunnel)$/],
+  ['migrate', /^migrateall$|tunnel$/],
+  ['disk', /move|clone$/],
+]);
+
+interface ObservedLock {
+  readonly lock: string | null;
+  /** When it was first seen or last had an owner, on the monotonic clock. */
+  readonly ownedAtMs: number;
+  readonly isStale: boolean;
+}
+
+/** Finds guest locks that no running task owns. It sends no requests of its own. */
+export class LockCheck implements BackgroundCheck {
+  readonly #clock: Clock;
+  #locks = new Map<number, ObservedLock>();
+  #tasks: { readonly list: readonly ClusterTask[]; readonly atMs: number } | null = null;
+  #error: string | null | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The VMIDs with a stale lock. A later task does not adopt such a lock; it fails because of it. */
+  get stale(): number[] {
+    return [...this.#locks].flatMap(([vmid, { isStale }]) => (isStale ? vmid : []));
+  }
+
+  /** Records the cluster's task list, or why it could not be read. */
+  recordTasks(result: readonly ClusterTask[] | string): void {
+    this.#error = typeof result === 'string' ? result : null;
+    this.#tasks = typeof result === 'string' ? null : { list: result, atMs: this.#clock.monotonicMs() };
+  }
+
+  update({ records, onlineNodes, mayHave }: CheckInput): void {
+    const tasks = mayHave('/', 'Sys.Audit') ? this.#tasks : null;
+    const nowMs = this.#clock.monotonicMs();
+    const observe = (guest: Guest): ObservedLock => {
+      const known = this.#locks.get(guest.vmid);
+      const owned = { lock: guest.lock, ownedAtMs: nowMs, isStale: false };
+      if (known?.lock !== guest.lock) return owned;
+      if (known.isStale) return known;
+      if (
+        tasks === null ||
+        !onlineNodes.includes(guest.node ?? '') ||
+        tasks.list.some((task) => mayOwnLock(task, guest))
+      )
+        return owned;
+      const [last] = tasks.list
+        .filter(({ vmid, type }) => vmid === guest.vmid && !consoleTaskPattern.test(type))
+        .sort((a, b) => b.startMs - a.startMs);
+      const hasFailed = !/^(?:OK|WARNINGS)/.test(last?.status ?? 'OK');
+      return {
+        ...known,
+        isStale: tasks.atMs - known.ownedAtMs >= (hasFailed ? graceMs.afterFailure : graceMs.unexplained),
+      };
+    };
+    this.#locks = new Map(
+      records.guests.filter(isBlockedByLock).map((guest) => [guest.vmid, observe(guest)]),
+    );
+  }
+
+  gaps({ mayHave }: CheckInput): CheckGap[] {
+    const error = mayHave('/', 'Sys.Audit')
+      ? this.#error
+      : checkMessages.missingPrivilege({ privilege: 'Sys.Audit' });
+    return [...this.#locks.keys()].flatMap((vmid) => readGaps('locks', error, { vmid }));
+  }
+}
+
+function mayOwnLock({ type, vmid, node, endMs }: ClusterTask, guest: Guest): boolean {
+  if (endMs !== null || consoleTaskPattern.test(type)) return false;
+  return (
+    vmid === guest.vmid ||
+    (indirectOwners.get(guest.lock)?.test(type) === true && (type !== 'vzdump' || node === guest.node))
+  );
+}

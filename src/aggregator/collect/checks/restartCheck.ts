@@ -1,0 +1,103 @@
+import * as z from 'zod';
+import type { UncleanRestart } from '../../../contract/model/healthChecks.ts';
+import { toClusterTasks } from '../../history/taskEvents.ts';
+import { KeyedPoller } from '../keyedPoller.ts';
+import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from './check.ts';
+import { readGaps } from './check.ts';
+import { checkMessages } from './checkMessages.ts';
+
+const minuteMs = 60_000;
+/** How long a restart is reported. */
+const reportMs = 30 * minuteMs;
+/** A node may still respond for this long after it has stopped its guests. */
+const shutdownMarginMs = 5 * minuteMs;
+/** Uptimes are up to this old. */
+const uptimeMarginMs = 30_000;
+
+/** When a node booted, and when its uptime last advanced. */
+export const nodeBootSchema = z.object({ bootMs: z.number(), seenMs: z.number() });
+type NodeBoot = z.infer<typeof nodeBootSchema>;
+
+/**
+ * Finds nodes that restarted without a shutdown while no other node reported them offline, as a single host does. A
+ * node runs a `stopall` task on its way down, even if it has no guests.
+ */
+export class RestartCheck implements BackgroundCheck {
+  restarts: UncleanRestart[] = [];
+  boots = new Map<string, NodeBoot>();
+  /** The previous boot of each restarted node whose tasks have not been read yet. */
+  readonly #unexplained = new Map<string, NodeBoot>();
+  /** When each node was last seen offline. */
+  readonly #returning = new Map<string, number>();
+  readonly #poller: KeyedPoller<true>;
+  readonly #options: CheckOptions;
+
+  constructor(options: CheckOptions, readOffset: (node: string) => Promise<number>) {
+    this.#options = options;
+    this.#poller = new KeyedPoller<true>({
+      ...options,
+      intervalMs: () => 0,
+      read: async (node) => this.#explain(node, (await readOffset(node)) * 1000),
+    });
+  }
+
+  update({ records: { nodes, clusters }, mayHave }: CheckInput): Promise<void> {
+    const seenMs = clusters[0]?.sections.resources.readAtMs ?? 0;
+    this.restarts = this.restarts.filter(({ detectedMs }) => Math.abs(seenMs - detectedMs) < reportMs);
+    for (const { name, online, uptimeSeconds } of nodes) {
+      // These outages have their own alarms.
+      if (online !== true || clusters[0]?.quorum.state === 'notQuorate') {
+        this.boots.delete(name);
+        this.#unexplained.delete(name);
+        this.#returning.set(name, seenMs);
+      }
+      // Proxmox briefly repeats the old uptime of a node that has returned.
+      if (!uptimeSeconds || Math.abs(seenMs - (this.#returning.get(name) ?? 0)) < shutdownMarginMs) continue;
+      const last = this.boots.get(name);
+      const uptimeMs = uptimeSeconds * 1000;
+      const lastUptimeMs = last === undefined ? 0 : last.seenMs - last.bootMs;
+      if (uptimeMs === lastUptimeMs) continue;
+      const bootMs = seenMs - uptimeMs;
+      this.boots.set(name, { bootMs, seenMs });
+      // A lower uptime that reaches back to before the last report is only stale data.
+      if (last === undefined || bootMs < last.seenMs - shutdownMarginMs) continue;
+      if (uptimeMs < lastUptimeMs - uptimeMarginMs || bootMs > last.seenMs + uptimeMarginMs)
+        this.#unexplained.set(name, last);
+    }
+    return this.#poller.readDue(
+      [...this.#unexplained.keys()].filter((node) => mayHave(`/nodes/${node}`, 'Sys.Audit')),
+    );
+  }
+
+  gaps({ onlineNodes, mayHave }: CheckInput): CheckGap[] {
+    return onlineNodes.flatMap((node) => {
+      if (!mayHave(`/nodes/${node}`, 'Sys.Audit'))
+        return readGaps('restarts', checkMessages.missingPrivilege({ privilege: 'Sys.Audit' }), { node });
+      return this.#unexplained.has(node)
+        ? readGaps('restarts', this.#poller.resultOf(node)?.error, { node })
+        : [];
+    });
+  }
+
+  async #explain(node: string, offsetMs: number): Promise<true | null> {
+    const { get, clock } = this.#options;
+    const rows = await get(`/nodes/${encodeURIComponent(node)}/tasks?typefilter=stopall&source=all&limit=10`);
+    if (!Array.isArray(rows)) return null;
+    const [last, boot] = [this.#unexplained.get(node), this.boots.get(node)];
+    this.#unexplained.delete(node);
+    if (last === undefined || boot === undefined) return true;
+    const sinceMs = Math.max(last.bootMs, last.seenMs - shutdownMarginMs) + offsetMs;
+    if (
+      toClusterTasks(rows).some(
+        ({ type, startMs, endMs }) => type === 'stopall' && (endMs ?? startMs) >= sinceMs,
+      )
+    )
+      return true;
+    const count = (this.restarts.find((restart) => restart.node === node)?.count ?? 0) + 1;
+    this.restarts = [
+      ...this.restarts.filter((restart) => restart.node !== node),
+      { node, bootMs: boot.bootMs, detectedMs: clock.now(), count },
+    ];
+    return true;
+  }
+}

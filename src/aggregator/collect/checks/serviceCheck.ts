@@ -1,0 +1,67 @@
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { pveServiceRow } from '../../../pve/nodeDetail.ts';
+import { parsePveRows } from '../../../pve/values.ts';
+import { KeyedPoller } from '../keyedPoller.ts';
+import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from './check.ts';
+import { readGaps } from './check.ts';
+
+/** The services whose failure no other alarm reports in time. */
+const essentialServices: ReadonlySet<string> = new Set([
+  'chrony',
+  'systemd-timesyncd',
+  'cron',
+  'lxcfs',
+  'pve-firewall',
+  'pve-ha-crm',
+  'pvescheduler',
+  'qmeventd',
+]);
+
+/** Proxmox runs `systemctl` for each of about 20 services. */
+const intervalsMs = { healthy: 10 * 60_000, stopped: 60_000 };
+const timeoutMs = 15_000;
+
+/** Finds essential services that are enabled but not running. */
+export class ServiceCheck implements BackgroundCheck {
+  readonly #poller: KeyedPoller<string[]>;
+
+  constructor({ get, ...options }: CheckOptions) {
+    this.#poller = new KeyedPoller({
+      ...options,
+      read: (node) => get(`/nodes/${encodeURIComponent(node)}/services`, timeoutMs).then(toStoppedServices),
+      intervalMs: (stopped) => (stopped.length === 0 ? intervalsMs.healthy : intervalsMs.stopped),
+    });
+  }
+
+  update({ onlineNodes }: CheckInput): Promise<void> {
+    return this.#poller.readDue(onlineNodes);
+  }
+
+  /** Returns the stopped services of the online nodes. */
+  stopped({ onlineNodes }: CheckInput): HealthChecks['stoppedServices'] {
+    return onlineNodes.flatMap((node) =>
+      (this.#poller.value(node) ?? []).map((service) => ({ node, service })),
+    );
+  }
+
+  gaps({ onlineNodes }: CheckInput): CheckGap[] {
+    return onlineNodes.flatMap((node) => readGaps('services', this.#poller.resultOf(node)?.error, { node }));
+  }
+}
+
+function toStoppedServices(data: unknown): string[] | null {
+  const rows = parsePveRows(pveServiceRow, Array.isArray(data) ? data : []).rows.filter(({ name }) =>
+    essentialServices.has(name),
+  );
+  if (rows.length === 0 || rows.some((row) => (row['active-state'] ?? 'unknown') === 'unknown')) return null;
+  const isTimeService = (name: string): boolean => name === 'chrony' || name === 'systemd-timesyncd';
+  const hasTimeService = rows.some((row) => isTimeService(row.name) && row['active-state'] === 'active');
+  return rows
+    .filter(
+      (row) =>
+        row['unit-state'] === 'enabled' && !['active', 'reloading'].includes(row['active-state'] ?? ''),
+    )
+    .map(({ name }) => name)
+    .filter((name) => !(hasTimeService && isTimeService(name)))
+    .sort();
+}
