@@ -33,6 +33,14 @@ describe('simulator admin routes', () => {
     assert.equal((await admin('GET', '/state')).status, 200);
   });
 
+  it('set health faults only on objects that exist', async () => {
+    assert.equal(
+      (await admin('POST', '/clusters/lab/nodes/pve1/health', { clockOffsetSeconds: 60 })).status,
+      200,
+    );
+    assert.equal((await admin('POST', '/clusters/lab/guests/9999/health', { lock: 'backup' })).status, 409);
+  });
+
   it('name the invalid field of a body and reject unknown fields', async () => {
     const bad = await admin('POST', '/clusters/lab/fault', { kind: 'sleepy' });
     assert.equal(bad.status, 400);

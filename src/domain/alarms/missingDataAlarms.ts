@@ -41,6 +41,10 @@ function failingSinceMs({ source, entry }: AlarmContext, { state, error }: Secti
 function haStatusAlarm(input: AlarmContext): Alarm | null {
   const { source, entry, hasOfflineNodes, nowMs } = input;
   const { record } = entry;
+  // If neither list has responded since a poll failed, the cluster is about to be reported as unreachable.
+  const { status, haStatus } = record.sections;
+  if (Math.max(status.readAtMs ?? 0, haStatus.readAtMs ?? 0) < (record.freshness.error?.sinceMs ?? 0))
+    return null;
   const failingForMs = (name: SectionName): number | null => {
     const sinceMs = failingSinceMs(input, record.sections[name]);
     return sinceMs === null ? null : nowMs - sinceMs;

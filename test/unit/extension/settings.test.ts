@@ -422,3 +422,18 @@ describe('the URL of a connection', () => {
     assert.equal(connectionUrl({ host: '::1', port: 1, useHttps: true }), 'https://[::1]:1');
   });
 });
+
+describe('threshold overrides in the settings', () => {
+  it('skip only the invalid entries', () => {
+    const values: Record<string, unknown> = {
+      'thresholds.smartIntervalHours': 0,
+      'thresholds.guestAgentIntervalMinutes': -1,
+      'thresholds.storages': { nas: { warning: 97 }, tank: { warning: 0.5 } },
+      'thresholds.tags': 'db',
+    };
+    assert.deepEqual(
+      thresholdSettings((name) => values[name]),
+      { smartIntervalHours: 0, storages: { nas: { warning: 97 } } },
+    );
+  });
+});

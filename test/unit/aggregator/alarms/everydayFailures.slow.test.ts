@@ -224,7 +224,10 @@ describe('everyday failures', () => {
     const { node } = await start(singleHost);
     await cluster.run(minuteMs);
     cluster.faults.set({ kind: 'hang' });
-    await cluster.run(30_000);
+    for (let second = 0; second < 30; second += 1) {
+      await cluster.clock.advance(1_000);
+      assert.deepEqual(cluster.alarms('haStatusIncomplete'), []);
+    }
     cluster.faults.set({ kind: 'none' });
     await expectAfter(1);
     await cluster.post('operator', `/nodes/${node.name}/status`, { command: 'reboot' });
