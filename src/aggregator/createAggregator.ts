@@ -45,6 +45,7 @@ import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
 import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
+import { registerQueryRoutes } from './serve/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { registerRollingRoutes } from './serve/rollingRoutes.ts';
@@ -258,6 +259,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   }
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
+  if (alarms !== undefined)
+    registerQueryRoutes(registrar, { alarms, clock, readBackups: (keys) => backups.read(keys, {}) });
   const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
   registerDetailRoutes(registrar, {
     collector,

@@ -1,7 +1,6 @@
 // Lazy entry point for everything that starts when the first server responds.
 export { NotificationMonitor } from '../domain/notifications/notificationMonitor.ts';
 export { scheduleStartupSummary } from '../domain/notifications/startupSummary.ts';
-export { precomputeExpectedGuests } from '../domain/prediction/precomputeExpectedGuests.ts';
 export { PredictionMonitor } from '../domain/prediction/predictionMonitor.ts';
 export { paletteContext } from '../ui/palette/paletteContext.ts';
 export { ChangeViews } from './changes/changeViews.ts';

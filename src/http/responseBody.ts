@@ -6,7 +6,7 @@ import { httpMessages } from './httpMessages.ts';
 /** Decompresses HTTP response bodies and reports those that exceed the size limit. */
 
 /**
- * Decompresses a gzip body. Compression is never requested, but Proxmox compresses a node's journal regardless.
+ * Decompresses a gzip body. Proxmox compresses a node's journal even if that was not requested.
  *
  * @throws HttpFailure if the body is corrupt or expands beyond the limit.
  */

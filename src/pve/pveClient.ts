@@ -175,7 +175,11 @@ export class PveClient implements PveEndpoint {
     path: string,
     { body, timeoutMs = this.#options.timeoutMs, scan }: CallOptions,
   ): Promise<unknown> {
-    const headers = await this.#authHeaders(method);
+    // Ceph's status has over 100 kB of constant text. Compressing every response would load the node instead.
+    const headers = {
+      ...(await this.#authHeaders(method)),
+      ...(path.endsWith('/ceph/status') && { 'accept-encoding': 'gzip' }),
+    };
     const reply = await this.#http.request({
       method,
       path: `${apiBase}${path}`,

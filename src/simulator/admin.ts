@@ -18,6 +18,7 @@ import { cephAdminRoutes } from './admin/cephRoutes.ts';
 import { healthAdminRoutes } from './admin/healthRoutes.ts';
 import { packageAdminRoutes } from './admin/packageRoutes.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
+import { statusAdminRoutes } from './admin/statusRoutes.ts';
 import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
 import { faultSchema } from './faults/fault.ts';
 import { requestStates, sidOf } from './world/model.ts';
@@ -157,6 +158,7 @@ const routes: readonly AdminRoute[] = [
   ),
   ...writeFaultRoutes,
   ...cephAdminRoutes,
+  ...statusAdminRoutes,
   ...packageAdminRoutes,
   ...healthAdminRoutes,
   ...scenarioRoutes,

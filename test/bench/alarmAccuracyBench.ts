@@ -35,7 +35,7 @@ export async function measureAlarmAccuracy(): Promise<Figure[]> {
     { name: `${routine}: notifications`, value: totals.notifications, unit: '', goal: 0 },
     { name: `${routine}: alarms above info`, value: totals.alarms, unit: '' },
     {
-      name: `${sequences} random fault sequences: with a false green`,
+      name: `${sequences} random fault sequences: with a false green, a false "Resolved" or surfaces that disagree`,
       value: totals.violations,
       unit: '',
       goal: 0,

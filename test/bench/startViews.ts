@@ -2,7 +2,6 @@ import type { Clock } from '../../src/base/clock.ts';
 import type { DisposableStore } from '../../src/base/lifecycle.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
-import { precomputeExpectedGuests } from '../../src/domain/prediction/precomputeExpectedGuests.ts';
 import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
@@ -20,7 +19,6 @@ export function startViews(model: FleetModel, clock: Clock, disposables: Disposa
     paletteContext(model, clock.now());
   };
   model.onDidChange(drawStatus);
-  disposables.add(precomputeExpectedGuests(model, clock));
   disposables.add(new PredictionMonitor(model, clock));
   disposables.add(new FindingsMonitor(model, clock, () => 60_000));
   drawTree();

@@ -7,6 +7,7 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { createImpactCounter } from '../../domain/alarms/alarmImpact.ts';
 import { hasRuleInputs } from '../../domain/alarms/alarmInputs.ts';
 import { stripConnectionId } from '../../domain/alarms/fleetAlarms.ts';
 import { type ClusterEntry, FleetModel, toFleetId } from '../../domain/fleet/fleetModel.ts';
@@ -173,7 +174,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   async ensureCurrent(clusterKey?: string): Promise<void> {
     const { collector, clock, maxAgeMs, waitMs } = this.#options;
     const selected = (): ClusterEntry[] =>
-      this.#entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
+      this.entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
     this.#keepPolling();
     await collector.ensureFresh(maxAgeMs, waitMs, clusterKey);
     if (this.#session?.isStarting === true) {
@@ -196,7 +197,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
-    const dataPendingAlarms = this.#entries().flatMap((entry) => {
+    const dataPendingAlarms = this.entries().flatMap((entry) => {
       if (this.#isAwaitingFirstPoll(entry)) return dataPendingAlarm(entry.record, 'cluster', sinceMs);
       const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
       const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
@@ -215,7 +216,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#disposables.dispose();
   }
 
-  #entries(): ClusterEntry[] {
+  /** Returns the clusters of {@link model}, in the order of the configuration. */
+  entries(): ClusterEntry[] {
     return this.#options.collector.readers
       .map(({ key }) => this.model.clusterEntry(this.clusterId(key)))
       .filter((entry) => entry !== undefined);
@@ -263,7 +265,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   #evaluate(): void {
-    const entries = this.#session === null ? null : this.#entries();
+    const entries = this.#session === null ? null : this.entries();
     const updates = (entries ?? [])
       .map((entry) => this.#evaluateCluster(entry))
       .filter((update) => update !== null);
@@ -330,7 +332,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 }
 
-/** Sorts by severity. The sort is stable, so the alarms of a cluster keep their order. */
+/** Sorts by severity and impact. The sort is stable, so the alarms of a cluster keep their order. */
 function sortBySeverity(alarms: FleetAlarm[]): FleetAlarm[] {
-  return alarms.sort((a, b) => alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity));
+  const impactOf = createImpactCounter(alarms, ({ cluster }) => cluster);
+  return alarms.sort(
+    (a, b) =>
+      alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) || impactOf(b) - impactOf(a),
+  );
 }

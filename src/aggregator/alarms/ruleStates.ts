@@ -43,6 +43,7 @@ const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
       runningSinceMs: z.number(),
       unlockedSinceMs: optionalTime,
       isConfirmed: z.boolean(),
+      isAfterRestart: z.boolean().optional(),
     }),
   ),
   missedStarts: vmids,

@@ -22,7 +22,7 @@ import { ClusterChecks } from './checks/clusterChecks.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { ClusterRounds } from './clusterRounds.ts';
+import { ClusterRounds, taskListTimeoutMs } from './clusterRounds.ts';
 import { DiskHealthTracker } from './diskHealthTracker.ts';
 import type { ClusterThresholds } from './fleetThresholds.ts';
 import { nodeThresholds } from './fleetThresholds.ts';
@@ -32,6 +32,7 @@ import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
 import type { LastSync } from './replicationPoller.ts';
 import type { SavedHealth } from './savedHealth.ts';
+import { StopCauses } from './stopCauses.ts';
 import { toFleetError } from './toFleetError.ts';
 import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
@@ -76,6 +77,7 @@ export class ClusterCollector {
   readonly ceph: CephPoller;
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStartDetector;
+  readonly #stopCauses: StopCauses;
   readonly #rounds: ClusterRounds;
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
@@ -155,6 +157,11 @@ export class ClusterCollector {
     this.ceph = new CephPoller({
       get,
       clock,
+      // A node's OSDs stop before it leaves the cluster, so only its `stopall` task shows that this is planned.
+      willDegrade: async () => {
+        await waitWithTimeout(reader.read('tasks'), clock, taskListTimeoutMs);
+        if (!this.#isDisposed) this.#rebuildNow();
+      },
       changed: () => {
         this.#updateCluster({ ceph: this.ceph.record });
         this.localResources.update(this.#records);
@@ -162,8 +169,10 @@ export class ClusterCollector {
       },
     });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
+    this.#stopCauses = new StopCauses(this.guestConfigs);
     reader.onDidRead(({ list, result }) => {
       if (list !== 'tasks') return;
+      if (result.state === 'read') this.#stopCauses.recordTasks(toClusterTasks(result.rows));
       this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
       if (result.state === 'failed') this.#checks.locks.recordTasks(result.error.message);
       if (result.state !== 'read') return;
@@ -246,6 +255,7 @@ export class ClusterCollector {
     try {
       const outcome = await this.#rounds.run();
       this.localResources.update(this.#records);
+      this.#stopCauses.update(this.#records);
       this.#missedStarts.update(this.#records);
       void this.ceph.poll();
       this.#readStorageHealth();
@@ -495,6 +505,7 @@ export class ClusterCollector {
           ...conflictingViews,
         ],
         shutdownSinceMs: (node) => this.#rounds.shutdowns.sinceMs(node),
+        statistics: (node) => this.#rounds.statistics.of(node),
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
@@ -502,7 +513,11 @@ export class ClusterCollector {
         localResources: this.localResources.known,
         disks: this.disks.disksByNode,
         guestBackups: this.metadata.backups.availability,
-        metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
+        metadata: {
+          ...this.metadata.known,
+          ...this.#stopCauses.describe(this.metadata.stops.list),
+          missedStarts: this.#missedStarts.list,
+        },
       },
       this.#records,
     );

@@ -48,6 +48,7 @@ export class ClusterMetadata {
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
   #taskListError: FleetError | null = null;
+  readonly #changed: () => void;
   readonly #localNode: ClusterMetadataOptions['localNode'];
 
   constructor({ localNode, ...options }: ClusterMetadataOptions) {
@@ -57,6 +58,7 @@ export class ClusterMetadata {
       permissions: () => this.#privileges.value?.permissions ?? null,
     });
     this.#localNode = localNode;
+    this.#changed = options.changed;
     this.#privileges = new SlowPoller<Privileges>({
       clock,
       intervalMs: () => privilegesIntervalMs,
@@ -121,7 +123,9 @@ export class ClusterMetadata {
   recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
     if (this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true) return;
     void this.backups.recordTasks(tasks);
+    const pendingCount = this.stops.pending.length;
     this.stops.evaluate(tasks, nowMs);
+    if (this.stops.pending.length !== pendingCount) this.#changed();
   }
 
   /** Records why the task list cannot be read, or with `null` that it can. */

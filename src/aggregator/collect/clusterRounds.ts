@@ -24,6 +24,7 @@ import { membershipSignature, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import type { SavedHealth } from './savedHealth.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
+import { StaleStatisticsDetector } from './staleStatisticsDetector.ts';
 
 /** Reads a cluster's lists in each polling round, and keeps their last known rows. */
 
@@ -54,7 +55,7 @@ const maxAttemptsPerList = 4;
 /**
  * How long to wait for the task list before publishing that a node is offline. The list shows whether it was shut down.
  */
-const taskListTimeoutMs = 500;
+export const taskListTimeoutMs = 500;
 
 /** Callbacks into the collector, which builds the fleet records from the poll results. */
 export interface ClusterRoundsDelegate {
@@ -76,6 +77,7 @@ export interface ClusterRoundsDelegate {
 export class ClusterRounds {
   readonly freshness: FreshnessTracker;
   readonly shutdowns = new ShutdownDetector();
+  readonly statistics = new StaleStatisticsDetector();
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
   readonly #delegate: ClusterRoundsDelegate;
@@ -279,6 +281,7 @@ export class ClusterRounds {
     const results = reads.drain();
     this.#parts = applyRound(this.#parts, results, nowMs);
     if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
+    this.statistics.observe(this.#parts);
     this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
     const outcome = this.#evaluate(nowMs, reads.pending);
     this.#delegate.listsChanged();
@@ -292,6 +295,7 @@ export class ClusterRounds {
     const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
     this.freshness.shift(-jumpMs);
+    this.statistics.shift(-jumpMs);
     this.#delegate.onClockSetBack(jumpMs);
   }
 

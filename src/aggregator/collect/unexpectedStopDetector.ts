@@ -18,6 +18,13 @@ const backupMarginMs = 60_000;
 /** How long Proxmox may list a guest as running after it has stopped. */
 const statusLagMs = 30_000;
 
+/** How long a node may take to begin starting its guests after a boot, and to finish that. */
+const bootGraceMs = 60_000;
+const maxStartAllMs = 10 * 60_000;
+
+type ObservedNode = Pick<ClusterNode, 'name' | 'online' | 'statistics'> &
+  Partial<Pick<ClusterNode, 'uptimeSeconds'>>;
+
 /** A guest that has stopped, and the evidence for deciding whether that was requested. */
 export interface TrackedStop extends UnexpectedStop {
   readonly node: string | null;
@@ -55,7 +62,11 @@ export class UnexpectedStopDetector {
   get list(): readonly UnexpectedStop[] {
     return [...this.#stops.values()]
       .filter(({ isConfirmed }) => isConfirmed)
-      .map(({ vmid, sinceMs }) => ({ vmid, sinceMs }));
+      .map(({ vmid, sinceMs, isAfterRestart }) => ({
+        vmid,
+        sinceMs,
+        ...(isAfterRestart && { isAfterRestart }),
+      }));
   }
 
   /** The VMIDs of stopped guests whose stop has not yet been classified as requested or unexpected. */
@@ -72,11 +83,13 @@ export class UnexpectedStopDetector {
     guests: readonly Guest[],
     nowMs: number,
     readAtMs: number | null,
-    nodes: readonly Pick<ClusterNode, 'name' | 'online'>[] = [],
+    nodes: readonly ObservedNode[] = [],
   ): void {
     const seen = this.#previousGuests;
     const offline = new Set<string | null>(
-      nodes.filter(({ online }) => online === false).map(({ name }) => name),
+      nodes
+        .filter(({ online, statistics }) => online === false || statistics?.state === 'stale')
+        .map(({ name }) => name),
     );
     const previouslyOffline = this.#offlineNodes;
     this.#offlineNodes = offline;
@@ -86,7 +99,7 @@ export class UnexpectedStopDetector {
     this.#readAtMs = readAtMs;
     this.#previousGuests = guests;
     guests.forEach((guest, index) => {
-      if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nowMs);
+      if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nodes, nowMs);
     });
     if (guests.length === seen.length) return;
     const existing = new Set(guests.map(({ vmid }) => vmid));
@@ -114,7 +127,7 @@ export class UnexpectedStopDetector {
       );
       const dueMs =
         stopTasks.length === 0
-          ? stop.sinceMs + taskListDelayMs
+          ? stop.sinceMs + confirmationDelayMs(stop, tasks)
           : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
       if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
         this.#stops.delete(stop.vmid);
@@ -171,7 +184,7 @@ export class UnexpectedStopDetector {
   }
 
   /** Records a guest's status. Guests on an unresponsive node keep their last known state. */
-  #observeGuest({ vmid, status, node, lock }: Guest, nowMs: number): void {
+  #observeGuest({ vmid, status, node, lock }: Guest, nodes: readonly ObservedNode[], nowMs: number): void {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {
       const known = this.#stops.get(vmid);
@@ -182,7 +195,11 @@ export class UnexpectedStopDetector {
       this.#runningSince.delete(vmid);
       this.#running.delete(vmid);
       const afterMs = lastMs ?? this.#previousReadMs;
+      const uptimeSeconds =
+        nodes.find(({ name }) => name === node)?.uptimeSeconds ?? Number.POSITIVE_INFINITY;
+      const bootedAtMs = nowMs - uptimeSeconds * 1000;
       this.#stops.set(vmid, {
+        ...(bootedAtMs > Math.max(runningSinceMs, (afterMs ?? 0) - statusLagMs) && { isAfterRestart: true }),
         vmid,
         node,
         sinceMs: nowMs,
@@ -210,4 +227,12 @@ function mayBeMissingFromTaskList(
   if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
   const listed = tasks.filter((task) => task.node === node);
   return listed.length >= listedTasksPerNode && listed.every(({ startMs }) => startMs > afterMs);
+}
+
+/** After a boot, a guest may still be waiting for its turn to start. */
+function confirmationDelayMs({ node, isAfterRestart }: TrackedStop, tasks: readonly ClusterTask[]): number {
+  if (!isAfterRestart) return taskListDelayMs;
+  return tasks.some((task) => task.type === 'startall' && task.node === node && task.endMs === null)
+    ? maxStartAllMs
+    : bootGraceMs;
 }

@@ -3,7 +3,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { MemberListName } from '../../contract/model/fleetLists.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { countGuestStates } from '../../domain/effective/effectiveState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { countBy, type Metric, type Sample, singleSample, toSeconds } from './metric.ts';
@@ -43,21 +43,6 @@ const perNode = (value: (node: FleetRecords['nodes'][number]) => Sample[1]): Sam
   onlyIfCurrent(({ list }) => list('nodes').map((node) => [{ node: node.name }, value(node)]));
 
 const haStates = ['started', 'stopped', 'disabled', 'ignored', 'migrate', 'fence', 'recovery', 'error'];
-
-/** Counts the guests listed in outage alarms that are not running or whose node is offline. */
-function countGuestsDown({ id, model, list }: ScrapedCluster): number {
-  const affectedVmids = new Set(
-    model.alarms
-      .forCluster(id)
-      .flatMap(({ kind, guests }) => (alarmKind(kind).hasGuestsDown === true ? guests : []))
-      .map((guest) => model.guest(guest.id)?.vmid),
-  );
-  if (affectedVmids.size === 0) return 0;
-  const offline = new Set(model.offlineNodes(id));
-  return list('guests').filter(
-    ({ vmid, status, node }) => affectedVmids.has(vmid) && (status !== 'running' || offline.has(node ?? '')),
-  ).length;
-}
 
 function hasGuestList({ cluster }: ScrapedCluster): boolean {
   return cluster.sections.resources.state === 'read';
@@ -159,9 +144,20 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
     }),
   },
   {
+    name: 'proxbox_guest_states',
+    help: 'Guests by their effective state: running, frozen, down, stopped, paused, unknown or template.',
+    samples: onlyIfResponding((input) =>
+      hasGuestList(input)
+        ? Object.entries(countGuestStates(input.model, input.id)).map(([state, count]) => [{ state }, count])
+        : [],
+    ),
+  },
+  {
     name: 'proxbox_guests_down',
     help: 'Guests that should be running and are not.',
-    samples: onlyIfCurrent((input) => singleSample(hasGuestList(input) ? countGuestsDown(input) : null)),
+    samples: onlyIfCurrent((input) =>
+      singleSample(hasGuestList(input) ? countGuestStates(input.model, input.id).down : null),
+    ),
   },
   {
     name: 'proxbox_ha_resources',

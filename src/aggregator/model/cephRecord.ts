@@ -231,7 +231,8 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
     groups.set(key, group);
     if (isIn) group[isUp ? 'up' : 'down'] += 1;
     else if (isUp) group.draining += 1;
-    if (isIn && !isUp) group.downIds = [...(group.downIds ?? []), id].sort((a, b) => a - b);
+    const list = isIn ? 'downIds' : 'outIds';
+    if (!isUp) group[list] = [...(group[list] ?? []), id].sort((a, b) => a - b);
   }
   return [...groups.values()];
 }

@@ -54,6 +54,7 @@ export function buildCluster(
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
     backups: context.metadata.backups,
+    ...(context.metadata.failedStarts?.length ? { failedStarts: context.metadata.failedStarts } : {}),
     unexpectedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
     unexplainedStops: [...context.metadata.unexplainedStops],

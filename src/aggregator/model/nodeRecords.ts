@@ -39,6 +39,7 @@ export function buildNodes(
     const row = rowsByNode.get(name);
     const known = before.get(name);
     const disks = context.disks?.get(name);
+    const statistics = member.online === false ? undefined : context.statistics?.(name);
     return {
       id: `node:${context.key}/${name}`,
       cluster: context.key,
@@ -59,6 +60,7 @@ export function buildNodes(
       diskBytes: row?.disk ?? null,
       maxDiskBytes: row?.maxdisk ?? null,
       uptimeSeconds: row?.uptime ?? null,
+      ...(statistics && { statistics }),
       votes: votes.get(name) ?? null,
       level: member.level ?? row?.level ?? null,
       sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,

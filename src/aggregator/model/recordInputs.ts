@@ -6,6 +6,7 @@ import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UnexpectedStop } from '../../contract/model/unexpectedStop.ts';
 import type { KnownLocalResources } from './localResourceRecords.ts';
 
@@ -29,6 +30,7 @@ export interface KnownMetadata {
   readonly backups: BackupStatus | null;
   /** Guests that stopped without a task that requested it. */
   readonly unexpectedStops: readonly UnexpectedStop[];
+  readonly failedStarts?: { vmid: number; error: string }[];
   /** The VMIDs of stopped guests for which it is not known yet whether a task stopped them. */
   readonly unexplainedStops: readonly number[];
   readonly taskListError: FleetError | null;
@@ -65,6 +67,7 @@ export interface RecordInputs {
   readonly views: readonly QuorumView[];
   /** Returns when a node started to shut down cleanly, or `null`. */
   readonly shutdownSinceMs?: (node: string) => number | null;
+  readonly statistics?: (node: string) => ClusterNode['statistics'];
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
     readonly lastSuccessMs: number | null;

@@ -119,6 +119,7 @@ export class Outages {
   isCrashDuringFlap(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
+      alarm.guests.every(({ isStatusUnknown }) => !isStatusUnknown) &&
       this.#outagesInCluster(alarm).some((outage) => outage.isFlap && isAboutOutageNode(alarm, outage.alarm))
     );
   }

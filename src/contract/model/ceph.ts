@@ -77,6 +77,8 @@ export const cephOsdGroupSchema = z.object({
   down: z.number(),
   /** The IDs of the OSDs that are down. Omitted if there are none, and by older servers. */
   downIds: z.array(z.number()).optional().catch(undefined),
+  /** The IDs of the OSDs that are down and out, which Ceph no longer reports as a problem. Omitted if there are none. */
+  outIds: z.array(z.number()).optional().catch(undefined),
   /** The number of OSDs that are up, but out or without weight. They hold copies until backfill has finished. */
   draining: z.number(),
 });
@@ -128,6 +130,10 @@ export const cephSchema = z.object({
   }),
   /** Proxmox's message for a failed request. */
   error: lenientText,
+  /** Set once the status has kept timing out for 45s, which usually means that the monitors have no quorum. */
+  isUnresponsive: z.boolean().optional().catch(undefined),
+  /** When an OSD or a copy was first seen missing, in epoch milliseconds. Omitted while none is. */
+  degradedSinceMs: z.number().optional().catch(undefined),
   storages: z.array(cephStorageSchema),
   status: cephStatusSchema.nullable().catch(null).default(null),
   monitors: listOrNull(cephMonitorSchema),

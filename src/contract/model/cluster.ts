@@ -219,6 +219,11 @@ export const clusterSchema = z.object({
   backups: backupStatusSchema.nullable().catch(null).default(null),
   /** Unexpected stops: guests that stopped without a task that requested it. */
   unexpectedStops: wireName('unaskedStops', lenientRows(unexpectedStopSchema)),
+  /** The stopped guests whose last start failed, with Proxmox's error. Omitted if there are none. */
+  failedStarts: z
+    .array(z.object({ vmid: z.number(), error: z.string() }))
+    .optional()
+    .catch(undefined),
   /** VMIDs of guests that have stopped, where the task list does not yet show whether the stop was requested. */
   unexplainedStops: z.array(z.number()).catch([]).default([]),
   /** Why the task list cannot be read; `null` if it can. */

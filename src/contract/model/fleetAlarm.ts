@@ -32,7 +32,14 @@ export const fleetAlarmSchema = z.object({
   /** The consequences, including what HA will do. */
   explanation: z.string().catch(''),
   nextStep: z.string().catch(''),
-  guests: lenientRows(z.object({ vmid: z.number(), name: z.string() })),
+  guests: lenientRows(
+    z.object({
+      vmid: z.number(),
+      name: z.string(),
+      /** Set in an alarm about guests that are down if this one only may be. */
+      isStatusUnknown: z.boolean().optional().catch(undefined),
+    }),
+  ),
   /** When the condition started or was first observed, in epoch milliseconds. */
   sinceMs: z.number(),
   /** The acknowledgment or silence that covers the alarm. */

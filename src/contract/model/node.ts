@@ -61,6 +61,14 @@ export const clusterNodeSchema = z.object({
   /** Absent while the cluster's thresholds apply unchanged. */
   levels: effectiveLevelsSchema.optional().catch(undefined),
   uptimeSeconds: wireName('uptimeS', lenientNumber),
+  /**
+   * Set for an online node whose usage and guest statuses may be old values that Proxmox repeats. `stale`: its uptime
+   * has stood still since `sinceMs`. `unconfirmed`: polling has just begun, and the uptime has not advanced yet.
+   */
+  statistics: z
+    .object({ state: openEnum(['stale', 'unconfirmed']), sinceMs: z.number() })
+    .optional()
+    .catch(undefined),
   /** Corosync votes of this node; `null` when not reported. */
   votes: lenientNumber,
   /** The raw subscription level. */

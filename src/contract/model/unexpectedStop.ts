@@ -5,6 +5,10 @@ export const unexpectedStopSchema = z.object({
   vmid: z.number(),
   /** When the aggregator first saw it off, epoch milliseconds. */
   sinceMs: z.number(),
+  /** Set if it stopped because its node restarted. */
+  isAfterRestart: z.boolean().optional().catch(undefined),
+  /** Its `onboot` setting. Omitted until that has been read. */
+  startsOnBoot: z.boolean().optional().catch(undefined),
 });
 export type UnexpectedStop = z.infer<typeof unexpectedStopSchema>;
 

@@ -44,6 +44,8 @@ export interface AlarmGuest {
   readonly label: string;
   /** The name, or the id if the guest has no name: "db-01". */
   readonly name: string;
+  /** Set in an alarm about guests that are down if this one only may be. */
+  readonly isStatusUnknown?: boolean | undefined;
 }
 
 /**
@@ -95,6 +97,10 @@ export interface Alarm {
   readonly headlineIncludesGuest?: boolean;
   /** Whether the subject and the explanation together name all of the guests. */
   readonly textIncludesAllGuests?: boolean;
+  /** Whether it only marks a cluster whose aggregator has the actual alarm. */
+  readonly isPlaceholder?: boolean;
+  /** For a placeholder: the worst alarm that the cluster had before. */
+  readonly lastProblem?: Alarm;
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */

@@ -1,4 +1,5 @@
 import { mayBeTransient } from '../model/guestTransitions.ts';
+import { isNotReporting } from '../states/nodeStates.ts';
 import { alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { guestInputs } from './kinds/commonProperties.ts';
@@ -65,10 +66,15 @@ function isGuestReported(context: InputContext, vmid: number): boolean {
  * Whether a record has a known state or was deleted. Returns `false` if it may be missing only because of a missing
  * privilege or a parse error.
  */
-function isReported({ source, cluster }: InputContext, id: string): boolean {
+function isReported({ source, cluster, clusterId }: InputContext, id: string): boolean {
   const record = source.record(id);
   if (record !== undefined) {
-    if ('haManaged' in record) return record.status !== null && record.status !== 'unknown';
+    if ('haManaged' in record)
+      return (
+        record.status !== null &&
+        record.status !== 'unknown' &&
+        !isNotReporting(source.node(source.nodeId(clusterId, record.node ?? '')))
+      );
     return !('usedRatio' in record) || source.health(id)?.state.tone !== 'unknown';
   }
   const part = id.startsWith('guest:') ? 'guests' : id.startsWith('storage:') ? 'storages' : 'ha';

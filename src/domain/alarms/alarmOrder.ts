@@ -1,16 +1,18 @@
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
-import { alarmKind, alarmKinds } from './alarmKinds.ts';
+import { createImpactCounter } from './alarmImpact.ts';
+import { alarmKind } from './alarmKinds.ts';
 import { needsAttention } from './alarmProminence.ts';
 
 /** The order of alarms and of the clusters that have them. It never depends on acknowledgments. */
 
-const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
-
-/** Ranks an alarm by its severity and then its kind. A lower rank is more urgent. */
-function rankOf(alarm: Alarm): number {
-  const severity = alarmKind(alarm.kind).sortSeverity ?? severityOf(alarm);
-  return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
+/** Returns a comparison by severity, then by the guests affected, and then by kind. */
+function byUrgency(alarms: readonly Alarm[]): (a: Alarm, b: Alarm) => number {
+  const impactOf = createImpactCounter(alarms, ({ clusterId }) => clusterId);
+  return (a, b) =>
+    alarmSeverities.indexOf(severityOf(a)) - alarmSeverities.indexOf(severityOf(b)) ||
+    impactOf(b) - impactOf(a) ||
+    alarmKind(a.kind).order - alarmKind(b.kind).order;
 }
 
 /** Caches the ids in each alarm's guest list, because every view sorts the alarms again after every change. */
@@ -30,7 +32,7 @@ export function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null
 }
 
 /**
- * Sorts alarms for display, most urgent first. Among alarms of one kind, the cluster with the most guests down leads.
+ * Sorts alarms for display, most urgent first.
  *
  * @param isSimulated selects alarms that come after all others.
  */
@@ -38,13 +40,11 @@ export function sortAlarms(
   alarms: readonly Alarm[],
   isSimulated: (alarm: Alarm) => boolean = () => false,
 ): Alarm[] {
-  const down = guestsDownByCluster(alarms);
-  const downInCluster = ({ clusterId }: Alarm): number => down.get(clusterId)?.size ?? 0;
+  const compare = byUrgency(alarms);
   return [...alarms].sort(
     (a, b) =>
       Number(isSimulated(a)) - Number(isSimulated(b)) ||
-      rankOf(a) - rankOf(b) ||
-      downInCluster(b) - downInCluster(a) ||
+      compare(a, b) ||
       b.guests.length - a.guests.length ||
       (a.sinceMs ?? Number.POSITIVE_INFINITY) - (b.sinceMs ?? Number.POSITIVE_INFINITY) ||
       (a.id < b.id ? -1 : 1),
@@ -52,26 +52,29 @@ export function sortAlarms(
 }
 
 /**
- * Sorts clusters for display: real ones before simulated ones, then by their most urgent alarm, then by their number
- * of guests down. Alarms that do not color the cluster are ignored. The sort is stable.
+ * Sorts clusters for display: real ones before simulated ones, then by their most urgent alarm.
+ * Alarms that do not color the cluster are ignored. The sort is stable.
  *
  * @param alarmsOf returns the sorted alarms of a cluster.
  */
 export function sortClusters<
   Entry extends { readonly id: string; readonly connection: { readonly kind: string } },
 >(entries: readonly Entry[], alarmsOf: (clusterId: string) => readonly Alarm[]): Entry[] {
-  return entries
-    .map((entry) => {
-      const alarms = alarmsOf(entry.id).filter(needsAttention);
-      return {
-        entry,
-        isSimulated: entry.connection.kind === 'demo',
-        rank: alarms[0] === undefined ? Number.MAX_SAFE_INTEGER : rankOf(alarms[0]),
-        downCount: guestsDownByCluster(alarms).get(entry.id)?.size ?? 0,
-      };
-    })
+  const ranked = entries.map((entry) => ({
+    entry,
+    isSimulated: entry.connection.kind === 'demo',
+    alarms: alarmsOf(entry.id).filter(needsAttention),
+  }));
+  const compare = byUrgency(ranked.flatMap(({ alarms }) => alarms));
+  const compareFirst = ([a]: Alarm[], [b]: Alarm[]): number =>
+    a === undefined || b === undefined ? Number(a === undefined) - Number(b === undefined) : compare(a, b);
+  const lastProblems = (alarms: Alarm[]): Alarm[] => alarms.flatMap(({ lastProblem }) => lastProblem ?? []);
+  return ranked
     .sort(
-      (a, b) => Number(a.isSimulated) - Number(b.isSimulated) || a.rank - b.rank || b.downCount - a.downCount,
+      (a, b) =>
+        Number(a.isSimulated) - Number(b.isSimulated) ||
+        compareFirst(a.alarms, b.alarms) ||
+        compareFirst(lastProblems(a.alarms), lastProblems(b.alarms)),
     )
     .map(({ entry }) => entry);
 }

@@ -10,10 +10,11 @@ import { kindOfAlarmId } from './alarmIds.ts';
 import { alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { sortAlarms, sortClusters } from './alarmOrder.ts';
+import { canBeHeadline } from './alarmProminence.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import { staticHeadline } from './alarmText.ts';
+import { mergeLeadingAlarms, staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
-import { connectionAlarm } from './connectivityAlarms.ts';
+import { connectionAlarm, isAggregatorDown } from './connectivityAlarms.ts';
 import { reportedClusterAlarms, reportedServerAlarms } from './reportedAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 import { findSilence } from './silences.ts';
@@ -93,7 +94,8 @@ export class AlarmRegistry {
     const connectionAlarms = this.#source.connections
       .flatMap((connection) => {
         const isEmpty = connection.connection.store.list('clusters').size === 0;
-        const failure = isEmpty ? connectionAlarm(connection, nowMs) : null;
+        const failure =
+          isEmpty || isAggregatorDown(connection, nowMs) ? connectionAlarm(connection, nowMs) : null;
         return [...(failure === null ? [] : [failure]), ...reportedServerAlarms(this.#source, connection)];
       })
       .map((alarm) => ({
@@ -101,7 +103,13 @@ export class AlarmRegistry {
         acknowledged: alarm.acknowledged ?? this.acknowledgements.find(alarm, [], nowMs),
       }));
     return sortAlarms(
-      [...this.#source.clusters().flatMap(({ id }) => this.forCluster(id)), ...connectionAlarms],
+      [
+        ...this.#source
+          .clusters()
+          .flatMap(({ id }) => this.forCluster(id))
+          .filter(({ isPlaceholder }) => !isPlaceholder),
+        ...connectionAlarms,
+      ],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',
     );
   }
@@ -165,12 +173,17 @@ export class AlarmRegistry {
       );
       return found;
     }
-    const headlines = sortAlarms(this.#lastReachableAlarms.get(clusterId) ?? [])
-      .filter((before) => !found.some(({ id }) => id === before.id))
-      .map(staticHeadline);
-    if (headlines.length === 0) return found;
+    const previous = sortAlarms(this.#lastReachableAlarms.get(clusterId) ?? []).filter(
+      (before) => !found.some(({ id }) => id === before.id),
+    );
+    if (previous.length === 0) return found;
+    const headlines = previous.map(staticHeadline);
+    const lastProblem =
+      unreachable.isPlaceholder && mergeLeadingAlarms(previous.filter(canBeHeadline))?.alarm;
     const explanation = `${unreachable.explanation} ${alarmMessages.previousAlarms({ alarms: formatNameList(headlines, 2) })}`;
-    return found.map((alarm) => (alarm === unreachable ? { ...alarm, explanation } : alarm));
+    return found.map((alarm) =>
+      alarm === unreachable ? { ...alarm, explanation, ...(lastProblem && { lastProblem }) } : alarm,
+    );
   }
 
   /**

@@ -19,6 +19,7 @@ import {
   securityState,
   unknownState,
 } from '../states/cephStates.ts';
+import { diskStorages } from '../states/guestConditions.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { stateView } from '../states/states.ts';
@@ -36,7 +37,6 @@ import type { AlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
 import { toAlarmGuests } from './guestNames.ts';
-import { diskStorages } from './guestStorages.ts';
 
 /** Returns the alarms about a cluster's Ceph. While Ceph does not respond, its last known problems stay raised. */
 export function cephAlarms(input: AlarmContext): Alarm[] {
@@ -47,11 +47,12 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
   const security = securityState(ceph);
   return [
     ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
-    ...degradedAlarms(input, ceph),
-    ...(blocked === null ? noRedundancyAlarms(input, ceph) : []),
+    ...(blocked === null ? [...degradedAlarms(input, ceph), ...noRedundancyAlarms(input, ceph)] : []),
     ...healthCheckAlarms(input, ceph, blocked !== null),
     ...(security === null ? [] : [cephAlarm(input, 'cephWarning', security, 'AUTH_INSECURE')]),
-    ...unknownHealthAlarms(input, ceph),
+    ...(cephIoOf(ceph).hasLostMonitorQuorum(new Set(source.offlineNodes(entry.id)))
+      ? []
+      : unknownHealthAlarms(input, ceph)),
     ...ceph.storages
       .filter(({ isExternal }) => isExternal === true)
       .map((storage) => cephAlarm(input, 'cephNotice', externalState(storage), `external:${storage.name}`)),
@@ -85,7 +86,11 @@ function blockedAlarm(
   const { guests, unknownCount } = guestsOn(input, storages);
   const count = guests.length + unknownCount;
   const format = unknownCount === 0 ? messages.guestsFrozen : messages.maxGuestsFrozen;
-  const causes = ceph.status?.checks.filter((check) => categoryOf(check) === 'blocking') ?? [];
+  // `PG_AVAILABILITY` counts only the groups that have been inactive for a minute, which contradicts our count.
+  const causes =
+    ceph.status?.checks.filter(
+      (check) => categoryOf(check) === 'blocking' && check.code !== 'PG_AVAILABILITY',
+    ) ?? [];
   return cephAlarm(input, 'cephBlocked', state, null, {
     impact: count === 0 ? null : format.message({ count }),
     explanation: joinSentences(state.explanation, ...causes.map((check) => messages.checkExplanation(check))),
@@ -100,12 +105,16 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   if (degraded === null) return [];
   const { state, hosts } = degraded;
   const nodes = [...source.index(entry.id).ids.node].flatMap((id) => source.node(id) ?? []);
-  const isPlanned = (id: string): boolean => {
-    const rejoin = source.recentRejoin(id);
-    return source.nodeShutdown(id) !== undefined || (rejoin !== undefined && isStarting(rejoin, nowMs));
-  };
-  const planned = nodes
-    .filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node))
+  const sinceMs =
+    ceph.degradedSinceMs === undefined
+      ? nowMs
+      : source.toLocalTime(entry.connection.id, ceph.degradedSinceMs);
+  // A reboot does not excuse a degradation that began before it.
+  const possibleCauses = nodes.filter(
+    (node) => (leftAtMs(input, node) ?? sinceMs) - shutdownLeadMs <= sinceMs,
+  );
+  const planned = possibleCauses
+    .filter((node) => isRebooting(input, node) || (node.online === true && isMaintenanceRequested(node)))
     .map(({ name }) => name);
   const requiredNodes = nodes
     .map(({ name }) => name)
@@ -114,10 +123,14 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const isExpected =
     hosts.length === 0
       ? offline.length === 0 &&
-        nodes.some(({ name }) => source.recentRejoin(source.nodeId(entry.id, name)) !== undefined)
+        possibleCauses.some(({ name }) => source.recentRejoin(source.nodeId(entry.id, name)) !== undefined)
       : hosts.every((host) => planned.includes(host ?? ''));
   const isExplained =
-    hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
+    hosts.length > 0 &&
+    hosts.every(
+      (host) =>
+        [...offline, ...planned].includes(host ?? '') && possibleCauses.some(({ name }) => name === host),
+    );
   const canLoseAnotherNode =
     requiredNodes.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
   // Skip the alarm if a node's alarm explains the degradation and Ceph can tolerate another node failure.
@@ -179,13 +192,35 @@ function noRedundancyAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
 
 /** Returns the sentence for the alarm about an offline node that leaves Ceph degraded, or `null` if it does not. */
 export function describeCephImpactOfOutage({ entry: { record } }: AlarmContext, node: string): string | null {
-  const hosts = record.ceph === null ? undefined : degradedState(record.ceph, [])?.hosts;
+  const hosts =
+    record.ceph === null || blockedState(record.ceph, []) !== null
+      ? undefined
+      : degradedState(record.ceph, [])?.hosts;
   return hosts?.includes(node) === true ? messages.degradedByNode() : null;
 }
 
-/** Whether a node is shutting down or in maintenance. Its Ceph daemons stop before it leaves the cluster. */
-function isAboutToLeave(node: ClusterNode): boolean {
-  return node.online === true && (node.shutdownSinceMs !== null || isMaintenanceRequested(node));
+/** A node's Ceph daemons can stop this long before its shutdown is seen. */
+const shutdownLeadMs = 2 * 60_000;
+
+/** Whether a node is shutting down, is off after a clean shutdown, or has just come back. */
+function isRebooting({ source, entry, nowMs }: AlarmContext, node: ClusterNode): boolean {
+  const id = source.nodeId(entry.id, node.name);
+  return (
+    (node.online === true && node.shutdownSinceMs !== null) ||
+    source.nodeShutdown(id) !== undefined ||
+    isStarting(source.recentRejoin(id), nowMs)
+  );
+}
+
+/** Returns when a node's current or recent outage began, if that is known. */
+function leftAtMs(
+  { source, entry }: AlarmContext,
+  { name, shutdownSinceMs, offlineSinceMs }: ClusterNode,
+): number | undefined {
+  const serverMs = shutdownSinceMs ?? offlineSinceMs;
+  return serverMs === null
+    ? source.recentRejoin(source.nodeId(entry.id, name))?.leftAtMs
+    : source.toLocalTime(entry.connection.id, serverMs);
 }
 
 /** Returns one alarm for each health check that no other alarm covers. */
@@ -215,8 +250,15 @@ function unknownHealthAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     ceph.state === 'read' && ceph.status !== null && Boolean(countPgs(ceph.status)?.inTransition);
   if (isTransient || ceph.state === 'forbidden' || ceph.state === 'notInstalled' || ceph.state === 'pending')
     return [cephAlarm(input, 'cephNotice', state, 'unknown')];
-  const { guests } = guestsOn(input, storages);
-  return [cephAlarm(input, 'cephUnknown', state, null, { guests })];
+  const { source, entry } = input;
+  // Ceph pauses for an election when a monitor or the manager stops or starts.
+  const isElection =
+    ceph.isUnresponsive !== true &&
+    [...source.index(entry.id).ids.node]
+      .flatMap((id) => source.node(id) ?? [])
+      .some((node) => isRebooting(input, node));
+  if (isElection) return [cephAlarm(input, 'cephNotice', state, 'unknown')];
+  return [cephAlarm(input, 'cephUnknown', state, null, guestsAtRiskDetails(input, storages))];
 }
 
 function guestsAtRiskDetails(
@@ -241,7 +283,7 @@ function guestsOn(
     const guest = source.guest(id);
     if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
     if (source.isOffline(entry.id, guest.node)) continue;
-    if (guest.localResources === null) unknownCount += 1;
+    if (guest.localResources === null || names.has('')) unknownCount += 1;
     else if (diskStorages(guest).some((name) => names.has(name))) ids.push(id);
   }
   return { guests: toAlarmGuests(source, ids), unknownCount };

@@ -77,8 +77,9 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
 /** Drops the `noFailureTolerance` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
 function dropRedundantToleranceAlarm(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
   const isRedundant =
-    alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&
-    source.failureTolerance(clusterId)?.cause === 'ceph';
+    alarms.some(
+      ({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded' || kind === 'cephBlocked',
+    ) && source.failureTolerance(clusterId)?.cause === 'ceph';
   return isRedundant ? alarms.filter(({ kind }) => kind !== 'noFailureTolerance') : alarms;
 }
 

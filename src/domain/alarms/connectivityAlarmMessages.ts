@@ -3,6 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Alarms about clusters and servers whose data cannot be loaded. */
 export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   unreachable: 'Unreachable',
+  aggregatorUnreachable: 'Aggregator unreachable',
+  aggregatorNextStep: 'If the aggregator has stopped, start it, because it is sending no notifications.',
   allAddressesFail: 'All {count} addresses are unreachable, so the status of the guests is unknown.',
   hostOff: 'intentionally off',
   hostOffExplanation:

@@ -1,4 +1,5 @@
 import { formatTime } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { defaultTimedText, timedText } from '../../contract/timedText.ts';
@@ -6,7 +7,7 @@ import type { ModelConnection } from '../model/fleetRecordLookup.ts';
 import { intentionallyOffMarkOf } from '../model/intentionallyOff.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
 import { failureState } from '../states/failureStates.ts';
-import { connectionStateView, isRejection } from '../states/freshnessStates.ts';
+import { connectionStateView, isRejection, lastingFailure } from '../states/freshnessStates.ts';
 import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { explainFleetError } from '../text/errorText.ts';
@@ -18,7 +19,6 @@ import { alarmMessages } from './alarmMessages.ts';
 import { haSummaryRoute } from './bannerBuilders.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
-import { briefFailureMs } from './missingDataAlarms.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** The alarm rules for clusters and servers that are unreachable or whose data is stale. */
@@ -41,8 +41,13 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   const { record, connection } = input.entry;
   // Polling is paused on purpose, so stale data is expected.
   if (connection.connection.state.kind === 'idle') return [];
-  const failure = connectionFailure(connection, input.nowMs);
-  if (failure !== null) return [unreachableAlarm(input, failure, true)];
+  const failure = lastingFailure(connection.connection.state, input.nowMs);
+  if (failure !== null)
+    return [
+      isAggregatorDown(connection, input.nowMs)
+        ? unmonitoredAlarm(input, failure)
+        : unreachableAlarm(input, failure, true),
+    ];
   if (staleReason === null || staleReason === 'noQuorum' || hasCurrentQuorumFailure) return [];
   if (staleReason === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
@@ -56,6 +61,27 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
       ];
 }
 
+/** Whether the connection to a shared aggregator has failed, which says nothing about the health of its clusters. */
+export function isAggregatorDown(connection: ModelConnection, nowMs: number): boolean {
+  return connection.kind === 'aggregator' && lastingFailure(connection.connection.state, nowMs) !== null;
+}
+
+/**
+ * Returns the gray placeholder that a cluster's row and pages show while its aggregator is down. It has the ID of the
+ * connection's alarm, which replaces it in lists of alarms.
+ */
+function unmonitoredAlarm(input: AlarmContext, error: FleetError): Alarm {
+  const { connection } = input.entry;
+  const alarm = unreachableAlarm(input, error, true);
+  return {
+    ...alarm,
+    ...(alarm.kind === 'unreachable' && alarmTextFields(messages.aggregatorUnreachable, null)),
+    id: alarmIdOf('connection', `connection:${connection.id}`),
+    tone: 'unknown',
+    isPlaceholder: true,
+  };
+}
+
 /**
  * @param isServerFailure whether the connection to the server failed, rather than the server's connection to the
  * cluster.
@@ -65,7 +91,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const dataAgeNote = readAtMs === null ? '' : messages.dataTimestamp({ time: formatTime(readAtMs) });
-  const common = guestsWithUnknownStatus(input);
+  const common = isAggregatorDown(connection, nowMs) ? {} : guestsWithUnknownStatus(input);
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -206,15 +232,7 @@ function testButton({ id }: ModelConnection): ActionButton {
   };
 }
 
-/** Returns the error that broke the connection to the server; `null` if it works or has failed only briefly. */
-function connectionFailure({ connection: { state } }: ModelConnection, nowMs: number): FleetError | null {
-  if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
-  const { error } = state;
-  const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
-  return isBrief && !isRejection(error.code) ? null : error;
-}
-
-/** Returns the alarm for a connection that has not reported any cluster; `null` if it has no problem. */
+/** Returns the alarm for a connection that has no clusters or is to a failed aggregator; `null` if it has no problem. */
 export function connectionAlarm(connection: ModelConnection, nowMs: number): Alarm | null {
   const { state } = connection.connection;
   const id = `connection:${connection.id}`;
@@ -243,6 +261,8 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
   if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
   const text = explain(state.error, connection, nowMs);
   const view = connectionStateView(state, nowMs);
+  const hasClusters = connection.connection.store.list('clusters').size > 0;
+  const isOutage = hasClusters && !isRejection(state.error.code);
   return {
     ...common,
     kind: 'connection',
@@ -255,6 +275,15 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     explanation: [text.summary, text.cause ?? ''].filter((part) => part !== '').join(' '),
     nextStep: text.nextStep,
     actions: text.buttons,
+    ...(isOutage && {
+      kind: 'unreachable',
+      tone: 'fail',
+      ...alarmTextFields(messages.aggregatorUnreachable, messages.clustersNotMonitored),
+      timedCondition: timedText((age) =>
+        alarmMessages.withAge({ condition: messages.aggregatorUnreachable(), age }),
+      ),
+      nextStep: joinSentences(messages.aggregatorNextStep(), text.nextStep),
+    }),
   };
 }
 

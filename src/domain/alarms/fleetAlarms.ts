@@ -41,7 +41,13 @@ const wireGuests = new WeakMap<Alarm['guests'], FleetAlarm['guests']>();
 function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
   const converted =
     wireGuests.get(guests) ??
-    guests.map(({ id, name }) => ({ vmid: vmidOf(id), name })).filter(({ vmid }) => Number.isInteger(vmid));
+    guests
+      .map(({ id, name, isStatusUnknown }) => ({
+        vmid: vmidOf(id),
+        name,
+        ...(isStatusUnknown && { isStatusUnknown }),
+      }))
+      .filter(({ vmid }) => Number.isInteger(vmid));
   wireGuests.set(guests, converted);
   return converted;
 }

@@ -17,6 +17,7 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   ioErrorStorages: "The {count:guest's|guests'} disks are on {storages}.",
   ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
   internalError: 'paused by an internal error',
+  causeOfGuests: '{names}: {cause}',
   paused: 'paused',
   lockBlocks: 'Guest {vmid} is locked ({lock}), so it cannot be started, backed up or migrated.',
   unlock: 'If no task is using the guest, run "{command}" on {node}.',

@@ -226,6 +226,19 @@ function storageErrorText(input: AlarmContext, affected: readonly AffectedGuest[
   ].join(' ');
 }
 
+/** Returns the explanation that the guests share, or the first few explanations with the names of their guests. */
+function describeCauses(affected: readonly AffectedGuest[]): string {
+  const causes = [...new Set(affected.map(({ state }) => state.explanation))];
+  if (causes.length < 2) return causes[0] ?? '';
+  return causes
+    .slice(0, 3)
+    .map((cause) => {
+      const names = affected.filter(({ state }) => state.explanation === cause).map(({ name }) => name);
+      return messages.causeOfGuests({ names: formatNameList(names, maxNames), cause });
+    })
+    .join(' ');
+}
+
 function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readonly AffectedGuest[]): Alarm {
   const { entry } = input;
   const [first] = affected;
@@ -241,7 +254,10 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
       : null;
   return clusterAlarm(entry, {
     kind: problem.kind,
-    tone: problem.tone,
+    tone:
+      problem === stoppedUnexpectedly && affected.every(({ state }) => state.tone === 'warn')
+        ? 'warn'
+        : problem.tone,
     icon: first?.state.icon ?? 'error',
     id: alarmIdOf(problem.kind, entry.id, problem.key),
     recordId: isSingleGuest ? (first?.id ?? entry.id) : entry.id,
@@ -259,8 +275,8 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     explanation:
       problem === storageError
         ? storageErrorText(input, affected)
-        : joinSentences(first?.state.explanation ?? null, locks?.explanation ?? null),
-    nextStep: joinSentences(locks?.nextStep ?? null, first?.state.nextStep ?? null),
+        : joinSentences(describeCauses(affected), locks?.explanation ?? null),
+    nextStep: joinSentences(locks?.nextStep ?? null, ...new Set(affected.map(({ state }) => state.nextStep))),
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     headlineIncludesGuest: true,
     textIncludesAllGuests: affected.length <= maxNames,

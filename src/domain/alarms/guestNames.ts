@@ -57,3 +57,8 @@ export function guestsWithVmids(
     return guest === undefined ? [] : [{ id, ...namesOf(guest) }];
   });
 }
+
+/** Marks the guests of an alarm as only possibly down. */
+export function withUnknownStatus(guests: readonly AlarmGuest[]): AlarmGuest[] {
+  return guests.map((guest) => ({ ...guest, isStatusUnknown: true }));
+}

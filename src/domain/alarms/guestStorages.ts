@@ -1,13 +1,8 @@
 import { formatNameList } from '../../base/format.ts';
-import type { Guest } from '../../contract/model/guest.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { diskStorages } from '../states/guestConditions.ts';
 import { storageLabel } from '../text/labels.ts';
 import type { AlarmContext } from './alarmContext.ts';
-
-/** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
-export function diskStorages({ localResources }: Guest): string[] {
-  return (localResources?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
-}
 
 /**
  * Lists the storages that hold the disks of these guests with their states, most severe first: "ceph-vm (100% full), nas

@@ -2,6 +2,7 @@ import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { describeMissingSections } from '../model/missingSections.ts';
 import { isStarting } from '../model/nodeRejoin.ts';
+import { briefFailureMs } from '../states/freshnessStates.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { refreshButton } from './bannerBuilders.ts';
@@ -11,8 +12,6 @@ import { toAlarmGuests } from './guestNames.ts';
 
 /** The alarm rules for data that cannot be read although the cluster responds. */
 
-/** How long a list may fail before its data counts as unknown: two polls at the default interval. */
-export const briefFailureMs = 10_000;
 /** How long data may be unavailable before that raises an alarm. */
 const unavailableDelayMs = 60_000;
 
@@ -124,7 +123,7 @@ function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
     if (guest === undefined || guest.lock !== null) return false;
     const nodeId = source.nodeId(entry.id, guest.node ?? '');
     if (source.outageOf(nodeId) !== undefined || isStarting(source.recentRejoin(nodeId), nowMs)) return false;
-    return source.node(nodeId)?.status !== 'unknown';
+    return !index.conditions.staleNodes.includes(guest.node ?? '');
   });
   const ids = new Set(uncovered);
   return ids.size === 0 ? [] : expectedGuests(input).filter(({ id }) => ids.has(id));

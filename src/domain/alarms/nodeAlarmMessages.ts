@@ -29,6 +29,9 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   backOnline: 'back online',
   backOnlineExplanation:
     '{count} {count:guest|guests} ({names}) {count:has|have} not started since the node came back online.',
+  notReportedSinceReturn: 'The node has not reported the status of {names} since it came back.',
+  wasReset: 'back online after a restart',
+  wasResetExplanation: 'The node restarted during its last outage, and so did its guests.',
   backOnlineNextStep: 'Wait for the guests to start. Manually start any that are not set to start at boot.',
   plannedUnreachable: 'Unreachable (planned)',
   plannedUnreachableWithAge: 'Unreachable for {age} (planned)',

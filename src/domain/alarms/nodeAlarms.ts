@@ -14,6 +14,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
+import { withUnknownStatus } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
   affectedGuests,
@@ -83,7 +84,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       isUnverified ? messages.guestsMayStillBeRunning() : null,
     ),
     nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
-    guests: affectedGuests(affected),
+    guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
     isRecoveryFinished:
       node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [

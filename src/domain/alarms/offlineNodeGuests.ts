@@ -12,7 +12,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failoverOf } from './failover.ts';
-import { byVmid, namesOf, resourceNames } from './guestNames.ts';
+import { byVmid, namesOf, resourceNames, withUnknownStatus } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
@@ -72,7 +72,7 @@ export function offlineNodeGuests(
   const outcomes = source.recoveryPrediction(entry.id)?.outcomes;
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
   return {
-    down: [...remaining, ...starting].sort(byVmid),
+    down: [...remaining, ...starting, ...nodes.flatMap((node) => node.failed)].sort(byVmid),
     isWaiting: resources.some(isRecoverable),
     outcomes: outcomes === undefined ? null : [...outcomes.values()].filter(({ sid }) => managed.has(sid)),
     managed,
@@ -93,7 +93,9 @@ export function offlineNodeGuests(
 
 /** Returns the guests that an alarm names: those that are down, and those that may be. */
 export function affectedGuests({ down, unknown }: OfflineNodeGuests): AlarmGuest[] {
-  return [...down, ...unknown].map(({ id, label, name }) => ({ id, label, name })).sort(byVmid);
+  return [...down.map(({ id, label, name }) => ({ id, label, name })), ...withUnknownStatus(unknown)].sort(
+    byVmid,
+  );
 }
 
 /** Returns the impact of an alarm about offline nodes. */
@@ -153,9 +155,15 @@ function countMovedGuests(
   node: ClusterNode,
   unmoved: ReadonlyMap<string, UnmovedGuest>,
   { runningGuests }: NodeOutage,
-): { readonly all: number; readonly running: number; readonly starting: readonly DownGuest[] } {
+): {
+  readonly all: number;
+  readonly running: number;
+  readonly starting: readonly DownGuest[];
+  readonly failed: readonly DownGuest[];
+} {
   const moved = [...runningGuests].filter((id) => !unmoved.has(id) && nodeOf(source, id) !== node.name);
   const starting: DownGuest[] = [];
+  const failed: DownGuest[] = [];
   let running = 0;
   for (const id of moved) {
     const resource = source.resource(source.resourceIdOf(id) ?? '');
@@ -163,8 +171,10 @@ function countMovedGuests(
     if (resource === undefined ? guest?.status === 'running' : resource.state === 'started') running += 1;
     else if (resource !== undefined && guest !== undefined && isRecoverable(resource))
       starting.push({ id, ...namesOf(guest), isManaged: true });
+    else if (resource?.state === 'error' && guest?.status === 'stopped')
+      failed.push({ id, ...namesOf(guest), isManaged: true });
   }
-  return { all: moved.length, running, starting };
+  return { all: moved.length, running, starting, failed };
 }
 
 interface UnmovedGuest extends AlarmGuest {

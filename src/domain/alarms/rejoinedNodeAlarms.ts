@@ -1,17 +1,22 @@
 import { formatNameList } from '../../base/format.ts';
-import { isStarting } from '../model/nodeRejoin.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { flappingThreshold } from '../model/nodeDepartures.ts';
+import { readToleranceMs } from '../model/nodeOutages.ts';
+import { isStarting, type NodeRejoin } from '../model/nodeRejoin.ts';
 import { unexpectedStopReason } from '../states/guestStates.ts';
 import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
+import { isNotReporting } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { toAlarmGuests } from './guestNames.ts';
+import { toAlarmGuests, withUnknownStatus } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 /** The alarm rule for a node that is back online while its guests are still stopped. */
 
 const maxNames = 3;
+const resetNoticeMs = 45_000;
 /** How long after a boot Proxmox may list a guest's status from before the outage. */
 const staleStatusMs = 60_000;
 
@@ -26,7 +31,7 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
     if (node === undefined || rejoin === undefined || source.nodeShutdown(id) !== undefined) return [];
     const guests = toAlarmGuests(source, guestsAwaitingStart(input, id));
     const count = guests.length;
-    if (count === 0) return [];
+    if (count === 0) return resetWhileFlappingAlarms(input, id, node, rejoin);
     const names = formatNameList(
       guests.map(({ name }) => name),
       maxNames,
@@ -44,8 +49,41 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
       nextStep: messages.backOnlineNextStep(),
       textIncludesAllGuests: count <= maxNames,
       guests,
+      ...(isNotReporting(node) && {
+        impact: messages.guestsUnknown.message({ count }),
+        explanation: messages.notReportedSinceReturn({ names }),
+        guests: withUnknownStatus(guests),
+      }),
     });
   });
+}
+
+/**
+ * Reports a flapping node whose last outage was a reset, even if its guests were running again by its first report.
+ * Channels have skipped that outage as another flap.
+ */
+function resetWhileFlappingAlarms(
+  { source, entry, nowMs }: AlarmContext,
+  id: string,
+  { name, uptimeSeconds }: ClusterNode,
+  { atMs, leftAtMs = atMs }: NodeRejoin,
+): Alarm[] {
+  const hasRebooted = uptimeSeconds !== null && uptimeSeconds * 1000 < nowMs - leftAtMs + readToleranceMs;
+  const isFlapping = (source.departuresOf(id)?.count ?? 0) >= flappingThreshold;
+  if (!hasRebooted || !isFlapping || nowMs - atMs > resetNoticeMs) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'guestsStarting',
+      tone: 'warn',
+      icon: 'sync',
+      recordId: id,
+      subject: nameText(name),
+      condition: messages.wasReset,
+      sinceMs: atMs,
+      explanation: messages.wasResetExplanation(),
+      nextStep: messages.flappingNextStep(),
+    }),
+  ];
 }
 
 /**
@@ -55,6 +93,9 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
 export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, nodeId: string): string[] {
   const rejoin = source.recentRejoin(nodeId);
   if (rejoin === undefined) return [];
+  const node = source.node(nodeId);
+  if (isNotReporting(node))
+    return [...rejoin.affectedGuests].filter((id) => source.guest(id)?.node === node?.name);
   return [...rejoin.affectedGuests].filter((id) => {
     const guest = source.guest(id);
     if (guest?.status !== 'stopped' && guest?.status !== 'unknown') return false;

@@ -137,11 +137,15 @@ function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDispla
 function toGuest(
   source: AlarmSource,
   clusterId: string,
-  { vmid, name }: StreamedAlarm['guests'][number],
+  { vmid, name, isStatusUnknown }: StreamedAlarm['guests'][number],
 ): AlarmGuest {
   const id = source.guestId(clusterId, vmid);
   const guest = source.guest(id);
-  return { id, ...(guest === undefined ? { label: nameText(`${vmid} ${name}`), name } : namesOf(guest)) };
+  return {
+    id,
+    ...(guest === undefined ? { label: nameText(`${vmid} ${name}`), name } : namesOf(guest)),
+    ...(isStatusUnknown && { isStatusUnknown }),
+  };
 }
 
 /** Names the server's time zone if a text contains a time of day that would be wrong on the local clock. */

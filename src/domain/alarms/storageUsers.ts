@@ -1,9 +1,9 @@
+import { diskStorages } from '../states/guestConditions.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import type { AlarmGuest } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { byVmid, namesOf } from './guestNames.ts';
-import { diskStorages } from './guestStorages.ts';
 
 /**
  * Returns the running guests on these nodes that have disks on any of these storages, and the number of guests whose

@@ -26,13 +26,17 @@ export function withRelatedProblems(model: FleetModel, id: string, baseState: St
   if (id.startsWith('node:')) return withNodeProblems(model, id, baseState);
   if (id.startsWith('storage:')) return withCephHealth(model, id, baseState);
   const clusterId = model.clusterIdOf(id) ?? '';
-  const isUnreported = isOnOfflineNode(model, id, baseState);
-  const outages = outagesWithoutQuorum(model, clusterId);
-  if (!isUnreported && outages.size === 0) return baseState;
-  const vmid = model.resource(id)?.vmid;
-  const guestId = vmid == null ? id : model.guestId(clusterId, vmid);
-  const tone = isUnreported ? downGuests(model, clusterId).get(guestId) : undefined;
-  return outages.get(guestId) ?? (tone === undefined ? baseState : downState(baseState, tone, true));
+  const [outages, down] = [outagesWithoutQuorum(model, clusterId), downGuests(model, clusterId)];
+  if (down.size + outages.size === 0) return baseState;
+  const resource = model.resource(id);
+  const guestId = resource?.vmid == null ? id : model.guestId(clusterId, resource.vmid);
+  // An HA state such as "Starting" or "Ignored by HA" says more than "Down".
+  const tone =
+    resource !== undefined && baseState.tone !== 'unknown' && resource.state !== 'started'
+      ? undefined
+      : down.get(guestId);
+  const isOffline = model.isOffline(clusterId, (resource ?? model.guest(id))?.node ?? null);
+  return outages.get(guestId) ?? (tone === undefined ? baseState : downState(baseState, tone, isOffline));
 }
 
 /** Whether a state is unknown because the node is offline. Proxmox drops a guest's last status after a few minutes. */
@@ -115,9 +119,7 @@ function categoryOf(id: string, baseHealth: Health, { tone, code }: StateView): 
 export function displayedTally(model: FleetModel, clusterId: string, kind: MemberKind): Tally {
   const { ids, tallies } = model.index(clusterId);
   // Lists of guests and HA resources are long, and differ from the model's counts only during an outage.
-  const hasOutage =
-    hasLostQuorum(model, clusterId) ||
-    (tallies[kind].count('unknown') > 0 && downGuests(model, clusterId).size > 0);
+  const hasOutage = hasLostQuorum(model, clusterId) || downGuests(model, clusterId).size > 0;
   if (kind !== 'node' && kind !== 'storage' && !hasOutage) return tallies[kind];
   return displayedTallyOf(model, clusterId, ids[kind]);
 }
@@ -125,17 +127,12 @@ export function displayedTally(model: FleetModel, clusterId: string, kind: Membe
 /** Counts some records of a cluster by {@link displayedHealth}. */
 export function displayedTallyOf(model: FleetModel, clusterId: string, ids: Iterable<string>): Tally {
   const index = model.index(clusterId);
-  const isQuorumLost = hasLostQuorum(model, clusterId);
+  const hasOutage = hasLostQuorum(model, clusterId) || downGuests(model, clusterId).size > 0;
   const tally = new Tally();
   for (const id of ids) {
     const baseHealth = index.health(id);
     if (baseHealth === undefined) continue;
-    // Fast path for long lists: with quorum, an outage replaces only an unknown state.
-    const isUnaffected =
-      !isQuorumLost &&
-      baseHealth.state.tone !== 'unknown' &&
-      !id.startsWith('node:') &&
-      !id.startsWith('storage:');
+    const isUnaffected = !hasOutage && !id.startsWith('node:') && !id.startsWith('storage:');
     tally.add(isUnaffected ? baseHealth : (displayedHealth(model, id, baseHealth) ?? baseHealth));
   }
   return tally;

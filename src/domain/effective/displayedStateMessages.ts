@@ -6,5 +6,6 @@ export const displayedStateMessages = defineMessages('displayedState', {
   withAlarms: 'with alarms',
   onUnhealthyCeph: 'on unhealthy Ceph',
   down: 'down',
+  frozenCount: '{count} frozen',
   mayBeDown: 'may be down',
 });

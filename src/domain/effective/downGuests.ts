@@ -3,6 +3,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { Alarm } from '../alarms/alarm.ts';
 import { alarmKind } from '../alarms/alarmKinds.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
+import { guestStateMessages } from '../states/guestStateMessages.ts';
 import { isProblemTone, stateView } from '../states/states.ts';
 import { downGuestMessages as messages } from './downGuestMessages.ts';
 import { outagesWithoutQuorum } from './quorumLoss.ts';
@@ -20,11 +21,20 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
   const cached = downGuestsCache.get(alarms);
   if (cached !== undefined) return cached;
   const tonesByGuest = new Map<string, Tone>();
-  for (const { kind, guests } of alarms) {
+  const index = model.index(clusterId);
+  // While the data is old, an alarm lists the guests whose status is unknown.
+  for (const { kind, guests } of model.staleReason(clusterId) === null ? alarms : []) {
     const { hasGuestsDown, isInformational } = alarmKind(kind);
     if (hasGuestsDown !== true) continue;
-    for (const { id } of guests)
+    for (const { id, isStatusUnknown } of guests) {
+      // HA also gives up on a guest that it could not stop.
+      if (
+        isStatusUnknown ||
+        (kind === 'resourceError' && ['running', 'frozen'].includes(index.health(id)?.runState ?? ''))
+      )
+        continue;
       tonesByGuest.set(id, isInformational === true ? (tonesByGuest.get(id) ?? 'warn') : 'fail');
+    }
   }
   for (const [id, { tone }] of outagesWithoutQuorum(model, clusterId))
     if (tone === 'fail') tonesByGuest.set(id, tone);
@@ -32,9 +42,11 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
   return tonesByGuest;
 }
 
+const frozenCodes = [guestStateMessages.frozen.code, guestStateMessages.mayBeFrozen.code];
+
 /** Returns the state of a guest that is down. Proxmox often reports it as merely stopped, or as unknown. */
 export function downState(reported: StateView, tone: Tone, isNodeOffline: boolean): StateView {
-  if (isProblemTone(reported.tone)) return reported;
+  if (isProblemTone(reported.tone) && !frozenCodes.includes(reported.code)) return reported;
   const icon = tone === 'fail' ? 'error' : 'warning';
   const isUnknown = reported.tone === 'unknown';
   return isUnknown && isNodeOffline

@@ -103,13 +103,6 @@ export function changedOutages(before: GuestOutages | undefined, after: GuestOut
   );
 }
 
-/** Returns the states of a node's guests that are down or may be down in a cluster without quorum. */
-export function outagesOnNode(model: FleetModel, clusterId: string, node: string): StateView[] {
-  const outages = outagesWithoutQuorum(model, clusterId);
-  if (outages.size === 0) return [];
-  return [...model.index(clusterId).guestsOn(node)].flatMap((id) => outages.get(id) ?? []);
-}
-
 /** Counts outages, most severe first: "2 down", "4 may be down". */
 export function outageCounts(outages: readonly StateView[]): { text: string; tone: 'fail' | 'warn' }[] {
   return (['fail', 'warn'] as const).flatMap((tone) => {

@@ -278,7 +278,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
       const record = openConnection.entry.connection.store.get(recordId);
       if (record === undefined) continue;
       const before = this.byId.get(id);
-      if (hasSameIndexedFields(before, record)) change.changed.add(id);
+      if (hasSameIndexedFields(before, record) && !this.indexer.dependsOnDisks(id)) change.changed.add(id);
       else changed.push(id);
       if (before !== undefined && 'haManaged' in before && before.name !== record.name) renamed.push(id);
       this.byId.set(id, record);

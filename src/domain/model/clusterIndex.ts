@@ -1,4 +1,5 @@
 import { deepEqual } from '../../base/deepEqual.ts';
+import { type GuestConditions, normalConditions } from '../states/guestConditions.ts';
 import type { InactiveStatus } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import type { GuestGroupKind } from './guestGroupKinds.ts';
@@ -54,6 +55,8 @@ export class ClusterIndex {
   readonly abnormalGuests = new Set<string>();
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
+  /** The inputs from Ceph and from the nodes that the health of the guests was evaluated with. */
+  conditions: GuestConditions = normalConditions;
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   /** Increases whenever a record is added, removed or renamed, or its indexed fields change. */
   revision = 0;
@@ -166,7 +169,7 @@ export class ClusterIndex {
       fields.kind === 'guest' || fields.kind === 'ha' ? this.#internHealth(health) : health,
     );
     const byState = this.#guestGroups.get('state');
-    if (byState !== undefined && fields.kind === 'guest' && before?.runState !== health.runState) {
+    if (byState !== undefined && fields.kind === 'guest' && before?.runLabel !== health.runLabel) {
       removeFrom(byState, groupKey('state', fields, before), id);
       addTo(byState, groupKey('state', fields, health), id);
     }
@@ -269,7 +272,7 @@ function haveSameState(a: Health, b: Health): boolean {
 }
 
 function groupKey(kind: GuestGroupKind, fields: IndexedFields, health: Health | undefined): string {
-  if (kind === 'state') return health?.runState ?? '';
+  if (kind === 'state') return health?.runLabel ?? '';
   return (kind === 'node' ? fields.node : fields.pool) ?? '';
 }
 

@@ -6,6 +6,7 @@ import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
+import { cephStalledTolerance, failedFailoverTolerance } from '../states/failureTolerance.ts';
 import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundResults } from './backgroundResults.ts';
@@ -92,7 +93,27 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
    * standalone node.
    */
   failureTolerance(clusterId: string): FailureTolerance | undefined {
-    return this.results.failureTolerance(clusterId, this.staleReason(clusterId));
+    const predicted = this.results.failureTolerance(clusterId, this.staleReason(clusterId));
+    if (predicted === undefined || this.staleReason(clusterId) !== null) return predicted;
+    if (this.index(clusterId).conditions.blockedStorages.length > 0) return cephStalledTolerance;
+    return !isProblemTone(predicted.tone) && this.#hasFailoverFailed(clusterId)
+      ? failedFailoverTolerance
+      : predicted;
+  }
+
+  #hasFailoverFailed(clusterId: string): boolean {
+    const { ids, problems } = this.index(clusterId);
+    const outages = [...ids.node].flatMap((id) => this.outageOf(id) ?? []);
+    return (
+      outages.length > 0 &&
+      [...problems].some((id) => {
+        const resource = this.resource(id);
+        return (
+          resource?.state === 'error' &&
+          outages.some(({ runningGuests }) => runningGuests.has(this.guestId(clusterId, resource.vmid ?? 0)))
+        );
+      })
+    );
   }
 
   /** Returns the drain progress of a node in maintenance mode; `undefined` for other nodes and until computed. */

@@ -1,8 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import { internText } from '../../base/interner.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { StaleReason } from '../../ha/checks/finding.ts';
+import { guestConditions, hasHungStorage } from '../states/guestConditions.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { AffectedRecords } from './affectedRecords.ts';
 import type { BackgroundResults } from './backgroundResults.ts';
@@ -91,6 +93,8 @@ export class FleetIndexer {
       change.changed.add(id);
       this.#indexRecord(id, affected);
     }
+    for (const clusterId of affected.clusters)
+      this.#model.errors.attempt(clusterId, 'conditions', () => this.#updateConditions(clusterId, affected));
     this.reevaluate(affected, change);
     for (const clusterId of affected.clusters) this.refreshContext(clusterId, change);
   }
@@ -172,6 +176,22 @@ export class FleetIndexer {
       const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
       if (health !== undefined && index.setHealth(id, health)) change.changed.add(id);
     }
+  }
+
+  /** Whether the health of a guest currently depends on where its disks are. */
+  dependsOnDisks(guestId: string): boolean {
+    return hasHungStorage(this.index(this.#clusterOf.get(guestId) ?? '').conditions);
+  }
+
+  #updateConditions(clusterId: string, affected: AffectedRecords): void {
+    const index = this.#indexes.get(clusterId);
+    if (index === undefined) return;
+    const nodes = [...index.ids.node].flatMap((id) => this.#model.node(id) ?? []);
+    const conditions = guestConditions(this.#model.cluster(clusterId)?.ceph ?? null, nodes);
+    if (deepEqual(conditions, index.conditions)) return;
+    index.conditions = conditions;
+    for (const kind of ['guest', 'ha', 'storage'] as const)
+      for (const id of index.ids[kind]) affected.others.add(id);
   }
 
   #reevaluateNode(id: string, affected: AffectedRecords, change: MutableChange): void {
@@ -266,6 +286,8 @@ export class FleetIndexer {
       );
     if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
       this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
+    if (after.kind === 'guest' && hasHungStorage(index.conditions))
+      affected.others.add(model.resourceIdOf(id) ?? id);
     if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);
     affected.addWithRelated(model, id, clusterId, before, after);
   }
@@ -274,13 +296,19 @@ export class FleetIndexer {
    * The cluster's record lists the unexpectedly stopped guests, so guests that are or were listed must be reevaluated.
    */
   #updateStoppedGuests(clusterId: string, affected: AffectedRecords): void {
-    const { unexpectedStops = [], missedStarts = [] } = this.#model.cluster(clusterId) ?? {};
+    const {
+      unexpectedStops = [],
+      missedStarts = [],
+      failedStarts = [],
+    } = this.#model.cluster(clusterId) ?? {};
     const previous = this.#stoppedGuests.get(clusterId) ?? [];
-    const current = [...unexpectedStops.map(({ vmid }) => vmid), ...missedStarts];
+    const current = [...[...unexpectedStops, ...failedStarts].map(({ vmid }) => vmid), ...missedStarts];
     if (previous.length === 0 && current.length === 0) return;
     this.#stoppedGuests.set(clusterId, current);
-    for (const vmid of new Set([...previous, ...current]))
-      affected.others.add(this.#model.guestId(clusterId, vmid));
+    for (const vmid of new Set([...previous, ...current])) {
+      const id = this.#model.guestId(clusterId, vmid);
+      affected.others.add(id).add(this.#model.resourceIdOf(id) ?? id);
+    }
   }
 
   #removeRecord(id: string, affected: AffectedRecords): void {

@@ -1,3 +1,4 @@
+import type { EffectiveState } from '../../contract/model/effectiveState.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -6,7 +7,13 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isNearlyFull } from '../../contract/model/storageRisk.ts';
 import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { type GuestContext, guestCategory, guestState, lockState } from '../states/guestStates.ts';
+import {
+  effectiveStateOf,
+  type GuestContext,
+  guestCategory,
+  guestState,
+  lockState,
+} from '../states/guestStates.ts';
 import {
   haResourceState,
   isTimeDependent,
@@ -61,7 +68,9 @@ export interface Health {
   /** Whether the health can change with time alone. */
   readonly isTimeDependent: boolean;
   /** Guests only: the label of the run state, even if `state` shows something else, such as a lock. */
-  readonly runState?: string;
+  readonly runLabel?: string;
+  /** Guests only: the effective state as far as the records show it. Alarms and stale data can override it. */
+  readonly runState?: EffectiveState;
   /** Set only for storages that have a problem. */
   readonly storageProblems?: StorageProblems;
 }
@@ -86,7 +95,10 @@ export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Hea
   // Consider the LRM only if the node is online and healthy. An offline node's LRM is always unresponsive.
   const reported =
     isNodeOffline(node) === false && baseState.tone === 'neutral'
-      ? worstState(noStatisticsState(node) ?? baseState, worstWithLrm(node, baseState, context))
+      ? worstState(
+          noStatisticsState(node, context.clockOffsetMs) ?? baseState,
+          worstWithLrm(node, baseState, context),
+        )
       : baseState;
   const { isStarting = false, shutdown = null } = context;
   const state = isStarting && startingCodes.has(reported.code) ? startingState : reported;
@@ -150,7 +162,13 @@ export function evaluateGuest(guest: Guest, context: GuestContext): Health {
   const run = guestState(guest, context);
   const lock = lockState(guest.lock);
   const state = lock === null ? run : worstState(run, lock);
-  return { state, category: guestCategory(run), isTimeDependent: false, runState: run.label };
+  return {
+    state,
+    category: guestCategory(run),
+    isTimeDependent: false,
+    runLabel: run.label,
+    runState: effectiveStateOf(run),
+  };
 }
 
 /** Evaluates the health of an HA rule from the placement of its resources. */
@@ -204,7 +222,7 @@ export class Tally {
     off: 0,
   };
   readonly #categories = new Map<string, { tone: Tone; count: number }>();
-  readonly #runStates = new Map<string, number>();
+  readonly #runStates = new Map<EffectiveState, number>();
 
   get total(): number {
     return this.#total;
@@ -215,7 +233,7 @@ export class Tally {
   }
 
   /** Counts the guests with this {@link Health.runState}. */
-  countRunState(runState: string): number {
+  countRunState(runState: EffectiveState): number {
     return this.#runStates.get(runState) ?? 0;
   }
 

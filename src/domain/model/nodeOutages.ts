@@ -180,6 +180,7 @@ export class NodeOutageTracker {
     const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
     this.#rejoins.set(id, {
       atMs: nowMs,
+      leftAtMs: before?.shutdownStartMs ?? outage?.seenMs,
       affectedGuests: runningGuests,
       lrmReportSeconds: node.lrm?.timestampSeconds ?? null,
     });

@@ -4,6 +4,8 @@
 export interface NodeRejoin {
   /** Epoch milliseconds on the local clock. */
   readonly atMs: number;
+  /** When its shutdown or outage was first seen, if it was. */
+  readonly leftAtMs?: number | undefined;
   /** The fleet ids of the guests that were running before the outage. */
   readonly affectedGuests: ReadonlySet<string>;
 }

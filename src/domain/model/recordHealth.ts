@@ -5,9 +5,11 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { blockedStorageNames } from '../states/cephStates.ts';
+import { frozenState } from '../states/guestConditions.ts';
 import { inactiveStatusOf, unexpectedStopReason } from '../states/guestStates.ts';
 import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
+import { withStopCause } from '../states/stopCauses.ts';
 import { parseFleetId } from './fleetIds.ts';
 import {
   evaluateGroup,
@@ -87,29 +89,42 @@ export function recordHealth(
 ): Health | undefined {
   const record = model.record(id);
   if (record === undefined) return undefined;
+  const withCause = (health: Health): Health => {
+    const state = withStopCause(health.state, record as Guest | HaResource, model.cluster(clusterId));
+    return state === health.state ? health : { ...health, state };
+  };
+  const { conditions } = model.index(clusterId);
   if (id.startsWith('ha:')) {
     const resource = record as HaResource;
+    const guest = conditions.staleNodes.includes(resource.node ?? '') ? undefined : model.guestOf(id);
     const isNodeOffline = model.isOffline(clusterId, resource.node);
     const outcome = isNodeOffline
       ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid)
       : undefined;
-    return evaluateResource(resource, {
-      nowMs,
-      clockOffsetMs: clockOffsetOf(model, id),
-      isNodeOffline,
-      nodeShutdown: model.shutdownMode(clusterId, resource.node),
-      inactiveStatus: inactiveStatusOf(model.guestOf(id)),
-      wasDown: isDownState(model.index(clusterId).health(id)?.state),
-      noNodeReason: outcome?.outcome === 'stuck' ? outcome.reason : null,
-    });
+    return withCause(
+      evaluateResource(resource, {
+        nowMs,
+        clockOffsetMs: clockOffsetOf(model, id),
+        isNodeOffline,
+        nodeShutdown: model.shutdownMode(clusterId, resource.node),
+        inactiveStatus: inactiveStatusOf(guest),
+        frozen: frozenState(guest, conditions),
+        wasDown: isDownState(model.index(clusterId).health(id)?.state),
+        noNodeReason: outcome?.outcome === 'stuck' ? outcome.reason : null,
+      }),
+    );
   }
   if (id.startsWith('guest:')) {
     const guest = record as Guest;
     const cluster = model.cluster(clusterId);
-    return evaluateGuest(guest, {
-      isNodeOffline: model.isOffline(clusterId, guest.node),
-      stopReason: cluster === undefined ? null : unexpectedStopReason(guest, cluster),
-    });
+    return withCause(
+      evaluateGuest(guest, {
+        isNodeOffline: model.isOffline(clusterId, guest.node),
+        isStatusStale: conditions.staleNodes.includes(guest.node ?? ''),
+        frozen: frozenState(guest, conditions),
+        stopReason: cluster === undefined ? null : unexpectedStopReason(guest, cluster),
+      }),
+    );
   }
   if (id.startsWith('storage:')) {
     const storage = record as ClusterStorage;
@@ -117,7 +132,7 @@ export function recordHealth(
       new Set(storage.nodes.filter((name) => matches(model.node(model.nodeId(clusterId, name)), name)));
     return evaluateStorage(storage, {
       offlineNodes: nodesWhere(
-        (node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown',
+        (_node, name) => model.isOffline(clusterId, name) || conditions.staleNodes.includes(name),
       ),
       startingNodes: nodesWhere(
         (node) => node?.uptimeSeconds == null || node.uptimeSeconds < storageGraceSeconds,

@@ -1,28 +1,36 @@
 /** The syntax of search queries, which the search and the guest table share. */
 
-const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
-export type SearchKey = (typeof knownKeys)[number];
+export const searchKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
+export type SearchKey = (typeof searchKeys)[number];
 
 /** One condition of a query. `key` is `null` for free text. */
 export interface SearchTerm {
   readonly key: SearchKey | null;
   readonly value: string;
   readonly negated: boolean;
+  /** Set for quoted text that would otherwise look like a filter. */
+  readonly isQuoted?: true;
 }
 
 /**
- * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
- * `is:problem`, `is:down`, `is:outage`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other
+ * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, and
+ * `is:` (see `filters.ts`), each optionally negated with `!`. Any other
  * colon is part of the word, so `vm:105` searches for that id.
  */
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
   for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
     const [, negation = '', rawKey, quoted, plain] = match;
-    const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
+    const key = searchKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
     const text = (quoted ?? plain ?? '').toLowerCase();
     const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
-    if (value !== '') terms.push({ key, value, negated: negation === '!' });
+    if (value !== '')
+      terms.push({
+        key,
+        value,
+        negated: negation === '!',
+        ...(rawKey === undefined && quoted?.includes(':') && { isQuoted: true }),
+      });
   }
   return terms;
 }

@@ -14,12 +14,18 @@ export const cephStateMessages = defineMessages('cephState', {
   maxGuestsFrozen: 'up to {count} {count:guest|guests} frozen',
   blockedNextStep:
     'Run "ceph health detail" on a node, then restore the missing OSDs or monitors, or free up space. Do not restart the guests. They will recover once I/O resumes.',
+  keepGuestsRunning: 'Do not restart the guests. They will recover once I/O resumes.',
   noMonitorQuorumNextStep:
     'Restore power or network connectivity to the nodes that run Ceph monitors. Do not restart frozen guests. They will recover once I/O resumes.',
 
   degraded: 'degraded',
   recovering: 'recovering',
-  osdsDown: '{count} {count:OSD|OSDs} on {nodes} {count:is|are} down.',
+  osdsDown: '{osds} on {nodes} {count:is|are} down.',
+  osdRange: 'osd.{first} to osd.{last}',
+  osdsOut: 'Ceph has marked {osds} out and no longer warns about {count:it|them}.',
+  startOsds: 'Start {osds} on {nodes}.',
+  startMonitors: 'Start the {count:monitor|monitors} {monitors}.',
+  removeFailedOsds: 'If a disk has failed, destroy its OSD and replace it.',
   osdsDownWithoutNodes: '{count} {count:OSD is|OSDs are} down.',
   monitorsDown: '{count} of {total} monitors ({monitors}) {count:is|are} down.',
   pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
@@ -48,6 +54,10 @@ export const cephStateMessages = defineMessages('cephState', {
 
   unknown: 'health unknown',
   unknownNextStep: 'Run "ceph status" on a node, and check its monitors and managers.',
+  unresponsive: 'not responding',
+  unresponsiveExplanation:
+    'The monitors have probably lost quorum. Guests on Ceph cannot start or migrate, and running ones may freeze.',
+  unresponsiveNextStep: 'Run "systemctl status ceph-mon@*" on each node, and check the Ceph network.',
   notAvailable: 'health not available',
   grantPrivilege: 'Grant Sys.Audit on / to the API token.',
 

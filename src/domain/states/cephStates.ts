@@ -8,6 +8,7 @@ import { cephMessages } from '../../ha/ceph/cephMessages.ts';
 import { explainMissingStatus } from '../../ha/ceph/ioVerdict.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames, sanitizeName } from '../../ha/checks/formatNames.ts';
+import { missingDaemons } from './cephDaemons.ts';
 import { cephStateMessages as messages } from './cephStateMessages.ts';
 import { stateView, worstState } from './states.ts';
 
@@ -38,7 +39,14 @@ export function blockedState(
     .filter(({ io }) => io === 'blocks');
   if (blocked.length === 0) return null;
   const names = blocked.flatMap(({ storage }) => (storage === hiddenStorage ? [] : storage.name));
+  const daemons = missingDaemons(ceph, offline);
+  const isFull = ceph.status?.checks.some(({ code }) => code === 'POOL_FULL' || code === 'OSD_FULL');
+  const repairStep =
+    daemons.facts.length === 0 || isFull
+      ? messages.blockedNextStep()
+      : joinSentences(daemons.nextStep, messages.keepGuestsRunning());
   const explanation = joinSentences(
+    ...daemons.facts,
     ...[...new Set(blocked.map(({ reason }) => reason))].slice(0, 3),
     names.length === 0
       ? null
@@ -47,7 +55,7 @@ export function blockedState(
   // Ceph's commands hang while its monitors have no quorum.
   const nextStep = cephIoOf(ceph).hasLostMonitorQuorum(new Set(offline))
     ? messages.noMonitorQuorumNextStep()
-    : messages.blockedNextStep();
+    : repairStep;
   return {
     state: stateView(messages.blocked, 'fail', 'database', explanation, nextStep),
     storages: blocked.map(({ storage }) => storage),
@@ -76,47 +84,20 @@ export function degradedState(
   ceph: Ceph,
   offline: readonly string[],
 ): { readonly state: StateView; readonly hosts: readonly (string | null)[] } | null {
-  const { status, monitors, osds } = ceph;
+  const { status } = ceph;
   if (status === null) return null;
-  const downMonitors = monitors?.filter(({ isInQuorum }) => isInQuorum === false) ?? [];
-  const downGroups = osds?.filter(({ down }) => down > 0) ?? [];
-  const downCount =
-    osds === null
-      ? Math.max(0, (status.osdsIn ?? 0) - (status.osdsUp ?? Number.POSITIVE_INFINITY))
-      : downGroups.reduce((sum, { down }) => sum + down, 0);
+  const daemons = missingDaemons(ceph, offline);
   const pgs = countPgs(status);
-  const nodes = [...new Set(downGroups.flatMap(({ node }) => node ?? []))];
   const facts = [
-    downCount === 0
-      ? null
-      : nodes.length === 0
-        ? messages.osdsDownWithoutNodes({ count: downCount })
-        : messages.osdsDown({ count: downCount, nodes: formatNames(nodes) }),
-    downMonitors.length === 0
-      ? null
-      : messages.monitorsDown({
-          count: downMonitors.length,
-          total: monitors?.length ?? 0,
-          monitors: formatNames(downMonitors.map(({ name }) => name)),
-        }),
+    ...daemons.facts,
     pgs === null || pgs.degraded === 0
       ? null
       : messages.pgsDegraded({ count: pgs.degraded, total: pgs.total }),
   ].filter((fact) => fact !== null);
   const checks = status.checks.filter((check) => categoryOf(check) === 'redundancy');
   if (facts.length === 0 && checks.length === 0) return null;
-  const hasUnknownHost = facts.length === 0 || (downCount > 0 && osds === null);
-  const hosts = [
-    ...[...downMonitors, ...downGroups].map(({ node }) => node),
-    ...(hasUnknownHost ? [null] : []),
-  ];
+  const hosts = facts.length === 0 ? [null] : daemons.hosts;
   const isRecovering = hosts.length === 0 && (pgs?.recovering ?? 0) > 0;
-  // The daemons of an offline node cannot be started.
-  const offlineHosts = offline.filter((node) => hosts.includes(node));
-  const repairStep =
-    offlineHosts.length === 0
-      ? messages.degradedNextStep()
-      : messages.nodesOfflineNextStep({ nodes: formatNames(offlineHosts) });
   return {
     state: stateView(
       isRecovering ? messages.recovering : messages.degraded,
@@ -124,7 +105,7 @@ export function degradedState(
       'database',
       joinSentences(...(facts.length > 0 ? facts : checks.map((check) => messages.checkExplanation(check)))),
       joinSentences(
-        isRecovering ? messages.recoveringNextStep() : repairStep,
+        isRecovering ? messages.recoveringNextStep() : daemons.nextStep,
         canLoseNode(ceph, offline) ? null : messages.keepNodesRunning(),
       ),
     ),
@@ -193,6 +174,14 @@ export function unknownState(ceph: Ceph): StateView | null {
   const reason =
     explainMissingStatus(ceph) ?? (ceph.status === null ? null : explainUnknownHealth(ceph.status));
   if (reason === null) return null;
+  if (ceph.isUnresponsive === true)
+    return stateView(
+      messages.unresponsive,
+      'fail',
+      'database',
+      joinSentences(messages.unresponsiveExplanation(), reason),
+      messages.unresponsiveNextStep(),
+    );
   const nextStep = ceph.state === 'forbidden' ? messages.grantPrivilege() : messages.unknownNextStep();
   return stateView(messages.unknown, 'unknown', 'question', reason, nextStep);
 }

@@ -261,3 +261,21 @@ export function loadingTolerance({
 function unknownTolerance(reason: string): FailureTolerance {
   return withUnknownBadge(notReportedState(reason));
 }
+
+/** The tolerance while Ceph blocks I/O. A prediction of what another failure would do is misleading then. */
+export const cephStalledTolerance: FailureTolerance = {
+  ...withBadge(
+    stateView(messages.cephStalled, 'warn', 'warning', messages.cephStalledExplanation()),
+    messages.cephStalled(),
+  ),
+  cause: 'ceph',
+};
+
+/** The tolerance after HA has failed to restart guests, which disproves a positive prediction. */
+export const failedFailoverTolerance: FailureTolerance = {
+  ...withBadge(
+    stateView(messages.failoverFailed, 'warn', 'warning', messages.failoverFailedExplanation()),
+    messages.failoverFailed(),
+  ),
+  cause: 'guests',
+};

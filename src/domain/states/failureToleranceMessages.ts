@@ -22,6 +22,11 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   blocksCeph: '{node}: Ceph I/O will be blocked',
   probablyBlocksCeph: '{node}: Ceph I/O will probably be blocked',
   cephProbablyBlockedBadge: 'Ceph likely to stall if {node} fails',
+  cephStalled: 'Ceph has stalled',
+  cephStalledExplanation: 'HA cannot restart guests on Ceph until I/O resumes.',
+  failoverFailed: 'Last failover failed',
+  failoverFailedExplanation:
+    'HA could not start some guests of an offline node. Other guests may fail for the same reason.',
   cephBadge: 'Ceph stalls if {node} fails',
   cephAnyNodeBadge: 'Ceph stalls if any one of {count} nodes fails',
   cephMultipleNodesBadge:

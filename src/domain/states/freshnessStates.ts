@@ -28,14 +28,15 @@ const delayedLimitMs = 60_000;
 
 /**
  * Classifies the age of a cluster's data. It is live for up to 15s or two polling intervals, and delayed for up to 60s
- * or four intervals. It is stale after that, after two consecutive failures, or as soon as the cluster rejects a
+ * or four intervals. It is stale after that, after two consecutive failures, while the server is unreachable, or as soon as the cluster rejects a
  * request.
  */
 export function dataAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const readAtMs = lastReadMs(cluster, connection);
   if (readAtMs === null) return 'neverLoaded';
   if (clusterRejection(cluster) !== null) return 'stale';
-  if (cluster.freshness.consecutiveFailures >= 2) return 'stale';
+  if (cluster.freshness.consecutiveFailures >= 2 || lastingFailure(connection.state, nowMs) !== null)
+    return 'stale';
   return classifyAge(readAtMs, cluster, connection, nowMs);
 }
 
@@ -54,6 +55,17 @@ export function classifyAge(
   if (ageMs < -liveLimitMs) return 'stale';
   if (ageMs > Math.max(delayedLimitMs, 4 * intervalMs)) return 'stale';
   return ageMs > Math.max(liveLimitMs, 2 * intervalMs) ? 'delayed' : 'live';
+}
+
+/** How long requests may fail before their data counts as unknown: two polls at the default interval. */
+export const briefFailureMs = 10_000;
+
+/** Returns the error that broke the connection to the server; `null` if it works or has failed only briefly. */
+export function lastingFailure(state: ConnectionState, nowMs: number): FleetError | null {
+  if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
+  const { error } = state;
+  const isBrief = error.sinceMs !== null && nowMs - error.sinceMs < briefFailureMs;
+  return isBrief && !isRejection(error.code) ? null : error;
 }
 
 /** Returns when the cluster was last loaded, on the local clock. */

@@ -4,12 +4,25 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const guestStateMessages = defineMessages('guestState', {
   running: 'Running',
   runningExplanation: 'The guest is running.',
+  frozen: 'I/O blocked',
+  frozenExplanation: 'The guest is frozen because Ceph is not serving I/O for {storages}.',
+  frozenNextStep: 'Repair Ceph. Do not restart the guest. It will recover once I/O resumes.',
+  mayBeFrozen: 'May be frozen',
+  disksUnknownExplanation: 'Ceph has an outage, and it is not known whether this guest has disks on it.',
+  cephUnresponsiveExplanation: 'Ceph is not responding, and this guest has disks on it.',
+  nodeNotReporting: "The guest's node is not reporting, so its current status is unknown.",
   stopped: 'Stopped',
   stoppedExplanation: 'The guest is not running.',
   stoppedUnexpectedly: 'Stopped unexpectedly',
   stoppedUnexpectedlyExplanation:
-    'The guest was not stopped by a Proxmox task. It may have crashed, been shut down from within the guest OS, or failed to start after its node rebooted.',
+    'The guest was not stopped by a Proxmox task. It has crashed, or was shut down from within the guest OS.',
   stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
+  stoppedByRestart: 'The guest has been off since the outage of {node}.',
+  noStartAtBoot: 'It is not set to start at boot.',
+  optionalGuestNextStep:
+    'Start the guest. If it is often shut down from within, silence its alarms without an expiry.',
+  startFailed: 'Its start failed with "{error}".',
+  startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:
     'The guest is set to start at boot but is not running. No stop task has been recorded since its node booted.',

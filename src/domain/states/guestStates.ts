@@ -1,9 +1,11 @@
 import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
+import type { EffectiveState } from '../../contract/model/effectiveState.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestStateMessages } from './guestStateMessages.ts';
 import { labelAfterCount } from './labelAfterCount.ts';
+import { nodeStateMessages } from './nodeStateMessages.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
@@ -14,6 +16,10 @@ import { lastSeenState, notReportedState, stateView, unrecognizedState } from '.
 export interface GuestContext {
   /** Whether its node is offline. Proxmox keeps reporting the last status for several minutes after that. */
   readonly isNodeOffline: boolean;
+  /** Whether its node is online, but Proxmox only repeats its last report. */
+  readonly isStatusStale?: boolean;
+  /** Its state while it runs, if its storage hangs. */
+  readonly frozen?: StateView | null;
   /** The reason why a stopped guest should be running, if there is one. */
   readonly stopReason?: keyof typeof unexpectedStopStates | null;
 }
@@ -72,6 +78,14 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
     return stateView(guestStateMessages.template, 'off', 'file', guestStateMessages.templateExplanation());
   const { status } = guest;
   if (status === null) return notReportedState(guestStateMessages.statusNotReported());
+  if (context.isStatusStale === true && !context.isNodeOffline)
+    return stateView(
+      guestStateMessages.unknown,
+      'unknown',
+      'question',
+      guestStateMessages.nodeNotReporting(),
+      nodeStateMessages.noStatisticsNextStep(),
+    );
   if (status === 'unknown')
     return stateView(
       guestStateMessages.unknown,
@@ -81,7 +95,23 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
       stateMessages.checkNode(),
     );
   if (context.isNodeOffline) return lastSeenState(reportedState(status, null).label);
-  return reportedState(status, context.stopReason);
+  return (status === 'running' ? context.frozen : null) ?? reportedState(status, context.stopReason);
+}
+
+const effectiveStatesByCode = new Map<string, EffectiveState>([
+  [guestStateMessages.running.code, 'running'],
+  [guestStateMessages.frozen.code, 'frozen'],
+  [guestStateMessages.stopped.code, 'stopped'],
+  [guestStateMessages.paused.code, 'paused'],
+  [guestStateMessages.suspended.code, 'paused'],
+  [guestStateMessages.prelaunch.code, 'paused'],
+  [guestStateMessages.template.code, 'template'],
+  [guestStateMessages.stoppedUnexpectedly.code, 'down'],
+]);
+
+/** Classifies a result of {@link guestState}. */
+export function effectiveStateOf({ code, tone }: StateView): EffectiveState {
+  return effectiveStatesByCode.get(code) ?? (tone === 'fail' ? 'down' : 'unknown');
 }
 
 function reportedState(status: string, stopReason: GuestContext['stopReason']): StateView {
@@ -139,10 +169,17 @@ function reportedState(status: string, stopReason: GuestContext['stopReason']): 
  */
 export function unexpectedStopReason(
   { vmid, status, haManaged }: Pick<Guest, 'vmid' | 'status' | 'haManaged'>,
-  { unexpectedStops, missedStarts }: Pick<Cluster, 'unexpectedStops' | 'missedStarts'>,
+  {
+    unexpectedStops,
+    missedStarts,
+    unexplainedStops,
+    taskListError,
+  }: Pick<Cluster, 'unexpectedStops' | 'missedStarts' | 'unexplainedStops' | 'taskListError'>,
 ): keyof typeof unexpectedStopStates | null {
   if (status !== 'stopped' || haManaged === 'managed') return null;
   if (unexpectedStops.some((stop) => stop.vmid === vmid)) return 'stoppedUnexpectedly';
+  // The guest was seen running, so the task list is about to give the more precise reason.
+  if (taskListError === null && unexplainedStops.includes(vmid)) return null;
   return missedStarts.includes(vmid) ? 'notStarted' : null;
 }
 

@@ -148,15 +148,23 @@ export function nodeStateWithoutQuorum({ online }: Pick<ClusterNode, 'online'>):
  * Returns the state of an online node without statistics, whose status Proxmox reports as `unknown`. Returns `null`
  * for any other node.
  */
-export function noStatisticsState(node: Pick<ClusterNode, 'online' | 'status'>): StateView | null {
-  if (node.online !== true || node.status !== 'unknown') return null;
+export function noStatisticsState(node: ReportedFields, clockOffsetMs = 0): StateView | null {
+  if (!isNotReporting(node)) return null;
   return stateView(
     messages.noStatistics,
     'unknown',
     'question',
     messages.noStatisticsExplanation(),
     messages.noStatisticsNextStep(),
+    node.statistics === undefined ? null : node.statistics.sinceMs + clockOffsetMs,
   );
+}
+
+type ReportedFields = Pick<ClusterNode, 'online' | 'status' | 'statistics'>;
+
+/** Whether a node is online, but the usage and guest statuses that Proxmox lists for it are missing or old. */
+export function isNotReporting(node: ReportedFields | undefined): boolean {
+  return node?.online === true && (node.status === 'unknown' || node.statistics?.state === 'stale');
 }
 
 /** Returns the state of a node that is offline after a clean shutdown or during a reboot. */

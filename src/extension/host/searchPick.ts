@@ -2,6 +2,9 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { needsProtectionData } from '../../domain/queries/filters.ts';
+import { parseQuery } from '../../domain/queries/searchTerms.ts';
+import { GuestDetails } from '../../ui/guestTable/guestDetails.ts';
 import type { SearchOptions } from '../../ui/host/prompts.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { type SearchHit, type SearchResult, searchIncrementally } from '../../ui/search/search.ts';
@@ -26,6 +29,7 @@ export class SearchPick implements Disposable {
   readonly #pick = vscode.window.createQuickPick<HitItem>();
   readonly #disposables = new DisposableStore();
   readonly #addresses: AddressSearch;
+  readonly #details: GuestDetails;
   readonly #runner = this.#disposables.add(new SearchRunner(systemClock));
   #currentResult: SearchResult = { hits: [], total: 0, hint: null };
   #refreshTimer: Disposable | null = null;
@@ -35,6 +39,9 @@ export class SearchPick implements Disposable {
     this.#rejectionFor = rejectionFor;
     this.#queryPrefix = queryPrefix;
     this.#addresses = this.#disposables.add(new AddressSearch(model, systemClock, () => this.#refresh()));
+    this.#details = this.#disposables.add(
+      new GuestDetails({ model, clock: systemClock }, () => this.#refresh()),
+    );
     this.#pick.placeholder = placeHolder;
     this.#pick.ignoreFocusOut = true;
     this.#pick.onDidChangeValue(() => this.#searchInputValue());
@@ -79,13 +86,14 @@ export class SearchPick implements Disposable {
   #search(onResult: (result: SearchResult) => void): void {
     const query = [this.#queryPrefix, this.#pick.value].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
-
+    this.#details.setClusters(needsProtectionData(parseQuery(query)) ? this.#model.clusters() : [], []);
     const steps = searchIncrementally(
       this.#model,
       query,
       systemClock.now(),
       this.#addresses.matches,
       this.#rejectionFor,
+      (clusterId, vmid) => this.#details.backupSummaries.get(clusterId)?.value?.get(vmid),
     );
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }

@@ -25,8 +25,7 @@ export class FailureToleranceFeature implements Disposable {
   }
 
   async #startMonitoring(): Promise<void> {
-    const { PredictionMonitor, precomputeExpectedGuests } = await import('../monitoring.ts');
+    const { PredictionMonitor } = await import('../monitoring.ts');
     this.#disposables.add(new PredictionMonitor(this.#services.model, systemClock));
-    this.#disposables.add(precomputeExpectedGuests(this.#services.model, systemClock));
   }
 }

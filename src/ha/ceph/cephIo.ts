@@ -113,11 +113,17 @@ export class CephIo {
 
   /** Returns whether Ceph has a problem now, or cannot tolerate losing one of these nodes. */
   putsGuestsAtRisk(nodes: Iterable<string>): boolean {
-    const { status, storages } = this.#ceph;
-    if (status === null || !storages.some(({ holdsDisks, isExternal }) => holdsDisks && isExternal !== true))
-      return false;
+    const { state, status, storages } = this.#ceph;
+    if (!storages.some(({ holdsDisks, isExternal }) => holdsDisks && isExternal !== true)) return false;
+    if (state === 'failed') return true;
+    if (status === null) return false;
     const isUnclean = status.pgs?.some(({ state }) => !state.startsWith('active+clean')) ?? true;
-    return status.health !== 'ok' || isUnclean || [...nodes].some((node) => this.dependsOnNodes([node]));
+    return (
+      status.health !== 'ok' ||
+      status.osdsUp !== status.osdCount ||
+      isUnclean ||
+      [...nodes].some((node) => this.dependsOnNodes([node]))
+    );
   }
 
   #verdictAfterLoss(storage: CephStorage, isLost: HostLossPredicate): IoVerdict {

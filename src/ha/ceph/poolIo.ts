@@ -51,7 +51,7 @@ export class PoolIo {
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
       return blockingVerdict(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
     // The placement group states stand still while the manager is being replaced, but the monitors count the OSDs.
-    if (pool.minSize !== null && osdsUp !== null && osdsUp < pool.minSize)
+    if (pool.minSize !== null && ((osdsUp ?? pool.minSize) < pool.minSize || this.#lacksFailureDomains(pool)))
       return blockingVerdict(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
     if (pgs?.inTransition === 0) return ioContinues;
     // The PG states are inconclusive, so fall back to the number of copies on running OSDs.
@@ -144,6 +144,16 @@ export class PoolIo {
       cephMessages.backfillUnfinished(params),
     );
     return isBlockExpected(verdict) ? verdict : recovering;
+  }
+
+  /** Whether no placement of a group can reach `min_size`, as when the OSDs of only one host are up. */
+  #lacksFailureDomains(pool: CephPool): boolean {
+    const { rule, size, minSize } = pool;
+    if (rule === null || size === null || minSize === null || this.#status.isStretchMode) return false;
+    if ((this.#currentCopies.get(pool) ?? minSize) >= minSize) return false;
+    const hasDownOsds =
+      this.#ceph.osds?.some((group) => group.down > 0 && isUsedByRule(rule, group)) === true;
+    return hasDownOsds && probabilityOfTooFewCopies(rule, size, minSize, this.#tallies(noHostLost)) > 0.999;
   }
 
   /** Ceph counts inactive groups for the whole cluster. They are attributed to every pool that cannot be ruled out. */

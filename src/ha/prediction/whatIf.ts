@@ -104,6 +104,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     quorum.remainsQuorate === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
   const downNodes = new Set([...offline, ...(loss?.selfFencingNodes ?? [])]);
   const outage = prepared.predictOutage(downNodes);
+  const initialOutage = downNodes.size === offline.size ? outage : prepared.predictOutage(offline);
   const outcomes = (
     recovery !== null
       ? predictStarts(
@@ -155,7 +156,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       selfFencingNodes: [...(loss?.selfFencingNodes ?? [])],
       isDisarmed,
-      storageEvents: [...reasonsFor(outage.ceph, 'blocks'), ...describeFrozen(outage.frozen)],
+      storageEvents: [...reasonsFor(initialOutage.ceph, 'blocks'), ...describeFrozen(initialOutage.frozen)],
       outcomes,
     }),
   };

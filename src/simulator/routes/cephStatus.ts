@@ -1,4 +1,4 @@
-import { isOsdUp, monitorQuorum, placementGroups, type SimPlacementGroup } from '../world/ceph.ts';
+import { isOsdUp, monitorQuorum, reportedPlacementGroups, type SimPlacementGroup } from '../world/ceph.ts';
 import type { SimCeph } from '../world/cephModel.ts';
 import type { SimCluster } from '../world/model.ts';
 
@@ -15,7 +15,7 @@ export function monitorAddress({ nodes }: SimCluster, name: string): string {
 export function cephStatus(cluster: SimCluster, ceph: SimCeph): unknown {
   const quorum = monitorQuorum(cluster, ceph);
   // Without a manager, the monitors keep serving the last states that it sent.
-  const pgs = placementGroups(cluster, ceph).map((pg) =>
+  const pgs = reportedPlacementGroups(cluster, ceph).map((pg) =>
     ceph.areManagersStopped ? { ...pg, state: 'active+clean' } : pg,
   );
   const checks = healthChecks(cluster, ceph, pgs);
@@ -35,11 +35,14 @@ export function cephStatus(cluster: SimCluster, ceph: SimCeph): unknown {
       stretch_mode: false,
       mons: ceph.monitors.map((name, rank) => ({ rank, name, public_addr: monitorAddress(cluster, name) })),
     },
-    mgrmap: { available: !ceph.areManagersStopped, active_name: ceph.areManagersStopped ? '' : quorum[0] },
+    mgrmap: {
+      available: !ceph.areManagersStopped,
+      active_name: ceph.areManagersStopped ? '' : ceph.manager.node,
+    },
     osdmap: {
       num_osds: ceph.osds.length,
       num_up_osds: ceph.osds.filter((osd) => isOsdUp(cluster, osd)).length,
-      num_in_osds: ceph.osds.length,
+      num_in_osds: ceph.osds.filter(({ isOut }) => !isOut).length,
       num_remapped_pgs: 0,
     },
     pgmap: {
@@ -95,7 +98,7 @@ function healthChecks(
     'OSD_DOWN',
     (count) => `${count} osds down`,
     ceph.osds
-      .filter((osd) => !isOsdUp(cluster, osd))
+      .filter((osd) => !osd.isOut && !isOsdUp(cluster, osd))
       .map(({ id, node }) => `osd.${id} (root=default,host=${node}) is down`),
   );
   raiseFor(

@@ -112,7 +112,7 @@ function storageRows({ view, hasPrivilege }: RouteContext): Row[] {
         content: storage.content,
         shared: storage.shared ? 1 : 0,
       };
-      if (view.hasStatsFor(node)) {
+      if (view.hasReportOf(node)) {
         row.status = 'available';
         row.maxdisk = storage.totalBytes;
         row.disk = usedBytes(storage, node.name);

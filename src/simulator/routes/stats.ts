@@ -27,9 +27,9 @@ export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): 
     id: `node/${node.name}`,
     node: node.name,
     type: 'node',
-    status: isOnline ? 'online' : 'offline',
+    status: !isOnline ? 'offline' : view.hasReportOf(node) ? 'online' : 'unknown',
   };
-  if (!canAudit || !view.hasStatsFor(node)) return row;
+  if (!canAudit || !view.hasReportOf(node)) return row;
   row.level = '';
   row.maxcpu = node.cores;
   row.maxmem = node.memoryBytes;
@@ -38,12 +38,12 @@ export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): 
   row.cpu = node.cpu;
   row.mem = node.usedMemoryBytes;
   row.disk = node.usedRootBytes;
-  row.uptime = nodeUptime(view, node);
+  row.uptime = node.report?.uptimeSeconds ?? nodeUptime(view, node);
   return row;
 }
 
 /** Whether this node still has the statistics of a guest's node. */
 export function hasGuestStats(view: ClusterView, guest: SimGuest): boolean {
   const node = view.cluster.nodes.get(view.nodeOf(guest));
-  return node !== undefined && view.hasStatsFor(node);
+  return node !== undefined && view.hasReportOf(node);
 }

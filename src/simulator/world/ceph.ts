@@ -44,6 +44,8 @@ export function buildCeph(
         node,
         isStopped: false,
         isRecovering: false,
+        downSinceMs: null,
+        isOut: false,
       })),
     ),
     pools: ['.mgr', ...poolNames].map((name, index) => ({
@@ -55,6 +57,7 @@ export function buildCeph(
     })),
     stoppedMonitors: [],
     areManagersStopped: false,
+    manager: { node: (spec.monitors ?? nodes)[0] ?? '', lostAtMs: null },
     flags: [],
     checks: [],
   };
@@ -66,6 +69,41 @@ function isRunning(node: SimNode | undefined): boolean {
 
 export function isOsdUp({ nodes }: SimCluster, { node, isStopped }: SimOsd): boolean {
   return !isStopped && isRunning(nodes.get(node));
+}
+
+/** `mon_osd_down_out_interval`. The speed factor does not apply, so that a demo's outage stays as it was staged. */
+const markOutMs = 600_000;
+/** `mon_osd_min_in_ratio`: below this share of OSDs, Ceph marks no more out. */
+const minInRatio = 0.75;
+/** `mon_mgr_beacon_grace`. */
+const managerFailoverSeconds = 30;
+
+/** Marks OSDs out and in, and replaces a lost manager. */
+export function stepCeph(cluster: SimCluster, nowMs: number): void {
+  const { ceph, nodes, timings } = cluster;
+  if (ceph === null) return;
+  const [standby] = monitorQuorum(cluster, ceph);
+  const canMarkOut = (): boolean =>
+    standby !== undefined &&
+    !ceph.flags.includes('noout') &&
+    ceph.osds.filter(({ isOut }) => !isOut).length >= minInRatio * ceph.osds.length;
+  for (const osd of ceph.osds) {
+    osd.downSinceMs = isOsdUp(cluster, osd) ? null : (osd.downSinceMs ?? nowMs);
+    osd.isOut = nowMs - (osd.downSinceMs ?? nowMs) >= markOutMs && (osd.isOut || canMarkOut());
+  }
+  const { node } = ceph.manager;
+  const lostAtMs = isRunning(nodes.get(node)) ? null : (ceph.manager.lostAtMs ?? nowMs);
+  const isReplaced =
+    standby !== undefined && nowMs - (lostAtMs ?? nowMs) >= managerFailoverSeconds * timings.secondMs;
+  ceph.manager = isReplaced ? { node: standby, lostAtMs: null } : { node, lostAtMs };
+}
+
+/** Returns the placement groups as the manager last reported them. */
+export function reportedPlacementGroups(cluster: SimCluster, ceph: SimCeph): SimPlacementGroup[] {
+  const { lostAtMs } = ceph.manager;
+  return lostAtMs === null
+    ? placementGroups(cluster, ceph)
+    : placementGroups(cluster, ceph, ({ downSinceMs }) => (downSinceMs ?? lostAtMs) >= lostAtMs);
 }
 
 /** Returns the monitors that form a quorum, or none if they have no majority. */
@@ -99,14 +137,21 @@ function placementOf(ceph: SimCeph, pgId: string): readonly SimOsd[] {
   return placement;
 }
 
-/** Returns all placement groups. OSDs are never marked out, so lost copies are not replaced. */
-export function placementGroups(cluster: SimCluster, ceph: SimCeph): SimPlacementGroup[] {
+/** Returns all placement groups. The copies of an OSD that is out are replaced at once. */
+export function placementGroups(
+  cluster: SimCluster,
+  ceph: SimCeph,
+  isUp = (osd: SimOsd): boolean => isOsdUp(cluster, osd),
+): SimPlacementGroup[] {
   return ceph.pools.flatMap(({ id: poolId, pgCount, size, minSize }) =>
     Array.from({ length: pgCount }, (_, index) => {
       const id = `${poolId}.${index.toString(16)}`;
       const acting = placementOf(ceph, id)
+        .flatMap((osd) =>
+          osd.isOut ? (ceph.osds.find(({ node, isOut }) => node === osd.node && !isOut) ?? []) : osd,
+        )
         .slice(0, size)
-        .filter((osd) => isOsdUp(cluster, osd));
+        .filter(isUp);
       return { id, state: pgState(acting, size, minSize), acting: acting.map((osd) => osd.id) };
     }),
   );

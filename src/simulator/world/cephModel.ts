@@ -7,6 +7,9 @@ export interface SimOsd {
   isStopped: boolean;
   /** Whether its copies are outdated and being recovered. */
   isRecovering: boolean;
+  downSinceMs: number | null;
+  /** Whether Ceph has given up on it and moved its copies elsewhere. */
+  isOut: boolean;
 }
 
 export interface SimPool {
@@ -35,6 +38,8 @@ export interface SimCeph {
   /** The nodes whose monitor has been stopped. */
   stoppedMonitors: readonly string[];
   areManagersStopped: boolean;
+  /** The node of the active manager, and when it was lost. */
+  manager: { readonly node: string; readonly lostAtMs: number | null };
   flags: readonly string[];
   checks: readonly SimCephCheck[];
 }

@@ -54,6 +54,12 @@ export class ClusterView {
     return this.nowMs - contactLostAtMs < this.cluster.timings.statsExpiryMs;
   }
 
+  /** Whether the cluster's lists still have usage data of `node`. It expires if pvestatd stops reporting. */
+  hasReportOf(node: SimNode): boolean {
+    const ageMs = this.nowMs - (node.report?.atMs ?? this.nowMs);
+    return this.hasStatsFor(node) && !(node.isPvestatdStopped && ageMs >= this.cluster.timings.statsExpiryMs);
+  }
+
   nodeOf(guest: SimGuest): string {
     return this.store.guestNodes.get(guest.vmid) ?? '';
   }

@@ -4,6 +4,7 @@ import type { TaskFaults } from '../faults/taskFault.ts';
 import { stepBackupJob } from './backupJobs.ts';
 import { type WorldBehavior, WorldCommandError } from './behavior.ts';
 import { broadcastOf } from './broadcast.ts';
+import { stepCeph } from './ceph.ts';
 import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
 import { HaStack } from './ha/haStack.ts';
 import { newUid } from './ha/uid.ts';
@@ -88,10 +89,12 @@ class LiveBehavior implements WorldBehavior {
     this.#cluster.quorate = isMainPartitionQuorate(this.#cluster);
     for (const node of this.#awaitingQuorum) this.#startBootGuests(node, nowMs);
     for (const node of this.#cluster.nodes.values()) {
-      if (node.power === 'on' && nowMs >= node.nextStatsAtMs) this.#refreshStats(node, nowMs);
+      if (node.power === 'on' && !node.isPvestatdStopped && nowMs >= node.nextStatsAtMs)
+        this.#refreshStats(node, nowMs);
     }
     this.#jobs.step(nowMs);
     this.#ha.step(nowMs);
+    stepCeph(this.#cluster, nowMs);
     stepReplication(this.#cluster, nowMs);
     stepBackupJob(this.#cluster, nowMs);
     const move = this.#moves?.next(nowMs, (vmid) => this.#jobs.isBusy(vmid)) ?? null;
@@ -298,7 +301,9 @@ class LiveBehavior implements WorldBehavior {
     node.power = 'on';
     // Set only now, so that other nodes keep reporting the previous boot time while the node boots.
     node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
-    node.nextStatsAtMs = nowMs;
+    // The node joins its cluster before pvestatd reports, so the status from before the outage appears current.
+    node.nextStatsAtMs = nowMs + (this.#cluster.standalone ? 0 : 9 * this.#cluster.timings.secondMs);
+    node.isPvestatdStopped = false;
     bootKernel(node.packages);
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
     this.#updateMembership(node, nowMs);
@@ -345,6 +350,7 @@ class LiveBehavior implements WorldBehavior {
       guest.broadcast = broadcastOf(guest, this.#cluster.release, nowMs);
     }
     refreshNode(node, guests, nowMs);
+    node.report = { atMs: nowMs, uptimeSeconds: Math.max(0, Math.floor((nowMs - node.bootedAtMs) / 1000)) };
   }
 
   #guestsOn(node: SimNode): Set<SimGuest> {

@@ -124,6 +124,9 @@ export interface SimNode {
   backupCompression?: string;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
+  /** The last broadcast of pvestatd, which the cluster repeats until it expires. Omitted before the first step. */
+  report?: { readonly atMs: number; readonly uptimeSeconds: number };
+  isPvestatdStopped?: boolean;
   /** Its TLS certificate in PEM format; empty if the node does not serve HTTPS. */
   certificate: string;
   /** The SHA-256 fingerprint of its certificate, as colon-separated hex. */

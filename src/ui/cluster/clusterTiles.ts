@@ -4,7 +4,8 @@ import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import { displayedTally } from '../../domain/effective/displayedState.ts';
-import { downGuests } from '../../domain/effective/downGuests.ts';
+import { displayedStateMessages } from '../../domain/effective/displayedStateMessages.ts';
+import { countGuestStates } from '../../domain/effective/effectiveState.ts';
 import { hasLostQuorum, outageCounts, outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -21,7 +22,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
-import { countRunStates, countUnprotected } from './guestTotals.ts';
+import { countUnprotected } from './guestTotals.ts';
 
 /** Builds the summary strip of the cluster page. Stale values are dimmed or shown as unknown. */
 export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
@@ -178,8 +179,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
         : commaSeparated(outages.map(({ text, tone }) => coloredSpan(text, tone)));
     return { label, value: unknown, detail };
   }
-  const down = downGuests(model, entry.id);
-  const counts = countRunStates(model, entry.id);
+  const counts = countGuestStates(model, entry.id);
   const isPartial =
     explainHiddenData(entry.record, 'guests') !== null || entry.record.sections.resources.droppedRows > 0;
   const partialValue = counts.running === 0 ? unknown : haFieldMessages.atLeast({ count: counts.running });
@@ -187,7 +187,10 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     label,
     value: isPartial ? partialValue : String(counts.running),
     detail: commaSeparated([
-      ...(down.size === 0 ? [] : [coloredSpan(messages.guestsDown({ count: down.size }), 'fail')]),
+      ...(counts.down === 0 ? [] : [coloredSpan(messages.guestsDown({ count: counts.down }), 'fail')]),
+      ...(counts.frozen === 0
+        ? []
+        : [coloredSpan(displayedStateMessages.frozenCount({ count: counts.frozen }), 'fail')]),
       isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
       ...(counts.paused === 0 ? [] : [messages.guestsPaused({ count: counts.paused })]),
       ...(counts.unknown === 0 ? [] : [messages.guestsUnknown({ count: counts.unknown })]),

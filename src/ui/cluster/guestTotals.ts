@@ -1,14 +1,11 @@
-import { downGuests } from '../../domain/effective/downGuests.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import { RevisionCache } from '../../domain/model/revisionCache.ts';
 
 /** Counts guests for the cluster page. The counts are cached, and load changes do not invalidate them. */
 
-type RunState = 'running' | 'stopped' | 'paused' | 'unknown';
-
 /** The guests of one node, without templates. */
-interface NodeGuests extends Record<RunState, number> {
+interface NodeGuests {
   /** Running guests without an HA resource. */
   unmanaged: number;
   /**
@@ -19,21 +16,6 @@ interface NodeGuests extends Record<RunState, number> {
 }
 
 const cache = new RevisionCache<ReadonlyMap<string | null, NodeGuests>>();
-
-/** Counts a cluster's guests by run state, without templates and the guests that are down. */
-export function countRunStates(model: FleetModel, clusterId: string): Record<RunState, number> {
-  const counts = { running: 0, stopped: 0, paused: 0, unknown: 0 };
-  const add = (node: string | null, state: RunState, count: number): void => {
-    counts[state !== 'stopped' && model.isOffline(clusterId, node) ? 'unknown' : state] += count;
-  };
-  for (const [node, guests] of guestsByNode(model, clusterId))
-    for (const state of ['running', 'stopped', 'paused', 'unknown'] as const) add(node, state, guests[state]);
-  for (const id of downGuests(model, clusterId).keys()) {
-    const fields = model.index(clusterId).fields(id);
-    if (fields?.template === false) add(fields.node, toRunState(fields.status), -1);
-  }
-  return counts;
-}
 
 /** Counts the running guests that HA would not restart, because it does not manage them or ignores them. */
 export function countUnprotected(model: FleetModel, clusterId: string): number {
@@ -61,15 +43,10 @@ function groupByNode(
     if (fields.kind === 'ha' && fields.blocksDrain === false) inactiveResourceIds.push(id);
     if (fields.kind !== 'guest' || fields.template) return;
     const guests = byNode.get(fields.node) ?? {
-      running: 0,
-      stopped: 0,
-      paused: 0,
-      unknown: 0,
       unmanaged: 0,
       inactiveResources: [],
     };
     byNode.set(fields.node, guests);
-    guests[toRunState(fields.status)] += 1;
     if (fields.status === 'running' && fields.haManaged === 'notManaged') guests.unmanaged += 1;
   });
   for (const resourceId of inactiveResourceIds) {
@@ -79,8 +56,4 @@ function groupByNode(
       byNode.get(fields.node)?.inactiveResources.push(resourceId);
   }
   return byNode;
-}
-
-function toRunState(status: string | null): RunState {
-  return status === 'running' || status === 'stopped' || status === 'paused' ? status : 'unknown';
 }

@@ -6,9 +6,8 @@ import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { LineFact } from '../../contract/page.ts';
 import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
 import { skippedCheckLabel } from '../../domain/alarms/skippedChecks.ts';
-import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
+import { outageCountsOn } from '../../domain/effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -119,7 +118,6 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
     ...row.cells,
     ...(isNodeOffline(node) === true
       ? {
-          ...downGuestCells(model, entry, id),
           cpu: none,
           memory: none,
           allocated: none,
@@ -133,18 +131,10 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
   return [{ ...row, cells, searchText, hasProblem: row.hasProblem || isProblemTone(row.tone) }];
 }
 
-/** For an offline node, shows how many guests its alarms report as down instead of an unknown guest count. */
-function downGuestCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Record<string, Cell> {
-  const alarms = model.alarms.forCluster(entry.id).filter(({ recordId }) => recordId === nodeId);
-  const count = guestsDownByCluster(alarms).get(entry.id)?.size ?? 0;
-  return count === 0 ? {} : { guests: { text: messages.guestsDown({ count }), sort: count } };
-}
-
-/** Without quorum, shows the number of guests that are or may be down instead of the total. */
+/** During an outage, shows the number of affected guests instead of the total. */
 function outageCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
-  const outages = outagesOnNode(model, entry.id, node.name);
-  const [outageCount] = outageCounts(outages);
-  return outageCount === undefined ? {} : { guests: { ...outageCount, sort: outages.length } };
+  const [worst] = outageCountsOn(model, entry.id, node.name);
+  return worst === undefined ? {} : { guests: { text: worst.text, tone: worst.tone, sort: worst.count } };
 }
 
 function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {

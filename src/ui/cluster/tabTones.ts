@@ -1,7 +1,8 @@
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { type AlarmKind, alarmKind, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
+import { type AlarmKind, alarmKind, alarmKinds, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
+import { countGuestStates } from '../../domain/effective/effectiveState.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -36,6 +37,7 @@ export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Part
   for (const alarm of alarms)
     if (alarmKind(alarm.kind).hasGuestsDown === true && alarm.guests.length > 0)
       mark('guests', alarmTone(alarm));
+  if (countGuestStates(model, entry.id).frozen > 0) mark('guests', 'fail');
   for (const { tone } of outagesWithoutQuorum(model, entry.id).values()) mark('guests', tone);
   mark('nodes', countNodesWithoutQuorum(model, entry.id)?.worst ?? 'neutral');
   return tones;
@@ -59,7 +61,10 @@ export function tabTones(
   );
 }
 
-/** Returns the alarm kinds that take precedence in a tab's banner. The Guests and HA tabs include node alarms. */
+/** Returns the alarm kinds that take precedence in a tab's banner. The Guests and HA tabs include outages. */
 export function alarmKindsForBanner(tab: ClusterTab): readonly AlarmKind[] {
-  return [...alarmKindsByTab[tab], ...(tab === 'guests' || tab === 'ha' ? alarmKindsByTab.nodes : [])];
+  const outages = alarmKinds.filter(
+    (kind) => alarmKind(kind).area === 'nodes' || alarmKind(kind).impairsGuests,
+  );
+  return [...alarmKindsByTab[tab], ...(tab === 'guests' || tab === 'ha' ? outages : [])];
 }

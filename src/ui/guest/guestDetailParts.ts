@@ -6,13 +6,13 @@ import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guestDeta
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { oldSnapshotDays } from '../../domain/queries/guestFacets.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
-import { oldSnapshotDays } from '../guestTable/guestRow.ts';
 import { tabInput } from '../pages/blocks.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import { taskList, taskUserText } from '../tasks/taskList.ts';

@@ -50,7 +50,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
   unmanagedNodeUnreachable:
     'HA will not restart this guest. It may still be running on {node}, so restore quorum before you consider restoring a backup.',
-  unmanagedNodeOffline: 'HA will not restart this guest. Bring {node} back online, or restore a backup.',
+  unmanagedNodeOffline:
+    'HA will not restart this guest. Bring {node} back online. If the disks are on shared storage, you can instead power {node} off and move the configuration file from /etc/pve/nodes/{node} to another node, which loses no data. Otherwise, restore a backup.',
   unmanaged: 'If {node} fails, this guest will stay down because HA does not manage it.',
   unmanagedStopped: 'HA does not manage this guest and will not start or move it.',
   clusterUnreachable: 'The cluster is unreachable.',

@@ -2,6 +2,7 @@ import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { displayedGuestState } from '../../domain/effective/displayedState.ts';
 import { staleRecordScope } from '../../domain/model/missingSections.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -66,7 +67,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const memory = current?.memoryBytes ?? guest.memoryBytes;
   const maxMemory = current?.maxMemoryBytes ?? guest.maxMemoryBytes;
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
-  const isLastKnown = isStale || isNodeOffline;
+  const isLastKnown = isStale || isNodeOffline || powerState.code === guestStateMessages.unknown.code;
   const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
   return {
     state: entry === undefined || id === null ? reported : displayedGuestState(model, entry.id, id, reported),

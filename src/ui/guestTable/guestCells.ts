@@ -3,6 +3,7 @@ import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { hasOldSnapshot } from '../../domain/queries/guestFacets.ts';
 import { guestBackupState, hasCorruptBackup, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
@@ -16,7 +17,7 @@ import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import { backupOf, lastBackupMsOf } from './backupSummary.ts';
-import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
+import type { GuestRow } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** Builds the cells of the guest table. */

@@ -29,7 +29,10 @@ export class GuestDetails implements Disposable {
   readonly #guestCount: (cluster: ClusterEntry) => number;
   #intervalFactor = 1;
 
-  constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
+  constructor(
+    { model, clock }: Pick<PageServices, 'model' | 'clock'>,
+    onDidRead: (clusterId: string) => void,
+  ) {
     this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
     const queue = new KeyedQueue();
     // Several responses in one turn of the event loop would block the editor during a major garbage collection.

@@ -4,7 +4,7 @@ import { changedOutages, outagesWithoutQuorum } from '../../domain/effective/quo
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { staleRecordScope } from '../../domain/model/missingSections.ts';
-import { clusterTerms } from '../search/search.ts';
+import { clusterTerms } from '../../domain/queries/guestFacets.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import { ClusterColumns, GuestFilter } from './guestFilter.ts';
@@ -126,7 +126,6 @@ export class GuestIndex {
       entry,
       rank,
       name: clusterDisplayName(model, entry),
-      terms: clusterTerms(entry),
       downGuestTones: downGuests(model, id),
       outages: outagesWithoutQuorum(model, id),
       backupSummaries: this.#details.backupSummaries.get(id)?.value,

@@ -7,7 +7,8 @@ import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';
-import { parseQuery, type SearchTerm } from '../../domain/queries/searchTerms.ts';
+import { type Flag, needsProtectionData, undecidedQueries } from '../../domain/queries/filters.ts';
+import { parseQuery } from '../../domain/queries/searchTerms.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
@@ -84,26 +85,15 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
   return [...new Set(notices)];
 }
 
-/** Maps each backup or snapshot filter, such as `is:no-backup`, to the flag of guests whose data is unknown. */
-const unknownBackupFlags = new Map([
-  ['no-backup', { flag: 'backup-unknown', message: messages.backupsUnknown }],
-  ['no-backup-job', { flag: 'backup-job-unknown', message: messages.jobsUnknown }],
-  ['old-snapshot', { flag: 'snapshots-unknown', message: messages.snapshotsUnknown }],
-]);
-
-const unknownFlags = new Map([
-  ...unknownBackupFlags,
-  ['down', { flag: 'state-unknown', message: messages.statesUnknown }],
-  ['outage', { flag: 'outage-unknown', message: messages.statesUnknown }],
-]);
+const undecidedMessages: Partial<Record<Flag, typeof messages.statesUnknown>> = {
+  'backup-unknown': messages.backupsUnknown,
+  'backup-job-unknown': messages.jobsUnknown,
+  'snapshots-unknown': messages.snapshotsUnknown,
+};
 
 /** Whether a view filters by backups or snapshots. */
 export function filtersByBackupSummary(view: GuestView): boolean {
-  return termsOf(view).some(
-    ({ key, value }) =>
-      key === 'is' &&
-      [...unknownBackupFlags].some(([filterFlag, { flag }]) => value === filterFlag || value === flag),
-  );
+  return needsProtectionData(termsOf(view));
 }
 
 /**
@@ -112,27 +102,19 @@ export function filtersByBackupSummary(view: GuestView): boolean {
  * @param showInput the input that applies the query of a notice's link.
  */
 export function unknownGuestNotices(filter: GuestFilter, view: GuestView, showInput: string): Line[] {
-  const terms = termsOf(view);
-  const mayLackData = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
-  const others = terms.filter((term) => !mayLackData(term));
-  const notices = terms.filter(mayLackData).flatMap(({ value }): Line[] => {
-    const unknown = unknownFlags.get(value);
-    if (unknown === undefined) return [];
-    const count = filter.count([flagTerm(unknown.flag), ...others]);
-    const retainedQuery = parseQuery(view.query).some(mayLackData) ? '' : view.query;
-    const query = `is:${unknown.flag} ${retainedQuery}`.trim().slice(0, 400);
+  const retainedQuery = undecidedQueries(parseQuery(view.query)).length > 0 ? '' : view.query;
+  const notices = undecidedQueries(termsOf(view)).flatMap(({ flag, terms }): Line[] => {
+    const count = filter.count(terms);
+    const format = undecidedMessages[flag] ?? messages.statesUnknown;
+    const query = `is:${flag} ${retainedQuery}`.trim().slice(0, 400);
     const link = {
       link: messages.showUnknown(),
       action: { kind: 'input', name: showInput, value: query },
     } as const;
-    return count === 0 ? [] : [[unknown.message({ count: count.toLocaleString('en') }), ' ', link]];
+    return count === 0 ? [] : [[format({ count: count.toLocaleString('en') }), ' ', link]];
   });
   const count = parseAddressQuery(view.query) === null ? 0 : (filter.flagCounts.get('address-unknown') ?? 0);
   return count === 0
     ? notices
     : [...notices, messages.addressesUnknown({ count: count.toLocaleString('en') })];
-}
-
-function flagTerm(value: string): SearchTerm {
-  return { key: 'is', value, negated: false };
 }

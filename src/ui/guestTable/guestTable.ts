@@ -3,6 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { GridInput } from '../../contract/grid.ts';
 import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
+import { explainUnknownFilter } from '../../domain/queries/filters.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
@@ -21,6 +22,7 @@ import {
   guestPresets,
   presetLabel,
   sortOf,
+  termsOf,
   withNextSort,
 } from './guestView.ts';
 import { selectionActions } from './selectionActions.ts';
@@ -211,7 +213,8 @@ export class GuestTable implements Disposable {
         };
       }),
       selectedCount: rows.selected.size,
-      emptyText: this.#emptyText(missingDataNotices.length > 0),
+      emptyText:
+        explainUnknownFilter(termsOf(this.#list.view)) ?? this.#emptyText(missingDataNotices.length > 0),
       notices: truncateNotices(notices),
     };
   }

@@ -15,6 +15,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   presetAll: 'All',
   presetAllHint: 'All guests and templates',
   presetDown: 'Down',
+  presetDownOrFrozen: 'Down ({down}) or frozen ({frozen})',
   presetDownOrUncertain: 'Down ({down}, and possibly {uncertain} more)',
   presetDownHint: 'Guests that should be running but are down or may be down (is:outage)',
   presetTopCpu: 'Top CPU',

@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { formatCount } from '../../base/format.ts';
+import { explainUnknownFilter } from '../../domain/queries/filters.ts';
+import { oldSnapshotDays } from '../../domain/queries/guestFacets.ts';
 import { parseQuery, type SearchTerm } from '../../domain/queries/searchTerms.ts';
 import { guestColumns } from './guestColumns.ts';
-import { oldSnapshotDays } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** The view state of the guest table: a preset, a filter and a sort column. */
@@ -84,7 +85,10 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
 /** Returns a preset's label with its guest count. The count is a lower bound if some guests have unknown data. */
 export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<string, number>): string {
   const { label, countFlags: [matching = '', unknown = ''] = [] } = guestPresets[preset];
+  const frozen = preset === 'down' ? byFlag.get('frozen') : undefined;
   const count = byFlag.get(matching);
+  if (frozen !== undefined)
+    return messages.presetDownOrFrozen({ down: formatCount(count ?? 0), frozen: formatCount(frozen) });
   const uncertain = preset === 'down' ? (byFlag.get('outage') ?? 0) - (count ?? 0) : 0;
   if (uncertain > 0)
     return messages.presetDownOrUncertain({
@@ -98,7 +102,11 @@ export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<str
 
 /** Returns the conditions of the preset and of the filter. */
 export function termsOf({ preset, query }: GuestView): SearchTerm[] {
-  return [...parseQuery(guestPresets[preset].query), ...parseQuery(query)];
+  // An unknown filter matches no guest even if it is negated, so that a typo never selects all of them.
+  const terms = parseQuery(query).map((term) =>
+    explainUnknownFilter([term]) === null ? term : { ...term, negated: false },
+  );
+  return [...parseQuery(guestPresets[preset].query), ...terms];
 }
 
 /** Returns the order of a view; `null` is by cluster and VMID. */

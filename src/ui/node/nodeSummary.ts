@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
-import { outageCounts, outagesOnNode } from '../../domain/effective/quorumLoss.ts';
+import { countGuestStatesOn, outageCountsOn } from '../../domain/effective/effectiveState.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -156,15 +156,14 @@ function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
   const isListed = entry.record.sections.resources.state === 'read';
   const count = guests.length;
   if (count === 0) return hiddenReason === null && isListed ? commonMessages.none() : notReported;
-  const isCurrent =
-    isListed && !isOutdated && guests.every(({ status }) => status !== null && status !== 'unknown');
-  const running = guests.filter(({ status }) => status === 'running').length;
+  const { running, unknown } = countGuestStatesOn(model, entry.id, node.name);
+  const isCurrent = isListed && !isOutdated && unknown === 0;
   return [
     {
       link: isCurrent ? messages.guestsRunning({ running, count }) : messages.guestsListed({ count }),
       action: { kind: 'input', name: tabInput, value: 'guests' },
     },
-    ...outageCounts(outagesOnNode(model, entry.id, node.name)).flatMap(({ text, tone }) => [
+    ...outageCountsOn(model, entry.id, node.name).flatMap(({ text, tone }) => [
       ', ',
       { coloredText: text, tone },
     ]),

@@ -4,10 +4,13 @@ import type { Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { allClearState } from '../alarms/noAlarmsLine.ts';
@@ -182,7 +185,7 @@ function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterStats): 
 }
 
 function downCell(stats: ClusterStats): SortableCell {
-  const { downCount: count, mayBeDownCount: uncertain } = stats;
+  const { downCount: count, mayBeDownCount: uncertain, frozenCount: frozen } = stats;
   const action: PageAction = { kind: 'input', name: guestInputs.down, value: stats.entry.id };
   if (uncertain > 0) {
     const down = count ?? 0;
@@ -194,6 +197,13 @@ function downCell(stats: ClusterStats): SortableCell {
     };
   }
   if (count === null) return unknownCell(messages.downUnknown());
+  if (frozen > 0) {
+    const hint = messages.downAndFrozenHint({ down: count, frozen });
+    return {
+      line: [{ coloredText: formatCount(count + frozen), tone: 'fail', hint, action }],
+      key: count + frozen,
+    };
+  }
   if (count === 0) return { line: [{ muted: '0' }], key: 0 };
   const countText = formatCount(count);
   const text = stats.guests !== null ? countText : messages.minimumCount({ count: countText });
@@ -240,7 +250,19 @@ function alarmsCell(stats: ClusterStats): SortableCell {
   const { alarms, entry } = stats;
   const tone = healthTone(stats);
   const key = toneRank[tone] * 1e6 + alarms.length;
-  if (alarms.length === 0) return { line: '', key };
+  const [first] = alarms;
+  if (first?.lastProblem !== undefined)
+    return {
+      line: [
+        {
+          coloredText: alarmKind(first.lastProblem.kind).name,
+          tone: 'unknown',
+          hint: stateMessages.lastKnown({ state: staticHeadline(first.lastProblem) }),
+        },
+      ],
+      key,
+    };
+  if (first === undefined || first.isPlaceholder) return { line: '', key };
   const badge: Span = {
     badge: String(alarms.length),
     tone: alarms.some(needsAttention) ? tone : 'neutral',

@@ -1,17 +1,15 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StatusMarker } from '../../contract/page.ts';
-import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
-import { downGuests } from '../../domain/effective/downGuests.ts';
+import { countGuestStates } from '../../domain/effective/effectiveState.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
-import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { isIntentionallyOffState } from '../../domain/states/intentionallyOffStates.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
@@ -33,6 +31,7 @@ export interface ClusterStats {
   readonly nodes: NodeCounts | null;
   readonly guests: GuestCounts | null;
   readonly downCount: number | null;
+  readonly frozenCount: number;
   /** The guests that should be running on the unreachable nodes of a cluster without quorum. */
   readonly mayBeDownCount: number;
   /** The number of nodes and guests that the counts above omit because their current state is unknown. */
@@ -77,18 +76,20 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
   const isCurrent = context.staleReason === null;
   const hasResources = isCurrent && record.sections.resources.state === 'read';
   const alarms = model.alarms.forCluster(id);
-  const downGuestTones = downGuests(model, id);
+  const counts = countGuestStates(model, id);
   const guests =
     hasResources && missingPrivilegeFor(record, 'guests') === null
-      ? guestCounts(model, id, downGuestTones)
+      ? {
+          total: model.index(id).ids.guest.size - counts.template,
+          running: counts.running,
+          stopped: counts.stopped,
+        }
       : null;
   const isDownCountKnown =
-    guests !== null &&
-    record.sections.haStatus.state !== 'failed' &&
-    model.index(id).tallies.guest.count('unknown') === 0;
+    guests !== null && record.sections.haStatus.state !== 'failed' && counts.unknown === 0;
   const nodes = record.sections.status.state === 'read' ? nodeCounts(model, id, context) : null;
-  const mayBeDownCount = [...outagesWithoutQuorum(model, id).keys()].filter(
-    (guestId) => !downGuestTones.has(guestId),
+  const mayBeDownCount = [...outagesWithoutQuorum(model, id).values()].filter(
+    ({ tone }) => tone !== 'fail',
   ).length;
   const index = model.index(id);
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
@@ -100,16 +101,12 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     alarms,
     nodes,
     guests,
-    downCount: downGuestTones.size > 0 || isDownCountKnown ? downGuestTones.size : null,
+    downCount: counts.down + counts.frozen > 0 || isDownCountKnown ? counts.down : null,
+    frozenCount: counts.frozen,
     mayBeDownCount,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
-      guests: hasResources
-        ? countUnknownGuests(index, downGuestTones)
-        : Math.max(
-            0,
-            index.ids.guest.size - index.guestCounts.templates - downGuestTones.size - mayBeDownCount,
-          ),
+      guests: Math.max(0, counts.unknown - mayBeDownCount),
     },
     cpu,
     memory,
@@ -168,31 +165,6 @@ function nodeCounts(
     else if (isNodeOffline(node) === true) counts.offline += 1;
   }
   return counts;
-}
-
-function guestCounts(
-  model: FleetModel,
-  clusterId: string,
-  downGuestTones: ReadonlyMap<string, Tone>,
-): GuestCounts {
-  const index = model.index(clusterId);
-  const countExcludingDown = (runState: string): number =>
-    index.tallies.guest.countRunState(runState) -
-    [...downGuestTones.keys()].filter((id) => index.health(id)?.runState === runState).length;
-  return {
-    total: index.tallies.guest.total - index.guestCounts.templates,
-    running: countExcludingDown(guestStateMessages.running()),
-    stopped: countExcludingDown(guestStateMessages.stopped()),
-  };
-}
-
-function countUnknownGuests(index: ClusterIndex, downGuestTones: ReadonlyMap<string, Tone>): number {
-  return [...index.abnormalGuests].filter(
-    (id) =>
-      index.health(id)?.state.tone === 'unknown' &&
-      !downGuestTones.has(id) &&
-      index.fields(id)?.template === false,
-  ).length;
 }
 
 function fullestStorage(model: FleetModel, clusterId: string): FullestStorage | null {

@@ -1,6 +1,7 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { displayedStateMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { usageWithBar } from '../pages/usageSpans.ts';
@@ -107,6 +108,7 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
 function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
   const outages = counts(
     [rows.reduce((sum, { downCount }) => sum + (downCount ?? 0), 0), messages.downCount, 'fail'],
+    [rows.reduce((sum, { frozenCount }) => sum + frozenCount, 0), displayedStateMessages.frozenCount, 'fail'],
     [
       rows.reduce((sum, { mayBeDownCount }) => sum + mayBeDownCount, 0),
       quorumLossMessages.mayBeDownCount,

@@ -88,6 +88,7 @@ export const overviewMessages = defineMessages('overview', {
   guestCounts: '{running} running, {stopped} stopped',
   minimumCount: '{count}+',
   downRange: '{min}–{max}',
+  downAndFrozenHint: '{down} down, {frozen} frozen',
   downRangeHint: '{down} down, {uncertain} more may be down',
   downUnknown: 'Could not determine whether any guests are down.',
   valueUnknown: 'This value is unknown.',

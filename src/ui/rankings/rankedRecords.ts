@@ -2,6 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { effectiveState } from '../../domain/effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
@@ -42,8 +43,8 @@ function rankGuests(ratioOf: (guest: Guest) => number | null): Ranker {
     for (const guest of store?.recordsOf(entry.record.key, 'guests') ?? []) {
       const ratio = ratioOf(guest);
       if (ratio === null || ratio <= (top[rankingLength - 1]?.ratio ?? -1)) continue;
-      if (guest.status !== 'running' || model.isOffline(entry.id, guest.node)) continue;
       const id = model.guestId(entry.id, guest.vmid);
+      if (effectiveState(model, id) !== 'running') continue;
       top = topByUsage([
         ...top,
         { id, entry, label: () => guestLabel(guest), node: guest.node, ratio, tone: null },

@@ -1,11 +1,12 @@
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, withRelatedProblems } from '../../domain/effective/displayedState.ts';
-import { downGuests } from '../../domain/effective/downGuests.ts';
 import { problemIds } from '../../domain/effective/problemIds.ts';
-import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
+import { explainUnknownFilter, undecidedQueries } from '../../domain/queries/filters.ts';
+import { clusterTerms, type GuestProtection, guestFacets } from '../../domain/queries/guestFacets.ts';
+import { queryMessages } from '../../domain/queries/queryMessages.ts';
 import { matchesTerms, parseQuery, type SearchableRecord } from '../../domain/queries/searchTerms.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
@@ -62,11 +63,13 @@ export function* searchIncrementally(
   nowMs: number,
   addresses: ReadonlyMap<string, string> = new Map(),
   rejectionFor: (id: string) => OperationRejection | null = () => null,
+  protectionOf: (clusterId: string, vmid: number) => GuestProtection | undefined = () => undefined,
 ): SearchSteps {
   const terms = parseQuery(query);
-  const hasOutageFilter = terms.some(
-    ({ key, value }) => key === 'is' && (value === 'down' || value === 'outage'),
-  );
+  const error = explainUnknownFilter(terms);
+  if (error !== null) return { hits: [], total: 0, hint: escapeIcons(error) };
+  const undecided = undecidedQueries(terms);
+  let undecidedCount = 0;
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
   const isEmptyQuery = terms.length === 0;
   let topMatches: Match[] = [];
@@ -83,8 +86,6 @@ export function* searchIncrementally(
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const downGuestTones = hasOutageFilter ? downGuests(model, entry.id) : null;
-    const outages = hasOutageFilter ? outagesWithoutQuorum(model, entry.id) : null;
     const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
       for (const id of problems ?? index.ids[kind]) {
@@ -97,10 +98,14 @@ export function* searchIncrementally(
         const candidate = memberToCandidate(model, entry, kind, id, {
           address,
           searchText,
-          isDown: downGuestTones?.has(id) === true,
-          mayBeDown: outages?.has(id) === true,
+          nowMs,
+          protectionOf,
         });
-        if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
+        if (candidate === undefined) continue;
+        if (!matchesTerms(candidate, terms)) {
+          if (undecided.some((other) => matchesTerms(candidate, other.terms))) undecidedCount += 1;
+          continue;
+        }
         const rejection = rejectionFor(id);
         // Keep an object that the user searched for by name, so that the reason is shown.
         if (rejection?.reason !== 'notApplicable' || words.length > 0)
@@ -128,7 +133,10 @@ export function* searchIncrementally(
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
       .map((hit) => withRejection(hit, rejectionFor(hit.id))),
     total,
-    hint: hintFor(total, isEmptyQuery),
+    hint:
+      undecidedCount > 0 && total <= maxHits
+        ? queryMessages.undecided({ count: undecidedCount })
+        : hintFor(total, isEmptyQuery),
   };
 }
 
@@ -209,8 +217,8 @@ function clusterToCandidate(model: FleetModel, entry: ClusterEntry, nowMs: numbe
 interface MemberFacts {
   readonly address: string | undefined;
   readonly searchText: string;
-  readonly isDown: boolean;
-  readonly mayBeDown: boolean;
+  readonly nowMs: number;
+  readonly protectionOf: (clusterId: string, vmid: number) => GuestProtection | undefined;
 }
 
 function memberToCandidate(
@@ -218,7 +226,7 @@ function memberToCandidate(
   entry: ClusterEntry,
   kind: MemberKind,
   id: string,
-  { address, searchText, isDown, mayBeDown }: MemberFacts,
+  { address, searchText, nowMs, protectionOf }: MemberFacts,
 ): Candidate | undefined {
   const recordState = model.health(id)?.state;
   if (recordState === undefined) return undefined;
@@ -229,53 +237,43 @@ function memberToCandidate(
   const storage = kind === 'storage' ? model.storage(id) : undefined;
   const record = node ?? resource ?? guest ?? storage ?? model.rule(id) ?? model.group(id);
   const severity = severityOf(base);
-  const flags = new Set<string>([kind]);
-  if (severity > 0) flags.add('problem');
-  if (isDown) flags.add('down');
-  if (isDown || mayBeDown) flags.add('outage');
-  if (kind === 'ha' || guest?.haManaged === 'managed') flags.add('ha');
-  if (guest?.template === true) flags.add('template');
-  if (kind === 'node' || guest?.template === false) flags.add('console');
-  if (resource?.kind === 'vm' || guest?.kind === 'qemu') flags.add('vm');
-  if (resource?.kind === 'ct' || guest?.kind === 'lxc') flags.add('ct');
-  // Proxmox reports templates as stopped, but they should not match `is:stopped`.
-  const status = guest?.template === true ? null : guest?.status;
-  if (status === 'running' || status === 'stopped') flags.add(status);
   const vmid = resource?.vmid ?? guest?.vmid ?? null;
   const sid = resource?.sid ?? (guest === undefined ? null : sidOf(guest));
-  return {
+  const common = {
     kind,
+    severity,
     names: [record?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
     searchText,
+  };
+  if (guest !== undefined)
+    return {
+      ...common,
+      ...guestFacets(model, { id, guest, entry, protection: protectionOf(entry.id, guest.vmid) }, nowMs),
+    };
+  const flags = new Set<string>([kind]);
+  if (severity > 0) flags.add('problem');
+  if (kind === 'node') flags.add('console');
+  if (resource?.kind === 'vm' || resource?.kind === 'ct') flags.add(resource.kind);
+  return {
+    ...common,
     states: [
       base.label,
       recordState === base ? null : recordState.label,
       resource?.state,
       resource?.crmState,
-      status,
       node?.haState,
       node?.status,
     ]
       .filter((word) => word !== null && word !== undefined)
       .map((word) => word.toLowerCase()),
     cluster: clusterTerms(entry),
-    node: (node?.name ?? resource?.node ?? guest?.node ?? storage?.node ?? null)?.toLowerCase() ?? null,
-    tags: (guest?.tags ?? []).map((tag) => tag.toLowerCase()),
-    pool: guest?.pool?.toLowerCase() ?? null,
+    node: (node?.name ?? resource?.node ?? storage?.node ?? null)?.toLowerCase() ?? null,
+    tags: [],
+    pool: null,
     flags,
-    severity,
   };
-}
-
-/** Returns the names of a cluster that `cluster:` matches, in lowercase. */
-export function clusterTerms(entry: ClusterEntry): readonly string[] {
-  return [
-    entry.record.name.toLowerCase(),
-    entry.record.key.toLowerCase(),
-    entry.connection.name.toLowerCase(),
-  ];
 }
 
 const problemRank = 2;

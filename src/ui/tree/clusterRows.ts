@@ -3,6 +3,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgedCountText } from '../../domain/alarms/alarmStatus.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -11,6 +12,7 @@ import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { clusterRejection, connectionStateView } from '../../domain/states/freshnessStates.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -111,6 +113,15 @@ function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: numb
   };
 }
 
+/** Returns what was last known about a cluster whose aggregator cannot be reached. */
+function lastProblemFact({ lastProblem }: Alarm): RowFact {
+  if (lastProblem === undefined) return treeMessages.notMonitored();
+  return {
+    text: stateMessages.lastKnown({ state: staticHeadline(lastProblem) }),
+    shorterTexts: [treeMessages.lastProblem({ problem: alarmKind(lastProblem.kind).name })],
+  };
+}
+
 /** Counts the nodes that are online, and those in maintenance. */
 function nodeFacts(model: FleetModel, clusterId: string): RowFact[] {
   const nodes = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id) ?? []);
@@ -144,6 +155,7 @@ function clusterFacts(
     sinceMs === null
       ? label
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
+  if (alarm?.isPlaceholder) return [lastProblemFact(alarm)];
   if (alarm !== undefined)
     return [
       alarmFact(alarm, count, alarms.length, staleReason === 'stale' ? nowMs : null),

@@ -70,6 +70,8 @@ const runningCodes: ReadonlySet<string> = new Set([
 const outageCodes: ReadonlySet<string> = new Set([
   downGuestMessages.nodeOffline.code,
   downGuestMessages.down.code,
+  guestStateMessages.frozen.code,
+  guestStateMessages.mayBeFrozen.code,
   quorumLossMessages.downOnNode.code,
   quorumLossMessages.mayBeDown.code,
 ]);

@@ -63,6 +63,8 @@ export const treeMessages = defineMessages('tree', {
   leavingHa: 'Leaving HA',
   rejoining: 'Rejoining HA',
   noLrmStatus: 'No LRM status',
+  notMonitored: 'Not monitored',
+  lastProblem: 'Was: {problem}',
   wasRunning: 'Was running',
   wasStarted: 'Was started',
   wasOnline: 'Was online',

@@ -6,6 +6,8 @@ import { clusterState } from '../../../src/ui/quorum/clusterState.ts';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { searchFleet } from '../../../src/ui/search/search.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
+import { openSurfaces } from './surfaces.ts';
+import { createTruthCheck, isRunning } from './truthChecks.ts';
 import { WatchedCluster } from './watchedCluster.ts';
 
 /**
@@ -47,6 +49,18 @@ const faults: readonly Fault[] = [
   onNode('maintenance', (cluster, node) =>
     cluster.command((world, now) => world.setNodeMaintenance(node, true, now)),
   ),
+  onNode('stop pvestatd on', ({ actualState }, name) =>
+    Object.assign(actualState.nodes.get(name) ?? {}, { isPvestatdStopped: true }),
+  ),
+  onNode('stop the OSDs of', ({ actualState: { ceph } }, node) => {
+    for (const osd of ceph?.osds ?? []) osd.isStopped ||= osd.node === node;
+  }),
+  onNode('stop one OSD of', ({ actualState: { ceph } }, node) =>
+    Object.assign(ceph?.osds.find((osd) => osd.node === node) ?? {}, { isStopped: true }),
+  ),
+  onNode('stop the monitor of', ({ actualState: { ceph } }, node) => {
+    if (ceph !== null) ceph.stoppedMonitors = [...ceph.stoppedMonitors, node];
+  }),
   onNode('migrate to', (cluster, node) => {
     const guest = cluster.random.pick([...cluster.actualState.guests.values()]);
     // Skip stopped guests, because migrating one indicates that it is meant to stay stopped.
@@ -73,9 +87,13 @@ const faults: readonly Fault[] = [
   },
 ];
 
-/** Removes all faults of nodes, the network and the API. */
+/** Removes all faults of nodes, Ceph, the network and the API. */
 function restoreNodes(cluster: WatchedCluster): void {
   cluster.faults.set({ kind: 'none' });
+  const { nodes, ceph } = cluster.actualState;
+  for (const node of nodes.values()) node.isPvestatdStopped = false;
+  for (const osd of ceph?.osds ?? []) osd.isStopped = false;
+  if (ceph !== null) ceph.stoppedMonitors = [];
   for (const node of cluster.nodes)
     cluster.command((world, now) => {
       world.setNodeIsolated(node, false, now);
@@ -91,11 +109,6 @@ function tryCommand<T>(run: () => T): T | string {
     if (!(error instanceof WorldCommandError)) throw error;
     return `rejected: ${error.message}`;
   }
-}
-
-function isRunning({ actualState: truth }: WatchedCluster, guest: SimGuest): boolean {
-  const node = truth.nodes.get(truth.store.guestNodes.get(guest.vmid) ?? '');
-  return node?.power === 'on' && guest.status === 'running';
 }
 
 /** Whether the aggregator cannot know the status of a guest. */
@@ -145,6 +158,9 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
   };
   const cluster = new WatchedCluster(options);
   const tree = createFleetTree(cluster.engine.model, cluster.clock);
+  const surfaces = openSurfaces(cluster);
+  const checkTruth = createTruthCheck(cluster);
+  let lastDisagreements: string[] = [];
   const startMs = cluster.clock.now();
   const log = [JSON.stringify(options)];
   const note = (text: string): number => log.push(`${(cluster.clock.now() - startMs) / 1000}s ${text}`);
@@ -161,6 +177,14 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     violations.push(`${log.join('\n')}\n${(cluster.clock.now() - startMs) / 1000}s ${text}: ${summaries()}`);
   };
   const check = (): void => {
+    // A client gets the alarms a moment after the records, so a disagreement counts if the next check finds it too.
+    const disagreements = surfaces.disagreements();
+    for (const text of [
+      ...checkTruth(),
+      ...disagreements.filter((found) => lastDisagreements.includes(found)),
+    ])
+      fail(text);
+    lastDisagreements = disagreements;
     let isAnyOverdue = false;
     for (const guest of cluster.actualState.guests.values()) {
       const downMs = duration(`down ${guest.vmid}`, !isRunning(cluster, guest));
@@ -181,6 +205,7 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     if (green.length > 0) fail(`green although a guest is down: ${green.join(', ')}`);
   };
   try {
+    await cluster.startNotifying();
     await cluster.run(30_000);
     if (cluster.alarms().some(({ severity }) => severity !== 'info')) fail('alarm before the first fault');
     for (let step = 0; step < steps && violations.length === 0; step += 1) {
@@ -199,6 +224,7 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     return violations[0] ?? null;
   } finally {
     tree.dispose();
+    surfaces.dispose();
     await cluster.dispose();
   }
 }

@@ -2,6 +2,7 @@ import { type AlarmSeverity, countBySeverity } from '../../../contract/model/ala
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
+import type { ClusterSummary } from '../../../contract/model/fleetQueries.ts';
 import { statusMessages } from './statusMessages.ts';
 
 /** Summarizes the fleet and its alarms for a monitoring system. */
@@ -13,6 +14,8 @@ export type MonitoringState = keyof typeof exitCodeByState;
 /** The records and alarms that a status is built from. */
 export interface FleetData extends Pick<FleetRecords, 'clusters' | 'nodes' | 'guests'> {
   readonly alarms: readonly FleetAlarm[];
+  /** Servers before 0.4.0 have none. */
+  readonly summaries?: readonly ClusterSummary[] | undefined;
 }
 
 export interface ClusterStatus {
@@ -88,7 +91,10 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
     ...commonFields,
     quorum: cluster.quorum.state,
     nodes: { online: online.size, total: nodes.length },
-    guests: { running: running.length, total: guests.length },
+    guests: {
+      running: filterByCluster(fleet.summaries ?? [])[0]?.guests.running ?? running.length,
+      total: guests.length,
+    },
   };
 }
 

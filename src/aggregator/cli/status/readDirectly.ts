@@ -1,6 +1,7 @@
 import { delay, systemClock } from '../../../base/clock.ts';
 import { nullLogger } from '../../../base/logger.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import { summarizeCluster } from '../../../domain/queries/fleetQueries.ts';
 import type { ResolvedConfig } from '../../config.ts';
 import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
 import type { FleetData } from './fleetStatus.ts';
@@ -33,7 +34,10 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
   try {
     await readUntilStable(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
     const alarms = await aggregator.alarms.read();
-    return { ...aggregator.collector.snapshot(), alarms };
+    const summaries = aggregator.alarms
+      .entries()
+      .map((entry) => summarizeCluster(aggregator.alarms.model, entry, systemClock.now()));
+    return { ...aggregator.collector.snapshot(), alarms, summaries };
   } finally {
     await aggregator.dispose();
   }

@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import { delay, systemClock } from '../../../base/clock.ts';
 import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
+import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
 import { parseWire } from '../../../contract/wireNames.ts';
 import { isJsonObject } from '../../../pve/values.ts';
@@ -38,7 +39,10 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
       await delay(systemClock, retryMs);
       ({ alarms } = await get(alarmRoutes.alarms, 'alarms'));
     }
-    return { ...(await get(routes.fleet, 'clusters')), alarms };
+    const { path, reply } = queryRoutes.summary;
+    const summaries = parseWire(reply, (await connection.request('GET', path, timeoutMs)).json).data
+      ?.clusters;
+    return { ...(await get(routes.fleet, 'clusters')), alarms, summaries };
   } finally {
     connection.dispose();
   }

@@ -37,6 +37,8 @@ export interface CephPollerOptions {
   readonly get: CephGet;
   readonly clock: Clock;
   readonly changed: () => void;
+  /** Looks for a planned cause before a new degradation is published. It must not reject. */
+  readonly willDegrade?: () => Promise<void>;
   /** Whether to read Ceph even if no storage uses it. */
   readonly shouldPollWithoutStorage?: boolean;
 }
@@ -48,6 +50,7 @@ export interface CephPollerOptions {
 export class CephPoller implements Disposable {
   readonly #clock: Clock;
   readonly #changed: () => void;
+  readonly #willDegrade: CephPollerOptions['willDegrade'];
   readonly #shouldPollWithoutStorage: boolean;
   readonly #requests: CephRequests;
   readonly #reads: CephReads;
@@ -65,10 +68,11 @@ export class CephPoller implements Disposable {
   #membership = '';
   #requestedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ get, clock, changed, shouldPollWithoutStorage = false }: CephPollerOptions) {
+  constructor({ get, clock, changed, willDegrade, shouldPollWithoutStorage = false }: CephPollerOptions) {
     this.#shouldPollWithoutStorage = shouldPollWithoutStorage;
     this.#clock = clock;
     this.#changed = changed;
+    this.#willDegrade = willDegrade;
     this.#requests = new CephRequests(get, clock);
     this.#reads = new CephReads(this.#requests, clock);
   }
@@ -141,6 +145,8 @@ export class CephPoller implements Disposable {
     }, publishDelayMs);
     this.#timers.add(timer);
     await Promise.all([reads.readIfDue('storages'), reads.readIfDue('status')]);
+    if (reads.history.degradedSinceMs !== undefined && this.#record?.degradedSinceMs === undefined)
+      await this.#willDegrade?.();
     // One at a time, because each occupies one of the few workers of the Proxmox API.
     for (const part of this.#detailParts()) if (!this.#isDisposed) await reads.readIfDue(part);
     if (this.#detailParts().includes('osdHosts') && !this.#isDisposed) await reads.readIfDue('osdHosts');
@@ -191,16 +197,19 @@ export class CephPoller implements Disposable {
     const { values, failures, isOsdListStale, isStatusOutdated } = this.#reads;
     const isUsed = this.#isNeeded && (this.#storages.length > 0 || values.status !== undefined);
     const record = isUsed
-      ? buildCeph({
-          values,
-          failures:
-            this.#permissionFailure === null ? failures : { ...failures, status: this.#permissionFailure },
-          isOsdListStale,
-          isStatusOutdated,
-          isOverdue: this.#isOverdue,
-          storages: this.#storages,
-          nodes: this.#nodes,
-        })
+      ? {
+          ...this.#reads.history,
+          ...buildCeph({
+            values,
+            failures:
+              this.#permissionFailure === null ? failures : { ...failures, status: this.#permissionFailure },
+            isOsdListStale,
+            isStatusOutdated,
+            isOverdue: this.#isOverdue,
+            storages: this.#storages,
+            nodes: this.#nodes,
+          }),
+        }
       : null;
     if (deepEqual(record, this.#record)) return false;
     this.#record = record;

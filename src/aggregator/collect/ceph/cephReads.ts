@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import type { Ceph } from '../../../contract/model/ceph.ts';
 import {
   parseCephDaemons,
   parseCephFilesystems,
@@ -59,6 +60,8 @@ export class CephReads {
   /** The parts whose last request could not reach Proxmox. */
   readonly #interrupted = new Set<CephPart>();
   #statusReadAtMs = Number.NEGATIVE_INFINITY;
+  #firstTimeoutMs: number | null = null;
+  #degradedSinceMs: number | null = null;
   #statusSignature = '';
   /** The signature of the status that was current when the OSD list was requested. */
   #osdsSignature = '';
@@ -75,6 +78,15 @@ export class CephReads {
   /** Whether the status is too old to count as current, because polling has paused or its request hangs. */
   get isStatusOutdated(): boolean {
     return this.#clock.monotonicMs() - this.#statusReadAtMs > statusMaxAgeMs;
+  }
+
+  /** The fields of the record that depend on earlier responses. */
+  get history(): Pick<Ceph, 'isUnresponsive' | 'degradedSinceMs'> {
+    const nowMs = this.#clock.monotonicMs();
+    return {
+      ...(nowMs - (this.#firstTimeoutMs ?? nowMs) >= statusMaxAgeMs && { isUnresponsive: true }),
+      ...(this.#degradedSinceMs !== null && { degradedSinceMs: this.#degradedSinceMs }),
+    };
   }
 
   /** Marks parts for reloading. Responses to earlier requests for them are discarded. */
@@ -115,9 +127,16 @@ export class CephReads {
     delete this.failures[name];
     this.#interrupted.delete(name);
     this.#dueAtMs.set(name, this.#clock.monotonicMs() + parts[name].intervalMs);
-    if (name === 'status') this.#statusReadAtMs = this.#clock.monotonicMs();
     if (name === 'osds') this.#osdsSignature = signature;
     const { status, pools, crush } = this.values;
+    if (name === 'status' && status !== undefined) {
+      this.#statusReadAtMs = this.#clock.monotonicMs();
+      this.#firstTimeoutMs = null;
+      const isDegraded =
+        status.osdsUp !== status.osdCount ||
+        status.pgs?.some(({ state }) => /degraded|undersized/.test(state));
+      this.#degradedSinceMs = isDegraded ? (this.#degradedSinceMs ?? this.#clock.now()) : null;
+    }
     if (name === 'status' && status !== undefined && signatureOf(status) !== this.#statusSignature) {
       this.#statusSignature = signatureOf(status);
       this.invalidate(...statusDependentParts);
@@ -131,6 +150,7 @@ export class CephReads {
 
   #recordFailure(name: CephPart, failure: CephFailure): void {
     const { kind } = failure;
+    if (name === 'status' && kind === 'timeout') this.#firstTimeoutMs ??= this.#clock.monotonicMs();
     const hasValue = this.values[name] !== undefined;
     // Tolerate one lost connection, which may be a node failure rather than a Ceph failure.
     const isFailureTolerated = kind === 'connection' && hasValue && !this.#interrupted.has(name);

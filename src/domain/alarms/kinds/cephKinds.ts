@@ -1,3 +1,4 @@
+import { countPgs } from '../../../ha/ceph/pgStates.ts';
 import { blockedState, degradedState } from '../../states/cephStates.ts';
 import { failedNodes } from '../failedNodes.ts';
 import { guestSections } from './commonProperties.ts';
@@ -6,6 +7,8 @@ import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefi
 /** Ceph alarms end only when Ceph reports current placement groups again, or no storage uses Ceph anymore. */
 const isCephKnown = ({ cluster: { ceph } }: InputContext): boolean =>
   ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null);
+const hasPgsInTransition = ({ cluster: { ceph } }: InputContext): boolean =>
+  Boolean(ceph?.status && countPgs(ceph.status)?.inTransition);
 const cephInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: isCephKnown };
 /**
  * While Ceph is degraded, a node alarm can replace this alarm, so its absence does not mean recovery. The exception is
@@ -54,7 +57,8 @@ export const cephKinds = {
     area: 'ceph',
     order: 70,
     outageRole: 'independent',
-    inputs: cephInputs,
+    inputs: { ...cephInputs, isKnown: (context) => isCephKnown(context) && !hasPgsInTransition(context) },
+    impairsGuests: true,
     usesFirstSeenTime: true,
     notification: { kind: 'capacity', settleMs: 2_000 },
   },
@@ -71,7 +75,7 @@ export const cephKinds = {
   cephDegraded: {
     name: 'Ceph degraded',
     description:
-      "OSDs or monitors are down, or recovery has not finished. It names the nodes that must stay up. If the cause is an offline node, this alarm is raised only if Ceph cannot tolerate another node failure. Otherwise, the node's own alarm says that Ceph is degraded.",
+      "OSDs or monitors are down, or recovery has not finished. An OSD that Ceph has marked out counts until it is up or destroyed. It names the nodes that must stay up. If the cause is an offline node, this alarm is raised only if Ceph cannot tolerate another node failure. Otherwise, the node's own alarm says that Ceph is degraded.",
     severities: ['warning'],
     area: 'ceph',
     order: 190,
@@ -110,12 +114,16 @@ export const cephKinds = {
     name: 'Ceph health unknown',
     shortLabel: 'Ceph unknown',
     description:
-      'Ceph does not respond, or has no manager and so reports outdated placement groups. Earlier Ceph alarms stay active.',
-    severities: ['warning'],
+      'Ceph does not respond, or has no manager and so reports outdated placement groups. It is critical once requests have timed out for 45s. Earlier Ceph alarms stay active.',
+    severities: ['warning', 'critical'],
     area: 'ceph',
     order: 220,
     outageRole: 'transientEffect',
-    inputs: cephStatusInputs,
+    inputs: {
+      ...cephInputs,
+      isKnown: (context) => isCephKnown(context) || context.cluster.ceph?.state === 'notInstalled',
+    },
+    impairsGuests: true,
     notification: { kind: 'connectivity', settleMs: 60_000 },
   },
   cephNotice: {

@@ -1,4 +1,7 @@
 import type { CheckName } from '../../../contract/model/healthChecks.ts';
+import { mayBeTransient } from '../../model/guestTransitions.ts';
+import { isStarting } from '../../model/nodeRejoin.ts';
+import { isNotReporting } from '../../states/nodeStates.ts';
 import { failedNodes } from '../failedNodes.ts';
 import type { AlarmInputs, InputContext } from './kindDefinition.ts';
 
@@ -33,3 +36,26 @@ export function wasChecked(
     }) === true
   );
 }
+
+/**
+ * Whether the nodes that have just rejoined have reported their guests. Until then, the end of their outage would be
+ * announced without the guests that are still down.
+ */
+export function haveRejoinedNodesReported({ source, clusterId, nowMs }: InputContext): boolean {
+  return ![...source.index(clusterId).ids.node].some(
+    (id) => isNotReporting(source.node(id)) && isStarting(source.recentRejoin(id), nowMs),
+  );
+}
+
+/** The inputs of a rule about an online node. They are known only while the node's uptime is seen to advance. */
+export const nodeInputs: AlarmInputs = {
+  ...guestInputs,
+  isKnown: ({ source, clusterId, cluster, nowMs }, recordId) => {
+    const node = source.node(recordId ?? '');
+    // The first new report can reveal a crash, whose alarm is about to be raised.
+    const hasNewStop = cluster.unexplainedStops
+      .map((vmid) => source.guestId(clusterId, vmid))
+      .some((id) => source.guest(id)?.node === node?.name && mayBeTransient(source.transitionOf(id), nowMs));
+    return node?.statistics === undefined && !isNotReporting(node) && !hasNewStop;
+  },
+};

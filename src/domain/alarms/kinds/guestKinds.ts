@@ -17,14 +17,16 @@ export const guestKinds = {
   guestStopped: {
     name: 'Guest down',
     description:
-      'A guest stopped without a task, did not start at boot, or is stopped although HA should run it.',
-    severities: ['critical'],
+      'A guest stopped without a task, did not start at boot, or is stopped although HA should run it. A stop is only a warning if the guest is not set to start at boot and its node has not restarted.',
+    severities: ['warning', 'critical'],
     area: 'guests',
     order: 110,
     outageRole: 'guestOutage',
     inputs: guestInputs,
     ...guestDown,
-    notification: { kind: 'resource', settleMs: 60_000 },
+    notification: { kind: 'resource', settleMs: 2_000 },
+    // The rule has already waited for the task list, and for a restart from within the guest.
+    channelSettleMs: 0,
   },
   guestPaused: {
     name: 'Guest paused',

@@ -1,5 +1,11 @@
 import { shouldReportFailureTolerance } from '../failedNodes.ts';
-import { areAllNodesOnline, guestDown, guestInputs, placementSections } from './commonProperties.ts';
+import {
+  areAllNodesOnline,
+  guestDown,
+  guestInputs,
+  haveRejoinedNodesReported,
+  placementSections,
+} from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 
 /** The kinds of alarms about quorum and HA. */
@@ -11,7 +17,7 @@ export const haKinds = {
     area: 'ha',
     order: 10,
     outageRole: 'clusterOutage',
-    inputs: { sections: ['status'] },
+    inputs: { sections: ['status'], isKnown: haveRejoinedNodesReported },
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 2_000 },
@@ -26,7 +32,7 @@ export const haKinds = {
     area: 'ha',
     order: 20,
     outageRole: 'clusterOutage',
-    inputs: { sections: ['status'] },
+    inputs: { sections: ['status'], isKnown: haveRejoinedNodesReported },
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 15_000 },

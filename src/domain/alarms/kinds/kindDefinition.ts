@@ -118,8 +118,8 @@ export interface AlarmKindDefinition extends KindDescription {
   readonly usesFirstSeenTime?: boolean;
   /** The alarm turns the status bar yellow even if it is only a warning. */
   readonly isUrgentWarning?: boolean;
-  /** The severity by which the alarm is sorted. Default: its own. */
-  readonly sortSeverity?: AlarmSeverity;
+  /** The alarm's guests are frozen, unmonitored or about to be reset. They count for its rank like guests that are down. */
+  readonly impairsGuests?: boolean;
   /** The alarm's guests are down. */
   readonly hasGuestsDown?: boolean;
   /**

@@ -85,7 +85,7 @@ export const monitoringKinds = {
     order: 580,
     outageRole: 'independent',
     inputs: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },
-    sortSeverity: 'warning',
+    usesFirstSeenTime: true,
     isRisk: true,
     isUrgentWarning: true,
     scope: 'cluster',

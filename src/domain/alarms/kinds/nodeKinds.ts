@@ -1,4 +1,4 @@
-import { guestInputs, wasChecked } from './commonProperties.ts';
+import { guestInputs, haveRejoinedNodesReported, nodeInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 
 /** The kinds of alarms about nodes. */
@@ -12,7 +12,11 @@ export const nodeKinds = {
     area: 'nodes',
     order: 30,
     outageRole: 'nodeOutage',
-    inputs: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
+    inputs: {
+      sections: ['status', 'haStatus'],
+      coversOfflineNodes: true,
+      isKnown: haveRejoinedNodesReported,
+    },
     hasGuestsDown: true,
     notification: { kind: 'node', settleMs: 5_000 },
     channelSettleMs: 0,
@@ -25,6 +29,7 @@ export const nodeKinds = {
     order: 40,
     outageRole: 'nodeSymptom',
     inputs: guestInputs,
+    impairsGuests: true,
     usesFirstSeenTime: true,
     notification: { kind: 'node', settleMs: 15_000 },
   },
@@ -35,7 +40,11 @@ export const nodeKinds = {
     area: 'nodes',
     order: 120,
     outageRole: 'nodeOutage',
-    inputs: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
+    inputs: {
+      sections: ['status', 'haStatus'],
+      coversOfflineNodes: true,
+      isKnown: haveRejoinedNodesReported,
+    },
     isInformational: true,
     escalates: true,
     hasGuestsDown: true,
@@ -76,19 +85,21 @@ export const nodeKinds = {
     area: 'nodes',
     order: 240,
     outageRole: 'transientEffect',
-    inputs: guestInputs,
+    inputs: nodeInputs,
     escalates: true,
     notification: { kind: 'capacity', settleMs: 0 },
   },
   nodeUnresponsive: {
     name: 'Node not reporting',
-    description: 'An online node reports no statistics or no LRM status.',
+    description:
+      'An online node reports no LRM status or no statistics, or its uptime has stood still for a minute.',
     severities: ['warning'],
     area: 'nodes',
     order: 250,
     outageRole: 'nodeSymptom',
-    inputs: guestInputs,
-    channelSettleMs: 60_000,
+    inputs: nodeInputs,
+    impairsGuests: true,
+    channelSettleMs: 90_000,
   },
   rollingUpdatePaused: {
     name: 'Rolling update stalled',

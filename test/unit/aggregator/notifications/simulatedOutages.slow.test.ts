@@ -145,7 +145,7 @@ describe('the notifications about a simulated node that is flapping', () => {
     cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', false, nowMs));
     await cluster.run(10_000);
     cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', true, nowMs));
-    await cluster.run(75_000);
+    await cluster.run(110_000);
     assert.deepEqual(takeLines(), ['started guestsStarting sim-n03', 'resolved guestsStarting sim-n03']);
   });
 });

@@ -84,7 +84,7 @@ describe('Ceph alarms', () => {
     [
       'no manager, no OSD list, and one OSD left',
       { hasManager: false, down: [1, 2], responses: { '/osd': timeout } },
-      ['critical cephBlocked 101 104', 'warning cephDegraded 101 104', 'warning cephUnknown 101 104'],
+      ['critical cephBlocked 101 104', 'warning cephUnknown 101 104'],
     ],
     [
       'noout on a host',
@@ -169,7 +169,7 @@ describe('Ceph alarms', () => {
     const ceph = await readCeph({ ...twoPools, down: [2] });
     const nextStep = () => fixture.alarms().find(({ kind }) => kind === 'cephDegraded')?.nextStep;
     await alarmsFor(ceph);
-    assert.ok(nextStep()?.startsWith(cephStateMessages.degradedNextStep()));
+    assert.ok(nextStep()?.startsWith(cephStateMessages.startOsds({ osds: 'osd.2', nodes: 'pve3' })));
     await alarmsFor(ceph, ['pve3']);
     assert.ok(nextStep()?.startsWith(cephStateMessages.nodesOfflineNextStep({ nodes: 'pve3' })));
   });

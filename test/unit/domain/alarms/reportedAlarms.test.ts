@@ -89,7 +89,7 @@ describe('alarms that a server reports', () => {
     const error = buildError({ code: 'connectionRefused', sinceMs: fixture.clock.now() });
     onlyConnection(fixture).setState({ kind: 'waiting', error, retryAtMs: 0 });
     await fixture.clock.advance(15_000);
-    assert.deepEqual(fixture.kinds(), ['unreachable', 'aggregator']);
+    assert.deepEqual(fixture.kinds(), ['unreachable']);
   });
 
   it('are discarded when the server restarts, because it may be an older version', () => {

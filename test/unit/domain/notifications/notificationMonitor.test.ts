@@ -147,11 +147,7 @@ describe('quorum notifications', () => {
       only?.text ?? '',
       notificationPattern(
         'prod',
-        headline(
-          null,
-          connectivityAlarmMessages.unreachable(),
-          connectivityAlarmMessages.guestsUnknown({ count: 11 }),
-        ),
+        connectivityAlarmMessages.aggregatorUnreachable(),
         inOrder('', messagePattern(connectivityAlarmMessages.dataTimestamp, { time: /\d\d:\d\d/ }), ''),
       ),
     );
@@ -641,7 +637,7 @@ describe('notification monitor', () => {
       reported ?? '',
       messagePattern(notificationMessages.alarm, {
         cluster: 'prod, lab',
-        headline: connectivityAlarmMessages.unreachable(),
+        headline: connectivityAlarmMessages.aggregatorUnreachable(),
       }),
     );
     assert.deepEqual(none, []);

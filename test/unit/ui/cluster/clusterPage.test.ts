@@ -3,13 +3,14 @@ import { capitalize } from '../../../../src/base/text.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
 import type { TableModel } from '../../../../src/contract/pageElements.ts';
+import { countGuestStates } from '../../../../src/domain/effective/effectiveState.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { type ClusterTab, clusterPageKey, clusterTabs } from '../../../../src/ui/cluster/clusterPageKey.ts';
 import { clusterPageMessages as messages } from '../../../../src/ui/cluster/clusterPageMessages.ts';
-import { countRunStates, countUnprotected } from '../../../../src/ui/cluster/guestTotals.ts';
+import { countUnprotected } from '../../../../src/ui/cluster/guestTotals.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import type { PageContent, PageServices } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
@@ -246,7 +247,10 @@ describe('the summary strip of the cluster page', () => {
       buildGuest(vmid + 1_000, { haManaged: 'notManaged' }),
     );
     const { fixture } = setUp({ ...buildFleet(), guests });
-    const counts = () => [countUnprotected(fixture.model, prod), countRunStates(fixture.model, prod).running];
+    const counts = () => [
+      countUnprotected(fixture.model, prod),
+      countGuestStates(fixture.model, prod).running,
+    ];
     assert.deepEqual(counts(), [500, 500]);
     onlyConnection(fixture).change({ guests: guests.map((guest) => ({ ...guest, cpuRatio: 0.77 })) });
     fixture.model.alarms.forCluster(prod);

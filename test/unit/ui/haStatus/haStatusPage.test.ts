@@ -439,7 +439,7 @@ describe('banners of the HA tab', () => {
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
       onlyConnection(fixture).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
       const view = new HaStatusHarness(fixture.model, prod).fullContent(builtAtMs);
-      const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
+      const shown = banner(view, 'connection');
       const alarm = fixture.model.alarms.all().find(({ id }) => id === shown.id) ?? assert.fail();
       for (const pattern of patterns)
         assert.match(`${shown.summary} ${shown.reason} ${alarm.nextStep}`, pattern);

@@ -186,7 +186,7 @@ describe('quorum in the status bar', () => {
     [
       'an unreachable server',
       () => summarize(buildFleet(), { state: waiting(), atMs: 134_000 }),
-      `$(debug-disconnect) ${headline(connectivityAlarmMessages.unreachable(), { ...guestsUnknown, age: '2m 14s' })}`,
+      `$(debug-disconnect) ${headline(connectivityAlarmMessages.aggregatorUnreachable(), { ...notMonitored, age: '2m 14s' })}`,
       'error',
     ],
     [

@@ -611,7 +611,7 @@ describe('clusters tree', () => {
     const before = expandAll(fixture.tree).length;
     await refuseToken(fixture);
     const row = fixture.tree.row('cluster:prod.prod');
-    assert.equal(row?.description, failureStateMessages.keyRejected());
+    assert.ok(row?.description?.startsWith(failureStateMessages.keyRejected()));
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.badgeLetter, 'E');
     assert.equal(expandAll(fixture.tree).length, before);

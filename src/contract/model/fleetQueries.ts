@@ -1,0 +1,70 @@
+import * as z from 'zod';
+import { lenientNumber, lenientText } from '../lenient.ts';
+import { backupAvailabilitySchema } from './backupAvailability.ts';
+import { effectiveStates } from './effectiveState.ts';
+import { guestSchema } from './guest.ts';
+
+/** The results of queries about the effective state of the fleet. */
+
+export const guestStateSchema = guestSchema
+  .pick({
+    cluster: true,
+    vmid: true,
+    kind: true,
+    name: true,
+    node: true,
+    tags: true,
+    pool: true,
+    haManaged: true,
+  })
+  .extend({
+    state: z.enum(effectiveStates).catch('unknown').describe('What the guest is really doing.'),
+    reportedStatus: lenientText.describe('The status that Proxmox reports, which can be minutes old.'),
+    code: z.string().describe('A stable code for `label`.'),
+    label: z.string().describe('The state as the pages show it.'),
+    explanation: z.string().describe('Why the guest has this state.'),
+    nextStep: lenientText.describe('What to do about it.'),
+    backup: backupAvailabilitySchema.describe('Whether the guest has a backup that can be restored.'),
+  });
+export type GuestState = z.infer<typeof guestStateSchema>;
+
+export const dataStatusSchema = z.object({
+  cluster: z.string().describe('The key of the cluster.'),
+  ageMs: lenientNumber.describe('The age of its guest list; `null` if it was never read.'),
+  error: lenientText.describe('Why its data is old or incomplete; `null` if it is current.'),
+});
+export type DataStatus = z.infer<typeof dataStatusSchema>;
+
+export const guestQuerySchema = z.object({
+  guests: z.array(guestStateSchema).describe('The matching guests, by cluster and VMID.'),
+  total: z.number().describe('The number of matches, including those beyond the limit.'),
+  undecided: z.number().describe('The number of other guests that may match, but whose data is missing.'),
+  clusters: z.array(dataStatusSchema).describe('The clusters that were searched.'),
+});
+export type GuestQueryResult = z.infer<typeof guestQuerySchema>;
+
+const count = z.number();
+
+export const clusterSummarySchema = dataStatusSchema.extend({
+  guests: z
+    .object({
+      running: count,
+      frozen: count,
+      down: count,
+      stopped: count,
+      paused: count,
+      unknown: count,
+      template: count,
+    })
+    .describe('The number of guests in each effective state.'),
+  nodes: z
+    .object({ total: count, offline: z.array(z.string()) })
+    .nullable()
+    .describe('The nodes; `null` while the data is old.'),
+  headline: lenientText.describe('The summary of the most urgent alarm that needs attention.'),
+  failureTolerance: z
+    .object({ code: z.string(), label: z.string(), explanation: z.string() })
+    .nullable()
+    .describe('What the failure of one node would do; `null` until computed, and for a single host.'),
+});
+export type ClusterSummary = z.infer<typeof clusterSummarySchema>;

@@ -1,0 +1,38 @@
+import * as z from 'zod';
+import { clusterSummarySchema, guestQuerySchema } from './model/fleetQueries.ts';
+import { noParams, route, segment } from './routes.ts';
+
+const cluster = segment.optional().describe('Only the cluster with this key.');
+
+/** Routes that return the effective state, which the pages show, instead of the status that Proxmox reports. */
+export const queryRoutes = {
+  guestStates: route({
+    method: 'GET',
+    path: '/fleet/guest-states',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Lists the guests that match a search, with their effective state and its cause',
+    params: noParams,
+    query: z.strictObject({
+      cluster,
+      q: z
+        .string()
+        .max(400)
+        .optional()
+        .describe('A query in the syntax of the search, such as `is:down tag:web`.'),
+      limit: z.coerce.number().int().min(1).max(10_000).optional().describe('Default: 1,000.'),
+      offset: z.coerce.number().int().min(0).optional().describe('The number of matches to skip.'),
+    }),
+    reply: guestQuerySchema,
+  }),
+  summary: route({
+    method: 'GET',
+    path: '/fleet/summary',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Summarizes each cluster: guests by effective state, offline nodes and the worst problem',
+    params: noParams,
+    query: z.strictObject({ cluster }),
+    reply: z.object({ clusters: z.array(clusterSummarySchema) }),
+  }),
+} as const;

@@ -1,0 +1,72 @@
+import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { formatNames } from '../../ha/checks/formatNames.ts';
+import { blockedState, internalCephStorages } from './cephStates.ts';
+import { guestStateMessages as messages } from './guestStateMessages.ts';
+import { isNodeOffline, isNotReporting } from './nodeStates.ts';
+import { stateView } from './states.ts';
+
+/** The conditions of a cluster under which the status that Proxmox reports for a guest is misleading. */
+export interface GuestConditions {
+  /** The storages with guest disks whose I/O hangs, and those for which that is likely. */
+  readonly blockedStorages: readonly string[];
+  readonly unresponsiveStorages: readonly string[];
+  /** The online nodes whose guest statuses are old. */
+  readonly staleNodes: readonly string[];
+}
+
+export const normalConditions: GuestConditions = {
+  blockedStorages: [],
+  unresponsiveStorages: [],
+  staleNodes: [],
+};
+
+/** Returns the current conditions of a cluster. */
+export function guestConditions(ceph: Ceph | null, nodes: readonly ClusterNode[]): GuestConditions {
+  const offline = nodes.filter(isNodeOffline).map(({ name }) => name);
+  const namesOf = (storages: readonly CephStorage[] = []): string[] =>
+    storages.filter(({ holdsDisks }) => holdsDisks).map(({ name }) => name);
+  return {
+    blockedStorages: ceph === null ? [] : namesOf(blockedState(ceph, offline)?.storages),
+    unresponsiveStorages: ceph?.isUnresponsive === true ? namesOf(internalCephStorages(ceph)) : [],
+    staleNodes: nodes
+      .filter(isNotReporting)
+      .map(({ name }) => name)
+      .sort(),
+  };
+}
+
+/** Whether the state of a guest depends on where its disks are. */
+export function hasHungStorage({ blockedStorages, unresponsiveStorages }: GuestConditions): boolean {
+  return blockedStorages.length + unresponsiveStorages.length > 0;
+}
+
+/** Returns the state that a guest has while it runs, or `null` if its storages serve I/O. */
+export function frozenState(guest: Guest | undefined, conditions: GuestConditions): StateView | null {
+  if (guest === undefined || !hasHungStorage(conditions)) return null;
+  const mayBeFrozen = (explanation: string): StateView =>
+    stateView(messages.mayBeFrozen, 'warn', 'warning', explanation, messages.frozenNextStep());
+  // A storage without a name stands for those that the token cannot see.
+  if (guest.localResources === null || conditions.blockedStorages.includes(''))
+    return mayBeFrozen(messages.disksUnknownExplanation());
+  const used = diskStorages(guest);
+  const blocked = conditions.blockedStorages.filter((name) => used.includes(name));
+  if (blocked.length > 0)
+    return stateView(
+      messages.frozen,
+      'fail',
+      'error',
+      messages.frozenExplanation({ storages: formatNames(blocked) }),
+      messages.frozenNextStep(),
+    );
+  return conditions.unresponsiveStorages.some((name) => used.includes(name))
+    ? mayBeFrozen(messages.cephUnresponsiveExplanation())
+    : null;
+}
+
+/** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
+export function diskStorages({ localResources }: Guest): string[] {
+  return (localResources?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
+}
