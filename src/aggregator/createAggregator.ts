@@ -60,7 +60,7 @@ import { createTaskActorLookup } from './serve/taskActors.ts';
 import type { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
-import { StoreHealth } from './store/storeHealth.ts';
+import type { StoreHealth } from './store/storeHealth.ts';
 import { isStoreUnreachable } from './store/storeUnreachableError.ts';
 import { createInMemoryKernelObservationStore } from './updates/pinnedKernel.ts';
 import { UpdateStatusReader } from './updates/updateStatusReader.ts';
@@ -130,6 +130,7 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
 /** The services of an aggregator that has a store. The caller disposes of them. */
 export interface WriteServices {
   readonly store: Store;
+  readonly storeHealth: StoreHealth;
   readonly keyRing: KeyRing;
   readonly intent: IntentService;
   readonly consoles: ConsoleService;
@@ -172,7 +173,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     writeServices === null
       ? null
       : new RunEventStreams({ intent: writeServices.intent, clock, logger, maxStreams: maxRunStreams });
-  const storeHealth = writeServices === null ? null : new StoreHealth(writeServices.store, clock);
+  const storeHealth = writeServices?.storeHealth ?? null;
   let hostPolicy: HostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
   const responses = new OpenResponses();
   const revocations = keys.onDidRevoke((keyId) => {

@@ -58,6 +58,9 @@ import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
+import { watchStore } from './store/storeAlarm.ts';
+import { isStoreFailure } from './store/storeFailure.ts';
+import { StoreHealth } from './store/storeHealth.ts';
 import { demoteStoreOutageLogs, isStoreUnreachable } from './store/storeUnreachableError.ts';
 
 /** Assembles an aggregator and its services from the configuration. */
@@ -111,7 +114,7 @@ const maxRowsInMemory = 10_000;
 /**
  * Assembles an aggregator from its configuration. The caller starts listening.
  *
- * @throws StoreError if the store cannot be opened.
+ * @throws StoreError if the store's settings are wrong. A store that is down or full raises an alarm instead.
  */
 export async function openAggregator(input: OpenAggregatorOptions): Promise<OpenedAggregator> {
   const { config, random } = input;
@@ -126,6 +129,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
           logger: input.logger,
           secrets,
           forbidsSelfApproval: config.approvals.strict,
+          toleratesOutage: true,
         });
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
@@ -159,7 +163,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
   });
   // Load the silences before any alarm is evaluated.
-  await suppressions.reload();
+  await suppressions
+    .reload()
+    .catch((error: unknown) => logger.warn('could not read the silences', { error }));
   const alarmService = await startAlarmService({
     collector,
     clock,
@@ -173,6 +179,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         : config.history,
   });
   const alarms = alarmService.engine;
+  const storeWatch = writeServices && watchStore(writeServices.storeHealth, alarms, collector, clock);
   alarms.setServerAcknowledgements(suppressions.forCluster(null).acknowledgements);
   suppressions.onDidPublishServerAcknowledgements((acknowledgements) =>
     alarms.setServerAcknowledgements(acknowledgements),
@@ -269,8 +276,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await rolling?.continueRuns();
   const notifications = new NotificationService({
     alarms,
-    polling: createFleetPolling(collector, clock, () => config.pollIntervalMs),
+    polling: createFleetPolling(collector, alarms, clock, () => config.pollIntervalMs),
     store: store?.outbox ?? transientOutboxStore,
+    onStoreError: (error) => {
+      if (isStoreFailure(error)) writeServices?.storeHealth.recordFailure(error);
+    },
     listNotices: async () => (store === null ? [] : listNotices(store, clock.now())),
     clock,
     logger,
@@ -340,6 +350,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();
+      storeWatch?.dispose();
       plugin?.dispose();
       runSubscription?.dispose();
       configuredSync?.dispose();
@@ -423,7 +434,7 @@ async function openWriteServices(
     config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
   const bootstrapSecret = allowsBootstrap ? createBootstrapSecret(logger, folder) : null;
   keyRing.onDidAdd(() => bootstrapSecret?.dispose());
-  return { store, keyRing, intent, consoles, bootstrapSecret };
+  return { store, storeHealth: new StoreHealth(store, clock), keyRing, intent, consoles, bootstrapSecret };
 }
 
 function createBootstrapSecret(logger: Logger, folder: string | undefined): BootstrapSecret | null {

@@ -7,6 +7,7 @@ import {
   sharedAcknowledgementSchema,
   silenceSchema,
 } from './model/acknowledgement.ts';
+import { silenceScheduleSchema } from './model/silenceSchedule.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
 /**
@@ -70,6 +71,8 @@ const silenceRequestSchema = z.strictObject({
   kind: z.string().min(1).max(60).nullish(),
   /** Default: now. */
   startsAtMs: time.nullish(),
+  /** Limits the silence to weekly windows between its start and its expiry. */
+  repeat: z.strictObject(silenceScheduleSchema.shape).nullish(),
   ...commentAndExpiryFields,
 });
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;

@@ -98,7 +98,7 @@ function parseValues(text: string, min: number, max: number): Matcher | null {
   return (value) => matchers.some((matches) => matches(value));
 }
 
-const formats = new Map<string, Intl.DateTimeFormat | null>();
+const formats = new Map<string, Intl.DateTimeFormat>();
 
 function formatFor(timeZone: string): Intl.DateTimeFormat | null {
   let format = formats.get(timeZone);
@@ -106,7 +106,8 @@ function formatFor(timeZone: string): Intl.DateTimeFormat | null {
     try {
       format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
     } catch {
-      format = null;
+      // Invalid names are not cached, because they can come from requests.
+      return null;
     }
     formats.set(timeZone, format);
   }
@@ -123,7 +124,7 @@ const dailyOffsetsMs = new Map<string, number>();
 const maxCachedOffsets = 10_000;
 
 /** Returns how far a time zone is ahead of UTC at a point in time. */
-function utcOffsetMs(timeZone: string, atMs: number): number {
+export function utcOffsetMs(timeZone: string, atMs: number): number {
   if (dailyOffsetsMs.size > maxCachedOffsets) dailyOffsetsMs.clear();
   const offsetOn = (day: number): number => {
     const key = `${timeZone} ${day}`;

@@ -25,7 +25,10 @@ describeOnEngines('the outbox', (stores) => {
     const { outbox } = await stores.fresh();
     await outbox.claim('ops', 'a');
     for (const _ of ['first', 'repeated']) assert.equal(await outbox.save('ops', 'a', changes), true);
-    assert.deepEqual([await outbox.claim('ops', 'b'), await outbox.readFailure('ops')], [null, failure]);
+    assert.deepEqual(
+      [await outbox.claim('ops', 'b'), (await outbox.readSender('ops')).failure],
+      [null, failure],
+    );
     await stores.clock.advance(leaseMs);
     const state = await outbox.claim('ops', 'b');
     assert.deepEqual(

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { sql } from 'kysely';
 import { type Channel, DeliveryError } from '../../src/aggregator/notifications/channels/channel.ts';
 import type { Notification } from '../../src/aggregator/notifications/incident.ts';
 import type { OutboxStore } from '../../src/aggregator/notifications/outboxStore.ts';
 import { openStore } from '../../src/aggregator/store/openStore.ts';
 import type { Store } from '../../src/aggregator/store/store.ts';
+import { storeAlarm } from '../../src/aggregator/store/storeAlarm.ts';
 import { delay } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
@@ -15,6 +17,10 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { type FakeAggregator, FakeFleet, nodeAlarm } from '../support/notifications/fakeFleet.ts';
 import { channelConfig, RecordingChannel } from '../support/notifications/recordingChannel.ts';
 
+const heartbeat = {
+  target: { url: 'http://127.0.0.1:1', token: null, verifyTls: true, caFile: null },
+  intervalMs: 1_000,
+};
 const incident = ['started nodeLost pve3', 'resolved nodeLost pve3'];
 
 describe('aggregators that share a store', () => {
@@ -24,17 +30,21 @@ describe('aggregators that share a store', () => {
   let folder: string;
   let store: Store;
   let isStoreDown: boolean;
-  const start = async (receiver: Channel = channel): Promise<FakeAggregator> => {
+  const start = async (
+    receiver: Channel = channel,
+    clusters = ['prod'],
+    isCutOff = () => isStoreDown,
+  ): Promise<FakeAggregator> => {
     const { outbox } = store;
     const fail = (): Promise<never> => Promise.reject(new Error('the store is down'));
     const unreliable: OutboxStore = {
       ...outbox,
-      claim: (...args) => (isStoreDown ? fail() : outbox.claim(...args)),
-      save: (...args) => (isStoreDown ? fail() : outbox.save(...args)),
-      readFailure: (...args) => (isStoreDown ? fail() : outbox.readFailure(...args)),
+      claim: (...args) => (isCutOff() ? fail() : outbox.claim(...args)),
+      save: (...args) => (isCutOff() ? fail() : outbox.save(...args)),
+      readSender: (...args) => (isCutOff() ? fail() : outbox.readSender(...args)),
     };
-    const aggregator = fleet.createAggregator(unreliable, () => receiver);
-    await aggregator.service.update({ channels: [channelConfig('ops')], heartbeat: null });
+    const aggregator = fleet.createAggregator(unreliable, () => receiver, clusters);
+    await aggregator.service.update({ channels: [channelConfig('ops')], heartbeat });
     await clock.advance(100);
     return aggregator;
   };
@@ -151,6 +161,101 @@ describe('aggregators that share a store', () => {
     first.kill();
     await show(30);
     assert.deepEqual(channel.lines, incident);
+  });
+
+  it('send without the lease and withhold the heartbeat while the store is read-only', async () => {
+    const [first, second] = [await start(), await start()];
+    await show(10, nodeAlarm('pve3'));
+    assert.ok(second.hasHeartbeat());
+    await sql`pragma query_only = on`.execute(store.db);
+    first.kill();
+    await show(12, nodeAlarm('pve3'), nodeAlarm('pve4'));
+    assert.deepEqual(channel.lines, ['started nodeLost pve3', 'started nodeLost pve4']);
+    for (let step = 0; step < 10; step += 1) {
+      await show(2, nodeAlarm('pve4'));
+      assert.ok(!second.hasHeartbeat());
+    }
+    await sql`pragma query_only = off`.execute(store.db);
+    await clock.advance(15_000);
+    assert.ok(second.hasHeartbeat());
+    second.kill();
+    await start();
+    await show(30);
+    assert.deepEqual(channel.lines.slice(2), ['resolved nodeLost pve3', 'resolved nodeLost pve4']);
+  });
+
+  it('take over from a sender that has failed together with the store', async () => {
+    const [first] = [await start(), await start()];
+    await show(10, nodeAlarm('pve3'));
+    await show(10);
+    first.kill();
+    isStoreDown = true;
+    await show(50, nodeAlarm('pve4'));
+    assert.deepEqual(channel.lines, [...incident, 'started nodeLost pve4']);
+  });
+
+  it('close stored incidents after a start without the store, but send no outdated "Resolved"', async () => {
+    const first = await start();
+    await show(10, nodeAlarm('pve3'), nodeAlarm('pve4'));
+    channel.response = 'hang';
+    await show(10, nodeAlarm('pve4'));
+    first.kill();
+    channel.response = 'confirm';
+    isStoreDown = true;
+    await start();
+    await show(3, nodeAlarm('pve3'));
+    assert.deepEqual(channel.lines.slice(1), ['started nodeLost pve3']);
+    isStoreDown = false;
+    await clock.advance(60_000);
+    assert.deepEqual(channel.lines.slice(2), ['resolved nodeLost pve4']);
+  });
+
+  it('resolve what only a cut-off sender has announced, and then have one sender again', async () => {
+    let isCutOff = false;
+    const [first, second] = [await start(channel, ['prod'], () => isCutOff), await start()];
+    const stall = second.stallPolling();
+    isCutOff = true;
+    await show(30, storeAlarm('unreachable', clock.now()));
+    isCutOff = false;
+    await show(30);
+    stall.dispose();
+    assert.deepEqual(channel.lines, ['started storeFailed store', 'resolved storeFailed store']);
+    assert.deepEqual(
+      [first, second].map(({ service }) => service.statuses()[0]?.isSender),
+      [false, true],
+    );
+  });
+
+  it('both withhold the heartbeat and warn while only the standby has a cluster', async () => {
+    const ofSender = ['lab'];
+    const both = [await start(channel, ofSender), await start(channel, ['lab', 'prod'])];
+    const states = () => both.map(({ hasHeartbeat, ownAlarms }) => [hasHeartbeat(), ownAlarms().length]);
+    await show(30);
+    assert.deepEqual(states(), Array(2).fill([false, 1]));
+    ofSender.push('prod');
+    await show(15);
+    assert.deepEqual(states(), Array(2).fill([true, 0]));
+    assert.deepEqual(channel.lines, ['started clusterNotCovered prod', 'resolved clusterNotCovered prod']);
+  });
+
+  it('send the heartbeat only while every cluster is evaluated and has a working channel', async () => {
+    const { service, hasHeartbeat } = await start(channel, ['lab', 'prod']);
+    const channels = ['lab', 'prod'].map((name) => channelConfig(name, { clusters: [name] }));
+    const steps: [change: () => unknown, isExpected: boolean][] = [
+      [() => service.update({ channels: channels.slice(1), heartbeat }), false],
+      [() => service.update({ channels, heartbeat }), true],
+      [() => Object.assign(fleet, { isProgressing: false }), false],
+      [() => Object.assign(fleet, { isProgressing: true }), true],
+      [() => fleet.set(nodeAlarm('prod', { kind: 'evaluationFailed' })), false],
+      [() => fleet.set(), true],
+      [() => Object.assign(channel, { response: new DeliveryError('temporary', 'down') }), true],
+      [() => fleet.set(nodeAlarm('pve3')), false],
+    ];
+    for (const [change, isExpected] of steps) {
+      await change();
+      await clock.advance(20_000);
+      assert.equal(hasHeartbeat(), isExpected, String(change));
+    }
   });
 
   it("all show the sender's failure", async () => {

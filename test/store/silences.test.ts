@@ -26,6 +26,26 @@ describeOnEngines('silences and marks', (stores) => {
     for (const { opened } of [first, second]) await opened.dispose();
   });
 
+  it('can repeat, and are listed with the times of their next window', async () => {
+    const startsAtMs = Date.UTC(2040, 0, 1);
+    const repeat = { days: ['mon'], from: '22:00', to: '06:00', timeZone: 'Europe/Vienna' };
+    const post = (fields: object) =>
+      first.request(miraKey, 'POST', silences, { startsAtMs, repeat, ...fields });
+    for (const invalid of [
+      { repeat: { ...repeat, timeZone: 'Vienna' } },
+      { repeat: { ...repeat, days: [] } },
+      { expiresAtMs: startsAtMs + hourMs },
+    ])
+      assert.equal((await post(invalid)).status, 422);
+    const { body } = await post({});
+    assert.partialDeepStrictEqual(body, {
+      startsAtMs: Date.UTC(2040, 0, 2, 21),
+      expiresAtMs: Date.UTC(2040, 0, 3, 5),
+      repeat: { ...repeat, untilMs: null },
+    });
+    assert.deepEqual((await second.request(viewerKey, 'GET', silences)).body.silences, [body]);
+  });
+
   it('are shared between aggregators and journaled, until they are removed', async () => {
     const expiresAtMs = inAnHour();
     const comment = 'Rack move 木\n$(zap)';

@@ -68,6 +68,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
   #batchTimer: Disposable | null = null;
+  #evaluatedAtMs = Number.NEGATIVE_INFINITY;
   #requestWatch: { readonly watch: Disposable; readonly timer: Disposable } | null = null;
 
   constructor(options: AlarmEngineOptions) {
@@ -97,6 +98,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     );
     disposables.add(collector.onDidChangePolling((isPolling) => this.#setPolling(isPolling)));
     this.#setPolling(collector.isPolling);
+  }
+
+  /** When the last evaluation finished, on the monotonic clock. */
+  get evaluatedAtMs(): number {
+    return this.#evaluatedAtMs;
   }
 
   all(): readonly FleetAlarm[] {
@@ -273,6 +279,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#batchTimer?.dispose();
     this.#batchTimer = null;
     if (entries === null) return;
+    this.#evaluatedAtMs = this.#options.clock.monotonicMs();
     const keys = new Set(entries.map(({ record }) => record.key));
     for (const key of this.#clusters.keys())
       if (!keys.has(key) && this.#clusters.delete(key)) this.#sortedAlarms = null;

@@ -94,6 +94,7 @@ export class RuleStates implements Disposable {
   /** The last saved state of each cluster. `json` omits `savedAtMs`, so that it can be compared. */
   readonly #saved = new Map<string, { readonly json: string; readonly atMs: number }>();
   readonly #subscription: Disposable;
+  #isRestored = false;
 
   constructor(options: RuleStatesOptions) {
     this.#options = options;
@@ -102,12 +103,21 @@ export class RuleStates implements Disposable {
     });
   }
 
-  /** Restores the saved states. Call it before polling starts. A state that cannot be parsed is ignored. */
-  async restore(): Promise<void> {
+  /**
+   * Restores the saved states. A state that cannot be parsed is ignored.
+   *
+   * @param isLate whether polling has started. What it has observed about nodes and running guests is then kept.
+   */
+  async restore(isLate = false): Promise<void> {
     for (const [key, stored] of await this.#options.store.ruleStates()) {
       const { data } = ruleStateSchema.safeParse(stored);
-      if (data !== undefined) this.#statesToRestore.set(key, data);
+      if (data !== undefined)
+        this.#statesToRestore.set(
+          key,
+          isLate ? { ...data, nodes: {}, guests: { ...data.guests, running: [] } } : data,
+        );
     }
+    this.#isRestored = true;
     for (const { key } of this.#options.collector.readers) this.#restoreCluster(key);
   }
 
@@ -115,6 +125,8 @@ export class RuleStates implements Disposable {
   async save(): Promise<void> {
     const { collector, engine, store } = this.#options;
     if (store.backend === 'memory') return;
+    // The store was unavailable at startup.
+    if (!this.#isRestored) await this.restore(true);
     for (const { key } of [...collector.readers]) {
       const atMs = collector.records(key)?.clusters[0]?.sections.resources.readAtMs ?? null;
       if (atMs === null || engine.observedAtMs(key) === null) continue;

@@ -340,6 +340,11 @@ export interface SilencesTable {
   at_ms: number;
   comment: string | null;
   starts_at_ms: number;
+  /**
+   * The schedule, with the start of the series. `starts_at_ms` is then in the far future, so that a 0.3.0 aggregator that is still running
+   * on this store does not apply the silence around the clock.
+   */
+  repeat_json: string | null;
   expires_at_ms: number | null;
 }
 
@@ -362,6 +367,15 @@ export interface NotificationChannelsTable {
   /** When the holder of the lease last wrote the channel's state. */
   saved_at_ms: number | null;
   failure_json: string | null;
+  /** The clusters that the holder of the lease monitors for this channel. */
+  clusters_json: string | null;
+}
+
+/** The clusters that a standby monitors for a channel, but its sender does not. The standby keeps renewing each row. */
+export interface NotificationGapsTable {
+  channel: string;
+  cluster: string;
+  lease_expires_at_ms: number;
 }
 
 /** The occurrences of alarms. Each alarm has at most one ongoing occurrence. */
@@ -427,6 +441,7 @@ export interface StoreSchema {
   plugin_endpoints: PluginEndpointsTable;
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };
+  notification_gaps: NotificationGapsTable;
   notification_channels: NotificationChannelsTable;
   /** The alarms that each channel has announced and not yet resolved. */
   notification_incidents: { channel: string; incident: string; incident_json: string };

@@ -37,6 +37,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   #queuedRead: Promise<void> | null = null;
   readonly #poller: Poller;
   #isFailing = false;
+  #isLoaded = false;
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
@@ -44,8 +45,9 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     this.#usageFlushedAtMs = options.clock.monotonicMs();
   }
 
+  /** Also true until the keys have been read, so that a failed store never allows bootstrapping. */
   get isConfigured(): boolean {
-    return this.#keysById.size > 0;
+    return !this.#isLoaded || this.#keysById.size > 0;
   }
 
   get onDidRevoke(): Event<string> {
@@ -57,9 +59,9 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     return this.#addEmitter.event;
   }
 
-  /** Loads the keys and starts reloading them periodically. @throws if the store cannot be read. */
+  /** Loads the keys and starts reloading them periodically. No key is accepted before it was read. */
   async start(): Promise<void> {
-    await this.refresh();
+    await this.#poll();
     this.#poller.start(refreshIntervalMs);
   }
 
@@ -93,6 +95,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   /** Reloads the keys. Call it after a change, so that the change applies immediately. */
   async refresh(): Promise<void> {
     for (const stored of await this.#options.keys.list()) this.#update(stored);
+    this.#isLoaded = true;
   }
 
   /**

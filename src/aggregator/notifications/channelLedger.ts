@@ -14,11 +14,14 @@ export class ChannelLedger {
   #changedIncidents = new Set<string>();
   #changedEntries = new Set<number>();
   #nextSeq: number;
+  /** The events that were loaded from the store, which may since have been sent. */
+  readonly #loadedEvents: ReadonlySet<string>;
 
   constructor({ incidents, outbox, failure }: ChannelState) {
     this.failure = failure;
     this.#incidents = new Map(incidents.map((incident) => [incident.key, incident]));
     this.#outbox = new Map(outbox.map((entry) => [entry.seq, entry]));
+    this.#loadedEvents = new Set(outbox.map(eventKey));
     this.#nextSeq = (outbox.at(-1)?.seq ?? 0) + 1;
   }
 
@@ -32,6 +35,26 @@ export class ChannelLedger {
     return [...this.#outbox.values()];
   }
 
+  /** The open incidents whose last change is not in the store. */
+  get unsavedIncidents(): Incident[] {
+    return [...this.#changedIncidents].flatMap((key) => this.#incidents.get(key) ?? []);
+  }
+
+  /**
+   * Adopts the stored state after a time without the lease. For the alarms that this process has reported in the meantime,
+   * its own state is newer, so their stored events are dropped.
+   */
+  merge({ incidents, outbox }: ChannelState): void {
+    const isOwn = (key: string): boolean => this.#changedIncidents.has(key);
+    for (const key of this.#incidents.keys()) if (!isOwn(key)) this.#incidents.delete(key);
+    for (const incident of incidents) if (!isOwn(incident.key)) this.#incidents.set(incident.key, incident);
+    const known = new Set([...this.#loadedEvents, ...this.outbox.map(eventKey)]);
+    for (const { seq } of [...outbox, ...this.outbox]) this.#changedEntries.add(seq);
+    for (const entry of outbox)
+      if (!known.has(eventKey(entry)) && !isOwn(entry.event.incident.key))
+        this.enqueue(entry.event, entry.messageId);
+  }
+
   /** Adds or replaces an incident, or deletes it with `null`. */
   setIncident(key: string, incident: Incident | null): void {
     if (incident === null) this.#incidents.delete(key);
@@ -40,9 +63,9 @@ export class ChannelLedger {
   }
 
   /** Appends an event to the outbox. Returns `false` if an older event had to be dropped for it. */
-  enqueue(event: IncidentEvent): boolean {
+  enqueue(event: IncidentEvent, assignedId: string | null = null): boolean {
     const seq = this.#nextSeq++;
-    this.#outbox.set(seq, { seq, event, messageId: null });
+    this.#outbox.set(seq, { seq, event, messageId: assignedId });
     this.#changedEntries.add(seq);
     if (this.#outbox.size <= maxOutboxEntries) return true;
     this.remove(this.outbox.filter(({ messageId }) => messageId === null).slice(0, 1));
@@ -64,21 +87,28 @@ export class ChannelLedger {
     }
   }
 
-  /** Passes the unsaved changes to `write`. If it rejects, they are included in the next call. */
-  async save<Result>(write: (changes: ChannelChanges) => Promise<Result>): Promise<Result> {
+  /** Passes the unsaved changes to `write`. Unless it returns `true`, they are included in the next call. */
+  async save(write: (changes: ChannelChanges) => Promise<boolean>): Promise<boolean> {
     const [keys, seqs] = [[...this.#changedIncidents], [...this.#changedEntries]];
     this.#changedIncidents = new Set();
     this.#changedEntries = new Set();
+    let isSaved = false;
     try {
-      return await write({
+      isSaved = await write({
         incidents: new Map(keys.map((key) => [key, this.#incidents.get(key) ?? null])),
         outbox: new Map(seqs.map((seq) => [seq, this.#outbox.get(seq) ?? null])),
         failure: this.failure,
       });
-    } catch (error) {
-      for (const key of keys) this.#changedIncidents.add(key);
-      for (const seq of seqs) this.#changedEntries.add(seq);
-      throw error;
+      return isSaved;
+    } finally {
+      if (!isSaved) {
+        for (const key of keys) this.#changedIncidents.add(key);
+        for (const seq of seqs) this.#changedEntries.add(seq);
+      }
     }
   }
+}
+
+function eventKey({ event }: OutboxEntry): string {
+  return `${event.incident.id} ${event.change} ${event.atMs}`;
 }

@@ -12,7 +12,7 @@ import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTrack
 import { isOutage } from './outages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import type { OutboxStore } from './outboxStore.ts';
-import type { ResolvedChannel } from './resolveNotifications.ts';
+import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
 
 /** Turns alarms into the notifications of one channel, while this process holds its lease. */
 
@@ -21,6 +21,9 @@ export interface ChannelWorkerOptions {
   readonly store: OutboxStore;
   /** Identifies this process in leases. */
   readonly owner: string;
+  /** Returns the clusters whose alarms this process would detect now. */
+  readonly monitoredClusters: () => readonly string[];
+  readonly onStoreError: ((error: unknown) => void) | undefined;
   readonly openChannel: (config: ResolvedChannel) => Channel;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,6 +61,8 @@ export class ChannelWorker {
   readonly #lease: ChannelLease;
   #config: ResolvedChannel;
   #sender: OutboxSender;
+  /** False if the last evaluation threw an error. */
+  #isEvaluating = true;
   #tracker: IncidentTracker | null = null;
   /** The outages that were seen while another process held the lease, by alarm ID. */
   readonly #standbyOutages = new Map<string, ObservedOutage>();
@@ -72,6 +77,9 @@ export class ChannelWorker {
     this.#lease = new ChannelLease({
       ...options,
       channel: config.name,
+      clusters: () =>
+        this.#isEvaluating ? options.monitoredClusters().filter((cluster) => this.covers(cluster)) : [],
+      onWillMerge: ({ incidents }) => this.#tracker?.willAdopt(incidents),
       onAcquired: (ledger, savedAtMs) => this.#takeOver(ledger, savedAtMs),
     });
     this.#sender = this.#createSender();
@@ -94,15 +102,27 @@ export class ChannelWorker {
     };
   }
 
-  /** Whether an alarm would reach the receiver, as far as this process knows. */
-  get isWorking(): boolean {
-    return this.#lease.isAvailable && this.failure === null;
+  /** The clusters that a standby monitors for this channel, but its sender does not. */
+  get gaps(): readonly string[] {
+    return this.#lease.gaps;
+  }
+
+  /** Whether the channel is configured for a cluster. */
+  covers(cluster: string | null): boolean {
+    return coversCluster(this.#config, cluster);
+  }
+
+  /** Whether an alarm of a cluster would reach the receiver, as far as this process knows. */
+  wouldDeliver(cluster: string | null): boolean {
+    const isWorking = this.#isEvaluating && this.#lease.isHeld && this.failure === null;
+    return isWorking && this.covers(cluster) && !this.gaps.some((gap) => gap === cluster);
   }
 
   /** Compares the current alarms with what the channel has sent. */
   evaluate(): void {
     const { ledger } = this.#lease;
     const { view, clock } = this.#options;
+    this.#isEvaluating = false;
     if (ledger !== null) this.#track(ledger, this.#currentAlarms(ledger));
     else
       for (const alarm of view.all().filter(isOutage))
@@ -111,6 +131,7 @@ export class ChannelWorker {
           lastSeenMs: clock.now(),
           readAtMs: this.#readAtMs(alarm),
         });
+    this.#isEvaluating = true;
   }
 
   /** Applies new settings. Open incidents are kept, and unsent messages go to the new receiver immediately. */

@@ -38,3 +38,21 @@ export function heartbeatAlarm({ sinceMs, reason }: ChannelFailure): FleetAlarm 
     sinceMs,
   };
 }
+
+/** Returns the alarm for a cluster whose alarms are not sent. It belongs to the aggregator, which may not know the cluster. */
+export function coverageAlarm(
+  cluster: string,
+  cause: 'senderLacksCluster' | 'noChannel',
+  sinceMs: number,
+): FleetAlarm {
+  return {
+    ...common,
+    id: `clusterNotCovered coverage:${encodeURIComponent(cluster)}`,
+    kind: 'clusterNotCovered',
+    subject: cluster,
+    summary: messages.clusterNotCovered({ cluster }),
+    explanation: messages[cause](),
+    nextStep: messages[`${cause}NextStep`](),
+    sinceMs,
+  };
+}

@@ -5,6 +5,13 @@ export const deliveryMessages = defineMessages('delivery', {
   channelFailing: 'Notification channel {name} is failing',
   channelFailingNextStep:
     'Check the receiver and the channel settings, then run "proxbox-aggregator test-notification".',
+  clusterNotCovered: 'Alarms of {cluster} are not being sent',
+  senderLacksCluster:
+    'A standby aggregator monitors this cluster, but the aggregator that sends the notifications does not.',
+  senderLacksClusterNextStep:
+    'Configure the same clusters and channels on all aggregators that share the store, and reload them.',
+  noChannel: 'No channel receives the alarms of this cluster, so the heartbeat is withheld.',
+  noChannelNextStep: 'Add the cluster to a channel. If you want no messages about it, silence it as well.',
   heartbeatFailing: 'Heartbeat is failing',
   heartbeatFailingNextStep: 'Check the monitoring service and notifications.heartbeat in the configuration.',
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { AlarmEngine } from '../alarms/alarmEngine.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { FleetPolling } from './notificationService.ts';
 
@@ -10,6 +11,7 @@ const maxOverdueMs = 120_000;
 /** Describes a collector's polling to the notification service. */
 export function createFleetPolling(
   collector: FleetCollector,
+  engine: Pick<AlarmEngine, 'evaluatedAtMs'>,
   clock: Clock,
   pollIntervalMs: () => number,
 ): FleetPolling {
@@ -17,10 +19,12 @@ export function createFleetPolling(
     pollIntervalMs,
     hasCluster: (key) => collector.readers.some((reader) => reader.key === key),
     watch: () => collector.watch({ guestConfigs: true }),
-    isProgressing: () =>
-      collector.readers.every(({ key }) => {
-        const attemptMs = collector.records(key)?.clusters[0]?.freshness.lastAttemptMs ?? null;
-        return attemptMs !== null && clock.now() - attemptMs < 2 * pollIntervalMs() + maxOverdueMs;
-      }),
+    clusters: () => collector.readers.map(({ key }) => key),
+    isProgressing(key) {
+      const attemptMs = collector.records(key)?.clusters[0]?.freshness.lastAttemptMs ?? null;
+      if (attemptMs === null) return false;
+      const ageMs = Math.max(clock.now() - attemptMs, clock.monotonicMs() - engine.evaluatedAtMs);
+      return ageMs < 2 * pollIntervalMs() + maxOverdueMs;
+    },
   };
 }

@@ -16,6 +16,8 @@ export const incidentSchema = z.object({
   /** The incident has worsened if its alarm exceeds this severity or affects additional guests. */
   baseline: z.object({ severity: z.enum(alarmSeverities), vmids: z.array(z.number()) }),
   wasAcknowledged: z.boolean(),
+  /** Set if the alarm had no message of its own, but another message listed it as still active. */
+  isOnlyMentioned: z.boolean().optional(),
 });
 export type Incident = z.infer<typeof incidentSchema>;
 
@@ -29,6 +31,12 @@ export const incidentEventSchema = z.object({
   replaces: fleetAlarmSchema.nullable(),
   /** For the end of an outage: the serious alarms that remain in its cluster. */
   remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
+  /** Set if the incident is closed because the channel no longer covers its cluster. The problem may persist. */
+  isUnmonitored: z.boolean().optional(),
+  /** Set if further messages about the alarm will be delayed. */
+  isRateLimited: z.boolean().optional(),
+  /** The totals of the cluster, if the alarm is about one of several offline nodes. */
+  offline: z.object({ nodes: z.array(z.string()), guestCount: z.number() }).optional(),
 });
 export type IncidentEvent = z.infer<typeof incidentEventSchema>;
 
@@ -60,10 +68,18 @@ export function notificationStatus({ change }: IncidentEvent): Notification['sta
 
 /** Returns what determines the priority or color of a message. */
 export function notificationLevel({ status, events }: Notification): FleetAlarm['severity'] | 'resolved' {
+  if (events.some(({ isUnmonitored }) => isUnmonitored)) return 'info';
   return status === 'resolved' ? status : events[0].incident.alarm.severity;
 }
 
 /** Identifies an alarm across severities. Some alarms get a new ID when they become critical. */
 export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
   return id.replace(/ critical$/, '');
+}
+
+/** Returns the totals of the alarms about offline nodes, or `undefined` if there are fewer than two. */
+export function offlineTotals(alarms: readonly FleetAlarm[]): IncidentEvent['offline'] {
+  const lost = alarms.filter(({ kind }) => kind === 'nodeLost');
+  const vmids = new Set(lost.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
+  return lost.length < 2 ? undefined : { nodes: lost.map(({ subject }) => subject), guestCount: vmids.size };
 }

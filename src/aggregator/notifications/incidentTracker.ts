@@ -2,13 +2,14 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import { isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flapDetection.ts';
-import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
+import { type Incident, type IncidentEvent, incidentKey, offlineTotals } from './incident.ts';
 import { isSingleEvent } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
-import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
-import type { ChannelFilter } from './resolveNotifications.ts';
+import { hasGuestsDown, isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
+import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
 
 /** Compares the current alarms with those that a channel has announced, and decides what to send. */
 
@@ -44,6 +45,8 @@ const reminderSettleMs = 2_000;
 const partitionSettleMs = 6_000;
 /** How long to delay a message until its cluster has fully loaded, because a sent message cannot be corrected. */
 const maxLoadWaitMs = 10_000;
+/** How long the alarm rules and the list of clusters take to load their state from a store that has returned. */
+const storeLoadMs = 30_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
 export function resolveDelayMs(view: AlarmView): number {
@@ -51,7 +54,7 @@ export function resolveDelayMs(view: AlarmView): number {
 }
 
 /** A change of an alarm that must persist for a settle time before it takes effect. */
-type PendingChange = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
+type PendingChange = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved' | 'unmonitored';
 
 /** Compares the current alarms with the incidents of one channel, and decides what must be sent. */
 export class IncidentTracker {
@@ -60,6 +63,8 @@ export class IncidentTracker {
   readonly #clock: Clock;
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
+  readonly #rateLimit = new AlarmRateLimit();
+  #adopted: { readonly keys: ReadonlySet<string>; readonly untilMs: number } | null = null;
   /** The pending changes by incident key. Times are monotonic. */
   #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
 
@@ -70,22 +75,25 @@ export class IncidentTracker {
     this.#createdAtMs = clock.monotonicMs();
   }
 
+  /** Keeps stored incidents that are new to this process open, until their alarms could have been raised again. */
+  willAdopt(stored: readonly Incident[]): void {
+    const keys = new Set(stored.map(({ key }) => key).filter((key) => !this.#ledger.incidents.has(key)));
+    this.#adopted = { keys, untilMs: this.#clock.monotonicMs() + storeLoadMs };
+  }
+
   /** Updates the ledger's incidents and returns the events to send. */
   evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
     // The store can hold notices of a cluster that is no longer configured.
     const isWatched = ({ cluster }: FleetAlarm): boolean =>
-      cluster === null
-        ? filter.clusters === null
-        : this.#view.hasCluster(cluster) && (filter.clusters?.includes(cluster) ?? true);
+      coversCluster(filter, cluster) && (cluster === null || this.#view.hasCluster(cluster));
     const alarms = all.filter(isWatched);
     const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
-    for (const [key, { alarm }] of this.#ledger.incidents)
-      if (!isWatched(alarm)) this.#ledger.setIncident(key, null);
+    this.#rateLimit.prune(nowMs);
     const open = [...this.#ledger.incidents.values()];
     this.#outages.update(
       alarms,
-      open.map(({ alarm }) => alarm),
+      open.filter((incident) => this.#canExplainOthers(incident, nowMs)).map(({ alarm }) => alarm),
       nowMs,
       this.#clock.now(),
     );
@@ -104,27 +112,58 @@ export class IncidentTracker {
       const alarm: FleetAlarm = this.#outages.isCrashDuringFlap(current)
         ? { ...current, severity: 'critical' }
         : current;
-      const incident = this.#ledger.incidents.get(key);
+      const incident = this.#announcedIncident(key);
       const state = this.#compare(alarm, incident, filter);
       if (state === null) continue;
       const sinceMs = markPending(key, state);
       if (state === 'improved') {
         if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
           this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
-      } else if (this.#isDue(alarm, state, sinceMs, nowMs)) events.push(this.#announce(alarm, state));
+      } else if (this.#isDue(alarm, state, sinceMs, nowMs) && this.#isWithinRateLimit(alarm, nowMs))
+        events.push(this.#announce(alarm, state, alarms));
     }
     for (const incident of open) {
       const { key, alarm } = incident;
+      if (this.#adopted?.keys.has(key) && nowMs < this.#adopted.untilMs) continue;
+      if (!isWatched(alarm)) {
+        if (this.#hasEnded(key, markPending(key, 'unmonitored'), nowMs))
+          events.push({ ...this.#resolve(incident, []), isUnmonitored: true });
+        continue;
+      }
       if (activeByKey.has(key) || this.#outages.supersedes(alarm) || isGuestStillDown(alarm, alarms))
         continue;
+      if (incident.isOnlyMentioned && alarms.some((other) => continuesProblem(other, alarm))) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
-      if (!this.#hasEnded(markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
-      if (isSingleEvent(alarm)) this.#ledger.setIncident(key, null);
-      else events.push(this.#resolve(incident, alarms));
+      if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
+      events.push(this.#resolve(incident, alarms));
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
-    return events;
+    return events
+      .filter(({ change, incident }) => change !== 'resolved' || !isSingleEvent(incident.alarm))
+      .map((event) => {
+        this.#rateLimit.record(event, nowMs);
+        return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
+      });
+  }
+
+  #announcedIncident(key: string): Incident | undefined {
+    const incident = this.#ledger.incidents.get(key);
+    return incident?.isOnlyMentioned ? undefined : incident;
+  }
+
+  /** An outage whose incident is open only because of the rate limit must not suppress other alarms. */
+  #canExplainOthers({ key, isOnlyMentioned }: Incident, nowMs: number): boolean {
+    const pending = this.#pending.get(key);
+    const hasEnded = pending?.state === 'resolved' && nowMs - pending.sinceMs > maxResolveDelayMs;
+    return !isOnlyMentioned && !(hasEnded && this.#rateLimit.isLimited(key));
+  }
+
+  /** A severity above that of the last message is never delayed. */
+  #isWithinRateLimit(alarm: FleetAlarm, nowMs: number): boolean {
+    const key = incidentKey(alarm);
+    const { severity } = this.#announcedIncident(key)?.alarm ?? alarm;
+    return !isAtLeast(severity, alarm.severity) || this.#rateLimit.allowsFiring(key, nowMs);
   }
 
   /** Returns how a raised alarm differs from what was announced, or `null` if that is still accurate. */
@@ -132,7 +171,7 @@ export class IncidentTracker {
     alarm: FleetAlarm,
     incident: Incident | undefined,
     { minSeverity }: ChannelFilter,
-  ): Exclude<PendingChange, 'resolved'> | null {
+  ): Exclude<PendingChange, 'resolved' | 'unmonitored'> | null {
     if (alarm.acknowledgement !== null) {
       if (incident?.wasAcknowledged === false)
         this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
@@ -170,43 +209,72 @@ export class IncidentTracker {
    * Whether an alarm has been absent for two polls. After a takeover, this also waits for one poll, because the
    * previous sender may have had newer data.
    */
-  #hasEnded(absentSinceMs: number, nowMs: number): boolean {
+  #hasEnded(key: string, absentSinceMs: number, nowMs: number): boolean {
     const pollMs = this.#view.pollIntervalMs() + 1_000;
-    return nowMs - absentSinceMs >= resolveDelayMs(this.#view) && nowMs - this.#createdAtMs >= pollMs;
+    const delayMs = this.#rateLimit.isLimited(key) ? limitedIntervalMs : resolveDelayMs(this.#view);
+    return nowMs - absentSinceMs >= delayMs && nowMs - this.#createdAtMs >= pollMs;
   }
 
-  #announce(alarm: FleetAlarm, change: IncidentEvent['change']): IncidentEvent {
-    const key = incidentKey(alarm);
-    const previous = this.#ledger.incidents.get(key);
-    const incident = {
-      key,
-      id: previous?.id ?? randomUUID(),
-      alarm,
-      startedAtMs: previous?.startedAtMs ?? alarm.sinceMs,
-      baseline: toBaseline(alarm),
-      wasAcknowledged: false,
+  #announce(
+    alarm: FleetAlarm,
+    change: IncidentEvent['change'],
+    alarms: readonly FleetAlarm[],
+  ): IncidentEvent {
+    const previous = this.#announcedIncident(incidentKey(alarm));
+    const incident = toIncident(alarm, previous);
+    this.#ledger.setIncident(incident.key, incident);
+    const offline =
+      alarm.kind === 'nodeLost'
+        ? offlineTotals(alarms.filter(({ cluster }) => cluster === alarm.cluster))
+        : undefined;
+    return {
+      change,
+      atMs: this.#clock.now(),
+      incident,
+      replaces: previous?.alarm ?? null,
+      remaining: [],
+      ...(offline && { offline }),
     };
-    this.#ledger.setIncident(key, incident);
-    return { change, atMs: this.#clock.now(), incident, replaces: previous?.alarm ?? null, remaining: [] };
   }
 
   #resolve(incident: Incident, alarms: readonly FleetAlarm[]): IncidentEvent {
     this.#ledger.setIncident(incident.key, null);
-    const remaining = (isPartOfOutage(incident.alarm) ? alarms : [])
-      .filter((alarm) => alarm.cluster === incident.alarm.cluster)
-      .filter(blocksAllClear)
-      .map((alarm) => ({
-        summary: alarm.summary,
-        isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
-      }));
+    const stillActive = (isPartOfOutage(incident.alarm) || incident.isOnlyMentioned ? alarms : [])
+      .filter((alarm) => alarm.cluster === incident.alarm.cluster && !isSingleEvent(alarm))
+      .filter(blocksAllClear);
+    // Every alarm that the message lists must get an all-clear, even if it never gets a message of its own.
+    for (const alarm of stillActive)
+      if (!this.#ledger.incidents.has(incidentKey(alarm)))
+        this.#ledger.setIncident(incidentKey(alarm), { ...toIncident(alarm), isOnlyMentioned: true });
+    const remaining = stillActive.map((alarm) => ({
+      summary: alarm.summary,
+      isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
+    }));
     return { change: 'resolved', atMs: this.#clock.now(), incident, replaces: null, remaining };
   }
+}
+
+function toIncident(alarm: FleetAlarm, previous?: Incident): Incident {
+  return {
+    key: incidentKey(alarm),
+    id: previous?.id ?? randomUUID(),
+    alarm,
+    startedAtMs: previous?.startedAtMs ?? alarm.sinceMs,
+    baseline: toBaseline(alarm),
+    wasAcknowledged: false,
+  };
 }
 
 /** Whether the notification that an outage has ended must list this alarm as still active. */
 function blocksAllClear(alarm: FleetAlarm): boolean {
   const { severity, kind } = alarm;
   return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
+}
+
+/** Whether an active alarm has taken over guests from one that has ended, so that an all-clear would be wrong. */
+function continuesProblem(active: FleetAlarm, ended: FleetAlarm): boolean {
+  if (active.cluster !== ended.cluster || !(isOutage(active) || hasGuestsDown(active))) return false;
+  return active.guests.some(({ vmid }) => ended.guests.some((guest) => guest.vmid === vmid));
 }
 
 function toBaseline(alarm: FleetAlarm): Incident['baseline'] {

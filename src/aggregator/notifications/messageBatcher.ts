@@ -65,8 +65,8 @@ function readyEntries(outbox: readonly OutboxEntry[], status: Notification['stat
 }
 
 /** Returns the grouping key of an event. Events with the same key are always sent in one message. */
-function groupKeyOf({ incident: { key, alarm } }: IncidentEvent): string {
-  return isPartOfOutage(alarm) ? `outage ${alarm.cluster}` : key;
+function groupKeyOf({ incident: { key, alarm, isOnlyMentioned } }: IncidentEvent): string {
+  return isPartOfOutage(alarm) || isOnlyMentioned ? `outage ${alarm.cluster}` : key;
 }
 
 /** Whether a message covers several unrelated incidents. */

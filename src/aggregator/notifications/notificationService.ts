@@ -11,7 +11,8 @@ import { HttpReceiver } from './channels/httpReceiver.ts';
 import { openChannel } from './channels/openChannel.ts';
 import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
 import { channelAlarm, heartbeatAlarm } from './deliveryAlarms.ts';
-import { Heartbeat } from './heartbeat.ts';
+import { CoverageAlarms, type CoverageInputs, undeliverableClusters } from './deliveryCoverage.ts';
+import { Heartbeat, type HeartbeatOptions } from './heartbeat.ts';
 import type { AlarmView } from './incidentTracker.ts';
 import { isNoticeKind, type Notice } from './noticeKinds.ts';
 import { NoticePoller } from './noticePoller.ts';
@@ -24,14 +25,17 @@ import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from '
 export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'> {
   /** Keeps all clusters polled until the handle is disposed. */
   watch(): Disposable;
-  /** Whether a poll of every cluster has finished recently, successfully or not. */
-  isProgressing(): boolean;
+  /** Returns the keys of all clusters. */
+  clusters(): readonly string[];
+  /** Whether a poll of a cluster has finished recently, successfully or not, and the alarms were evaluated. */
+  isProgressing(cluster: string): boolean;
 }
 
 export interface NotificationServiceOptions {
   readonly alarms: AlarmFeed;
   readonly polling: FleetPolling;
   readonly store: OutboxStore;
+  readonly onStoreError?: (error: unknown) => void;
   /** Returns the notices about work in the store, such as requests that wait for a second person. */
   readonly listNotices: () => Promise<readonly Notice[]>;
   readonly clock: Clock;
@@ -39,6 +43,8 @@ export interface NotificationServiceOptions {
   readonly random: () => number;
   /** Default: the channel for the configured type. */
   readonly openChannel?: (config: ResolvedChannel) => Channel;
+  /** Default: a receiver for the configured URL. */
+  readonly heartbeatReceiver?: HeartbeatOptions['receiver'];
 }
 
 /** How often settle times are checked. A change of the alarms is evaluated immediately. */
@@ -52,6 +58,7 @@ export class NotificationService {
   readonly #owner = randomUUID();
   readonly #workers = new Map<string, ChannelWorker>();
   readonly #view: AlarmView;
+  readonly #coverageAlarms = new CoverageAlarms();
   #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
   /** Everything that runs only while a channel or a heartbeat is configured. */
   #running: { readonly noticePoller: NoticePoller; readonly disposables: DisposableStore } | null = null;
@@ -66,7 +73,7 @@ export class NotificationService {
       canConfirmEnd: (alarm) =>
         isNoticeKind(alarm.kind)
           ? this.#running?.noticePoller.isCurrent === true
-          : alarms.canConfirmEnd(alarm),
+          : alarms.canConfirmEnd(alarm) && !this.#coverageAlarms.isPending(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasCluster: (key) => polling.hasCluster(key),
@@ -95,13 +102,23 @@ export class NotificationService {
   }
 
   async #apply({ channels, heartbeat }: ResolvedNotifications): Promise<void> {
-    const { store, clock, logger, random } = this.#options;
+    const { store, onStoreError, clock, logger, random } = this.#options;
     const names = channels.map(({ name }) => name);
     const removed = [...this.#workers].filter(([name]) => !names.includes(name));
     for (const [name] of removed) this.#workers.delete(name);
     this.#setRunning(channels.length > 0 || heartbeat !== null);
     const open = this.#options.openChannel ?? ((config) => openChannel(config, clock));
-    const options = { view: this.#view, store, owner: this.#owner, openChannel: open, clock, logger, random };
+    const options = {
+      view: this.#view,
+      store,
+      owner: this.#owner,
+      openChannel: open,
+      onStoreError,
+      monitoredClusters: () => this.#monitoredClusters(),
+      clock,
+      logger,
+      random,
+    };
     const updates = channels.flatMap((config) => {
       const worker = this.#workers.get(config.name);
       if (worker === undefined) this.#workers.set(config.name, new ChannelWorker(config, options));
@@ -149,13 +166,31 @@ export class NotificationService {
     this.#heartbeat?.sender.dispose();
     this.#heartbeat = null;
     if (config === null) return;
-    const { polling, clock, logger } = this.#options;
-    const isMonitoring = (): boolean =>
-      polling.isProgressing() &&
-      (this.#workers.size === 0 || [...this.#workers.values()].some(({ isWorking }) => isWorking));
-    const receiver = new HttpReceiver(config.target, clock);
+    const { clock, logger } = this.#options;
+    const isMonitoring = (): boolean => this.#isMonitoring();
+    const receiver = this.#options.heartbeatReceiver ?? new HttpReceiver(config.target, clock);
     const sender = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
     this.#heartbeat = { config, sender };
+  }
+
+  /** Whether an alarm of every cluster would be detected and delivered. */
+  #isMonitoring(): boolean {
+    const coverage = this.#coverage();
+    return (
+      // Without the store, the clusters of standbys and of the NetBox plugin may be unknown.
+      !this.#options.alarms.all().some(({ kind }) => kind === 'storeFailed' || kind === 'evaluationFailed') &&
+      this.#monitoredClusters().length === coverage.clusters.length &&
+      undeliverableClusters(coverage).length === 0
+    );
+  }
+
+  #monitoredClusters(): string[] {
+    const { polling } = this.#options;
+    return polling.clusters().filter((cluster) => polling.isProgressing(cluster));
+  }
+
+  #coverage(): CoverageInputs {
+    return { workers: [...this.#workers.values()], clusters: this.#options.polling.clusters() };
   }
 
   #evaluate(): void {
@@ -175,6 +210,7 @@ export class NotificationService {
         failure === null ? [] : [channelAlarm(name, failure)],
       ),
       ...(heartbeatFailure === null ? [] : [heartbeatAlarm(heartbeatFailure)]),
+      ...this.#coverageAlarms.evaluate(this.#coverage(), this.#heartbeat !== null, this.#options.clock.now()),
     ]);
   }
 }

@@ -1,8 +1,9 @@
 import { formatDuration, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { limitedIntervalMs } from './alarmRateLimit.ts';
 import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
-import type { IncidentEvent, Notification } from './incident.ts';
+import { type IncidentEvent, type Notification, offlineTotals } from './incident.ts';
 import { isDigest } from './messageBatcher.ts';
 import { noticeEndText } from './noticeKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
@@ -25,16 +26,23 @@ export interface NotificationText {
 export function notificationText(notification: Notification): NotificationText {
   const { events, status } = notification;
   const [first, ...others] = events;
+  const totals = formatTotals(notification);
+  const headline = totals ?? formatHeadline(first);
+  const firstLines = [...(totals === null ? [] : [formatHeadline(first)]), ...detailLines(first)];
   if (!isDigest(notification))
-    return toText(formatHeadline(first), [
-      ...detailLines(first),
-      ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
+    return toText(headline, [
+      ...firstLines,
+      // These come early, because some services cut the text.
       ...remainingLines(events.at(-1) ?? first),
+      ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
     ]);
-  const title = status === 'firing' ? messages.firingDigest : messages.resolvedDigest;
+  const endTitle = events.some(({ isUnmonitored }) => isUnmonitored)
+    ? messages.closedDigest
+    : messages.resolvedDigest;
+  const title = status === 'firing' ? messages.firingDigest : endTitle;
   const omittedCount = events.length - maxDigestLines;
-  return toText(title({ count: events.length, headline: formatHeadline(first) }), [
-    ...(status === 'firing' ? [...detailLines(first), ''] : []),
+  return toText(title({ count: events.length, headline }), [
+    ...(status === 'firing' ? [...firstLines, ''] : []),
     ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
     ...(omittedCount > 0 ? [messages.moreAlarms({ count: omittedCount })] : []),
   ]);
@@ -65,14 +73,36 @@ function toText(title: string, lines: readonly string[]): NotificationText {
   };
 }
 
-function formatHeadline({ change, incident: { alarm } }: IncidentEvent): string {
-  const { cluster, summary } = alarm;
+/** Returns a headline with the totals of a cluster if the message is mainly about several of its nodes. */
+function formatTotals({ events, status }: Notification): string | null {
+  const [first] = events;
+  const { cluster, kind } = first.incident.alarm;
+  const related = events.filter(({ incident }) => incident.alarm.cluster === cluster);
+  const totals =
+    related.findLast(({ offline }) => offline)?.offline ??
+    offlineTotals(related.map(({ incident }) => incident.alarm));
+  if (kind !== 'nodeLost' || totals === undefined) return null;
+  const { nodes, guestCount } = totals;
+  const params = { count: nodes.length, nodes: formatNameList(nodes, 4) };
+  return formatHeadline(
+    first,
+    status === 'firing' && guestCount > 0
+      ? messages.nodesOfflineWithGuests({ ...params, guestCount })
+      : messages.nodesOffline(params),
+  );
+}
+
+function formatHeadline(
+  { change, isUnmonitored, incident: { alarm } }: IncidentEvent,
+  summary = alarm.summary,
+): string {
+  const { cluster } = alarm;
   const severity = messages[alarm.severity]();
   const label = {
     started: severity,
     worsened: messages.worsened({ severity }),
     reminder: messages.reminder({ severity }),
-    resolved: messages.resolved(),
+    resolved: isUnmonitored ? messages.unmonitored() : messages.resolved(),
   }[change];
   return cluster === null
     ? messages.headline({ label, summary })
@@ -88,12 +118,16 @@ function digestLine(event: IncidentEvent): string {
   ].join(' ');
 }
 
-function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: IncidentEvent): string[] {
+function detailLines({ change, atMs, isUnmonitored, isRateLimited, incident }: IncidentEvent): string[] {
+  const { alarm, startedAtMs } = incident;
+  if (isUnmonitored) return [messages.unmonitoredNote()];
+  if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')
     return [noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) })];
   return [
     change === 'reminder' ? messages.reminderNote() : '',
     alarm.explanation,
+    isRateLimited ? messages.rateLimited({ minutes: limitedIntervalMs / 60_000 }) : '',
     isFlappingWarning(alarm) ? messages.flapsOmitted({ seconds: maxFlapMs / 1_000 }) : '',
     alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
     alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),

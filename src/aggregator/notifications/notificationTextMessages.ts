@@ -6,12 +6,16 @@ export const notificationTextMessages = defineMessages('notificationText', {
   warning: 'Warning',
   info: 'Info',
   resolved: 'Resolved',
+  unmonitored: 'No longer monitored',
   worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
   headline: '{label}: {summary}',
   clusterHeadline: '{label} in {cluster}: {summary}',
   firingDigest: '{count} alarms. {headline}',
   resolvedDigest: '{count} alarms resolved. {headline}',
+  closedDigest: '{count} alarms closed. {headline}',
+  nodesOffline: '{count} nodes offline ({nodes})',
+  nodesOfflineWithGuests: '{count} nodes offline, {guestCount} {guestCount:guest|guests} affected ({nodes})',
   moreAlarms:
     '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" to list the current alarms.',
 
@@ -23,6 +27,11 @@ export const notificationTextMessages = defineMessages('notificationText', {
   flapsOmitted:
     'While this node is flapping, its outages are reported only if they last at least {seconds}s or cause guest downtime.',
   ended: 'The alarm was resolved after {duration}.',
+  mentionEnded: 'An earlier message listed this problem as ongoing. It has now ended.',
+  unmonitoredNote:
+    'The cluster was removed or renamed, or this channel no longer covers the alarm. The problem may still exist.',
+  rateLimited:
+    'This alarm keeps changing, so its messages are limited. It will be reported as resolved once it has been absent for {minutes} minutes.',
   stillActive: 'Still active: {alarms}.',
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 

@@ -210,7 +210,8 @@ function isAboutOutageNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
   return outageRoleOf(outage.kind) === 'nodeOutage' && id.split(' ')[1]?.split('/')[1] === outage.subject;
 }
 
-function hasGuestsDown({ kind }: FleetAlarm): boolean {
+/** Whether an alarm reports that its guests are down. */
+export function hasGuestsDown({ kind }: FleetAlarm): boolean {
   return isAlarmKind(kind) && alarmKind(kind).hasGuestsDown === true;
 }
 

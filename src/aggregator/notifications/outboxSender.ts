@@ -111,7 +111,8 @@ export class OutboxSender {
 
   async #resendIncidents(ledger: ChannelLedger): Promise<number> {
     const { channel, clock } = this.#options;
-    const resend = channel.prepareResend?.([...ledger.incidents.values()], ledger.failure !== null) ?? null;
+    const announced = [...ledger.incidents.values()].filter(({ isOnlyMentioned }) => !isOnlyMentioned);
+    const resend = channel.prepareResend?.(announced, ledger.failure !== null) ?? null;
     const nowMs = clock.monotonicMs();
     if (resend === null) return resendIntervalMs;
     if (nowMs < this.#resendAtMs) return this.#resendAtMs - nowMs;

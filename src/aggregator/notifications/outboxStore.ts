@@ -17,6 +17,15 @@ export interface ChannelChanges {
   readonly incidents: ReadonlyMap<string, Incident | null>;
   readonly outbox: ReadonlyMap<number, OutboxEntry | null>;
   readonly failure: ChannelFailure | null;
+  /** The clusters whose alarms the sender would send. */
+  readonly clusters?: readonly string[];
+}
+
+/** What the sender of a channel has last recorded about itself. */
+export interface SenderState extends Pick<ChannelState, 'failure' | 'savedAtMs'> {
+  readonly hasLease: boolean;
+  /** `null` if it has not recorded them. */
+  readonly clusters: readonly string[] | null;
 }
 
 /** How long a channel's lease lasts without renewal. It limits the delay after the sender is killed. */
@@ -30,8 +39,13 @@ export interface OutboxStore {
   save(channel: string, owner: string, changes: ChannelChanges): Promise<boolean>;
   /** Lets another process take over immediately. */
   release(channel: string, owner: string): Promise<void>;
-  /** Returns the failure that the channel's sender has recorded. */
-  readFailure(channel: string): Promise<ChannelFailure | null>;
+  readSender(channel: string): Promise<SenderState>;
+  /** Returns the incidents and the outbox without taking the lease. */
+  readRecords(channel: string): Promise<Pick<ChannelState, 'incidents' | 'outbox'>>;
+  /** Records, for the duration of a lease, that a standby monitors clusters that the sender does not. */
+  reportGaps(channel: string, clusters: readonly string[]): Promise<void>;
+  /** Returns the clusters that standbys currently report. */
+  readGaps(channel: string): Promise<readonly string[]>;
   /** Deletes the channels that no process has held since a time, except for the named ones. */
   deleteUnused(beforeMs: number, except: readonly string[]): Promise<void>;
 }
@@ -41,6 +55,9 @@ export const transientOutboxStore: OutboxStore = {
   claim: async () => ({ incidents: [], outbox: [], failure: null, savedAtMs: null }),
   save: async () => true,
   release: async () => undefined,
-  readFailure: async () => null,
+  readSender: async () => ({ hasLease: true, failure: null, savedAtMs: null, clusters: null }),
+  readRecords: async () => ({ incidents: [], outbox: [] }),
+  reportGaps: async () => undefined,
+  readGaps: async () => [],
   deleteUnused: async () => undefined,
 };

@@ -149,7 +149,8 @@ export class Plugin implements Disposable {
 
   /** Opens the registered clusters, and starts watching the store for registrations with other aggregators. */
   async start(): Promise<void> {
-    await this.endpoints.list();
+    // Store errors are reported to the requests that need the endpoints.
+    await this.endpoints.list().catch(() => undefined);
     this.#scheduleRefresh();
   }
 
@@ -162,12 +163,6 @@ export class Plugin implements Disposable {
 
   #scheduleRefresh(): void {
     if (this.#isDisposed) return;
-    this.#refreshTimer = this.#clock.setTimeout(() => {
-      // Store errors are reported to the requests that need the endpoints.
-      void this.endpoints
-        .list()
-        .catch(() => undefined)
-        .finally(() => this.#scheduleRefresh());
-    }, refreshIntervalMs);
+    this.#refreshTimer = this.#clock.setTimeout(() => void this.start(), refreshIntervalMs);
   }
 }

@@ -13,6 +13,8 @@ export const silenceMessages = defineMessages('silenceApi', {
   guestAndStorage:
     'A silence cannot apply to both a guest and a storage. Create a separate silence for each.',
   unknownKind: 'The silence was not created because the alarm kind is unknown. Use one of these: {kinds}.',
+  unknownTimeZone:
+    'The silence was not created because repeat.timeZone is unknown. Use a name such as Europe/Vienna or UTC.',
   unknownNode: 'The request was rejected because {cluster} has no node named {name}. Check the name.',
   unknownStorage: 'The request was rejected because {cluster} has no storage named {name}. Check the name.',
   tooManySilences:

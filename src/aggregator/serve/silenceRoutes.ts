@@ -7,7 +7,9 @@ import {
 } from '../../contract/acknowledgementRoutes.ts';
 import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
 import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
+import { isTimeZone } from '../../pve/calendarEvent.ts';
 import { maxSilences, retentionMs } from '../silences/acknowledgementLimits.ts';
+import { withCurrentWindow } from '../silences/silenceWindow.ts';
 import { auditActorOf, identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -33,6 +35,8 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
     requirePermission(request);
     const { silences } = await readSuppressions(options, cluster);
     const silence = toSilence(options, body, auditActorOf(request).actor, clock.now());
+    const firstWindow = withCurrentWindow(silence, silence.atMs);
+    if (firstWindow === null) throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
     // The guest is not checked, so that one can be silenced before it is created or restored.
     if (silence.node !== null)
       await requireNodeOrStorage(options, cluster, { type: 'node', name: silence.node });
@@ -54,7 +58,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
         return true;
       },
     );
-    return silence;
+    return firstWindow;
   });
 
   registrar.route(routes.removeSilence, async ({ params: { cluster }, body }, request) => {
@@ -149,7 +153,10 @@ function toSilence(
     throw ReplyError.rejection(422, 'invalid_silence', messages.guestAndStorage());
   if (kind !== null && !alarmKinds.some((known) => known === kind))
     throw ReplyError.rejection(422, 'unknown_kind', messages.unknownKind({ kinds: alarmKinds.join(', ') }));
-  return { id: randomUUID(), node, vmid, storage, kind, by: actor, atMs, startsAtMs, ...note };
+  if (body.repeat != null && !isTimeZone(body.repeat.timeZone))
+    throw ReplyError.rejection(422, 'unknown_time_zone', messages.unknownTimeZone());
+  const series = body.repeat && { repeat: { ...body.repeat, untilMs: note.expiresAtMs } };
+  return { id: randomUUID(), node, vmid, storage, kind, by: actor, atMs, startsAtMs, ...note, ...series };
 }
 
 /** Rejects a misspelled name, which would have no effect. Any name is accepted if the list has not been loaded yet. */
@@ -179,12 +186,17 @@ function findEditableMark(
 }
 
 function silenceAction(action: string, cluster: string, silence: Silence) {
-  const { id, node, vmid, storage, kind, comment } = silence;
+  const { id, node, vmid, storage, kind, comment, repeat } = silence;
   const target = Object.entries({ node, vmid, storage, kind })
     .flatMap(([field, value]) => (value === null ? [] : `${field}:${value}`))
     .join(' ');
   const times = { starts_at_ms: silence.startsAtMs, expires_at_ms: silence.expiresAtMs };
-  return { action, cluster, target: target || null, details: { id, comment, ...times } };
+  return {
+    action,
+    cluster,
+    target: target || null,
+    details: { id, comment, ...times, ...(repeat && { repeat }) },
+  };
 }
 
 function markAction(

@@ -13,6 +13,7 @@ import { hasExpired } from '../../contract/model/suppressionScope.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { Store } from '../store/store.ts';
 import { retentionMs, trimToLimits } from './acknowledgementLimits.ts';
+import { withCurrentWindow } from './silenceWindow.ts';
 
 /** Publishes acknowledgments, silences and "intentionally off" marks in the cluster records. */
 
@@ -75,7 +76,9 @@ export class SuppressionPublisher implements Disposable {
     );
     return {
       acknowledgements: [...trimToLimits(acknowledgements)],
-      silences: current(this.#silences.get(cluster)),
+      silences: current(this.#silences.get(cluster)).flatMap(
+        (silence) => withCurrentWindow(silence, nowMs) ?? [],
+      ),
       intentionallyOff: [
         ...configured,
         ...current(this.#marks.get(cluster)).filter((mark) => !isConfigured(mark)),

@@ -27,6 +27,8 @@ import { rollingUpdateTable } from './migrations/022RollingUpdates.ts';
 import { kernelObservationTable } from './migrations/023KernelObservations.ts';
 import { leaseTable } from './migrations/024Leases.ts';
 import { nodeOutageTable } from './migrations/025NodeOutages.ts';
+import { channelCoverage } from './migrations/026ChannelCoverage.ts';
+import { repeatingSilences } from './migrations/027RepeatingSilences.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -58,6 +60,8 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '023KernelObservations': { up: kernelObservationTable },
     '024Leases': { up: leaseTable },
     '025NodeOutages': { up: nodeOutageTable },
+    '026ChannelCoverage': { up: channelCoverage },
+    '027RepeatingSilences': { up: repeatingSilences },
   };
 }
 

@@ -8,6 +8,7 @@ import { KeyRepository } from '../identity/keyRepository.ts';
 import { acknowledgementRepository } from './acknowledgementRepository.ts';
 import { alarmRepository } from './alarmRepository.ts';
 import { approvalRequestRepository } from './approvalRequestRepository.ts';
+import { deferDatabase } from './deferredDatabase.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
 import { kernelRepository } from './kernelRepository.ts';
@@ -17,7 +18,7 @@ import { outboxRepository } from './outboxRepository.ts';
 import { placementRepository } from './placementRepository.ts';
 import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
-import { redactStoredTexts } from './redactStoredTexts.ts';
+import { type RedactText, redactStoredTexts } from './redactStoredTexts.ts';
 import { rollingRepository } from './rollingRepository.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
@@ -25,35 +26,39 @@ import { silenceRepository } from './silenceRepository.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
+import { isStoreOutage } from './storeFailure.ts';
 import { storeMessages } from './storeMessages.ts';
 import { taskActorRepository } from './taskActorRepository.ts';
 
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openDatabase(
   config: ResolvedStore,
-  { clock: systemClock, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
+  { clock: systemClock, logger, secrets, forbidsSelfApproval = false, toleratesOutage = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
   const dialect = config.kind;
-  // Opening the file would create it.
-  if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
-    throw missingStoreError(config);
-  const db = await connect(config, { clock: systemClock, logger });
-  const clock = new StoreClock(systemClock, dialect === 'postgres' ? () => databaseTime(db) : null);
-  try {
-    const isNew = !(await hasTables(db));
-    if (isNew && config.mustExist === true) throw missingStoreError(config);
-    await migrate(db, dialect);
-    if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
-    await clock.sync();
-  } catch (error) {
-    await db.destroy();
-    throw error;
-  }
   const redact = (text: string): string => scrubComment(text, secrets);
-  // A store that is full or read-only must still open.
-  await redactStoredTexts(db, redact).catch((error: unknown) =>
-    logger.warn('could not redact the texts that an earlier release stored', { error }),
-  );
+  let connected: Kysely<StoreSchema>;
+  const clock = new StoreClock(systemClock, dialect === 'postgres' ? () => databaseTime(connected) : null);
+  const open = async (): Promise<Kysely<StoreSchema>> => {
+    // Opening the file would create it.
+    if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
+      throw missingStoreError(config);
+    const opened = await connect(config, { clock: systemClock, logger });
+    try {
+      await prepare(opened, config, redact, logger);
+      connected = opened;
+      await clock.sync();
+      return opened;
+    } catch (error) {
+      await opened.destroy();
+      throw error;
+    }
+  };
+  const db = await open().catch((error: unknown) => {
+    if (!toleratesOutage || !isStoreOutage(error)) throw error;
+    return deferDatabase({ dialect, open, error, clock: systemClock, logger });
+  });
+  connected = db;
   const audit = new AuditJournal({ db, dialect, clock, secrets });
   return {
     dialect,
@@ -79,6 +84,22 @@ export async function openDatabase(
     taskActors: taskActorRepository(db),
     close: () => db.destroy(),
   };
+}
+
+async function prepare(
+  db: Kysely<StoreSchema>,
+  config: ResolvedStore,
+  redact: RedactText,
+  logger: StoreOptions['logger'],
+): Promise<void> {
+  const isNew = !(await hasTables(db));
+  if (isNew && config.mustExist === true) throw missingStoreError(config);
+  await migrate(db, config.kind);
+  if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
+  // A store that is full or read-only must still open.
+  await redactStoredTexts(db, redact).catch((error: unknown) =>
+    logger.warn('could not redact the texts that an earlier release stored', { error }),
+  );
 }
 
 /** Connects to the database without migrating it. A missing SQLite file is created. @throws StoreError */

@@ -1,4 +1,5 @@
 import type { Kysely } from 'kysely';
+import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import {
@@ -17,6 +18,8 @@ import { isLeaseExpired } from './leaseExpiry.ts';
 import { parseStoredJson } from './storedJson.ts';
 
 type Database = Kysely<StoreSchema>;
+
+const clustersSchema = z.array(z.string());
 
 /** Stores the pending notifications, incidents and lease of each notification channel. */
 export function outboxRepository(db: Database, clock: Clock): OutboxStore {
@@ -48,6 +51,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
           .set({
             lease_expires_at_ms: clock.now() + leaseMs,
             saved_at_ms: clock.now(),
+            clusters_json: JSON.stringify(changes.clusters ?? null),
             failure_json: changes.failure === null ? null : JSON.stringify(changes.failure),
           })
           .executeTakeFirst();
@@ -62,13 +66,45 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         .execute();
     },
 
-    async readFailure(channel) {
+    async readSender(channel) {
       const row = await db
         .selectFrom('notification_channels')
-        .select('failure_json')
+        .select([
+          'failure_json',
+          'clusters_json',
+          'saved_at_ms',
+          isLeaseExpired(clock.now()).as('is_expired'),
+        ])
         .where('channel', '=', channel)
         .executeTakeFirst();
-      return toFailure(row?.failure_json ?? null);
+      return {
+        hasLease: row !== undefined && !row.is_expired,
+        failure: toFailure(row?.failure_json ?? null),
+        savedAtMs: row?.saved_at_ms ?? null,
+        clusters: clustersSchema.safeParse(parseStoredJson(row?.clusters_json ?? null)).data ?? null,
+      };
+    },
+
+    readRecords: (channel) => readRecords(db, channel),
+
+    async reportGaps(channel, clusters) {
+      if (clusters.length === 0) return;
+      const expiry = { lease_expires_at_ms: clock.now() + leaseMs };
+      await db
+        .insertInto('notification_gaps')
+        .values(clusters.toSorted().map((cluster) => ({ channel, cluster, ...expiry })))
+        .onConflict((conflict) => conflict.columns(['channel', 'cluster']).doUpdateSet(expiry))
+        .execute();
+    },
+
+    async readGaps(channel) {
+      const rows = await db
+        .selectFrom('notification_gaps')
+        .select('cluster')
+        .where('channel', '=', channel)
+        .where((eb) => eb.not(isLeaseExpired(clock.now())))
+        .execute();
+      return rows.map(({ cluster }) => cluster);
     },
 
     deleteUnused: (beforeMs, excludedChannels) =>
@@ -85,6 +121,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         if (unused.length === 0) return;
         for (const table of [
           'notification_channels',
+          'notification_gaps',
           'notification_incidents',
           'notification_outbox',
         ] as const)

@@ -49,6 +49,10 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     await pool.end();
     throw new StoreError(
       storeMessages.postgresFailed({ location: describePostgresUrl(url), reason: codeOf(error) }),
+      // The original error may name the user, so only its code is kept.
+      isConnectionError(error)
+        ? new StoreUnreachableError(new Error(codeOf(error)))
+        : Object.assign(new Error('connection rejected'), { code: codeOf(error) }),
     );
   }
   return new Kysely<StoreSchema>({

@@ -1,6 +1,9 @@
 import type { Kysely } from 'kysely';
+import * as z from 'zod';
 import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
+import { silenceScheduleSchema } from '../../contract/model/silenceSchedule.ts';
 import type { StoreSchema } from '../database/schema.ts';
+import { parseStoredJson } from './storedJson.ts';
 
 /** Stores alarm silences and "intentionally off" marks. */
 
@@ -27,6 +30,9 @@ export interface SilenceRepository {
   deleteExpired(beforeMs: number): Promise<void>;
 }
 
+const storedScheduleSchema = silenceScheduleSchema.extend({ startsAtMs: z.number() });
+const farFutureMs = Date.UTC(9999, 0);
+
 /** Creates the repository for a database. */
 export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
   return {
@@ -43,13 +49,18 @@ export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
         comment,
         startsAtMs: row.starts_at_ms,
         expiresAtMs: row.expires_at_ms,
+        ...toSeries(row),
       }));
     },
-    async addSilence(cluster, { by, atMs, startsAtMs, expiresAtMs, ...columns }) {
+    async addSilence(cluster, { by, atMs, startsAtMs, expiresAtMs, repeat, ...columns }) {
       const times = { at_ms: atMs, starts_at_ms: startsAtMs, expires_at_ms: expiresAtMs };
+      const series = repeat && {
+        starts_at_ms: farFutureMs,
+        repeat_json: JSON.stringify({ ...repeat, untilMs: undefined, startsAtMs }),
+      };
       await db
         .insertInto('silences')
-        .values({ cluster, actor: by, ...times, ...columns })
+        .values({ cluster, actor: by, ...times, ...series, ...columns })
         .execute();
     },
     async deleteSilence(cluster, id) {
@@ -93,6 +104,16 @@ export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
         await db.deleteFrom(table).where('expires_at_ms', '<', beforeMs).execute();
     },
   };
+}
+
+/** A silence with an unreadable schedule keeps its start in the far future, and never applies. */
+function toSeries(
+  row: Pick<StoreSchema['silences'], 'repeat_json' | 'expires_at_ms'>,
+): Pick<Silence, 'startsAtMs' | 'repeat'> | null {
+  const { data } = storedScheduleSchema.safeParse(parseStoredJson(row.repeat_json));
+  if (data === undefined) return null;
+  const { startsAtMs, ...schedule } = data;
+  return { startsAtMs, repeat: { ...schedule, untilMs: row.expires_at_ms } };
 }
 
 function byCluster<Row extends { cluster: string }, Item>(

@@ -58,6 +58,7 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
         file: absolute,
         reason: error instanceof Error ? error.message : storeMessages.unknownError(),
       }),
+      error,
     );
   }
   return createQueryBuilder(database);
@@ -154,6 +155,13 @@ class ImmediateDriver extends SqliteDriver {
 
   override async beginTransaction(connection: DatabaseConnection): Promise<void> {
     await connection.executeQuery(CompiledQuery.raw('begin immediate'));
+  }
+
+  override async rollbackTransaction(connection: DatabaseConnection): Promise<void> {
+    await super.rollbackTransaction(connection).catch((error: unknown) => {
+      // On a full disk, SQLite has already rolled back. This error would hide the cause.
+      if (!String(error).includes('no transaction is active')) throw error;
+    });
   }
 }
 

@@ -67,4 +67,6 @@ export interface StoreOptions {
   readonly secrets: readonly string[];
   /** Whether self-approval is forced off. Default: false. */
   readonly forbidsSelfApproval?: boolean;
+  /** Whether to return a store that is down or full, and open it in the background. Until then, every query fails. */
+  readonly toleratesOutage?: boolean;
 }

@@ -13,7 +13,7 @@ import { isStoreUnreachable } from './storeUnreachableError.ts';
  */
 const maxAgeMs = 5_000;
 /** The probe timeout. It is below the five seconds that the NetBox plugin waits for `/health`. */
-const timeoutMs = 3_000;
+const defaultTimeoutMs = 3_000;
 
 const smallProbeBytes = 8;
 /**
@@ -23,24 +23,25 @@ const largeProbeBytes = 128 * 1024;
 
 /** Checks whether the store accepts writes, by writing to it. */
 export class StoreHealth {
-  readonly #store: Pick<Store, 'db'>;
+  readonly #store: Pick<Store, 'db' | 'dialect'>;
   readonly #clock: Clock;
   #state: StoreState = 'ok';
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #probing: Promise<void> | null = null;
 
-  constructor(store: Pick<Store, 'db'>, clock: Clock) {
+  constructor(store: Pick<Store, 'db' | 'dialect'>, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
   }
 
   /** Records that a request failed because of the store. The state stays unhealthy until a probe succeeds. */
   recordFailure(error: unknown): void {
-    this.#state = isStoreUnreachable(error) ? 'unreachable' : 'unwritable';
+    this.#state =
+      this.#store.dialect === 'postgres' && isStoreUnreachable(error) ? 'unreachable' : 'unwritable';
   }
 
   /** Returns the state of the store as of the last five seconds. Never rejects. */
-  async check(): Promise<StoreState> {
+  async check(timeoutMs = defaultTimeoutMs): Promise<StoreState> {
     if (this.#clock.monotonicMs() - this.#checkedAtMs >= maxAgeMs)
       this.#probing ??= this.#probe().finally(() => {
         this.#checkedAtMs = this.#clock.monotonicMs();

@@ -30,6 +30,16 @@ export const storeMessages = defineMessages('store', {
   selfApprovalForbidden:
     "Self-approval cannot be enabled because approvals.strict is set in the aggregator's configuration file. Ask a second person to approve.",
 
+  unreachable: "The aggregator's store is unreachable",
+  unwritable: "The aggregator's store does not accept writes",
+  failureExplanation:
+    'Monitoring and notifications continue, but messages may be repeated. Changes are refused, runs wait, and no heartbeat is sent.',
+  unreachableNextStep:
+    "Check the database server and the connection to it. The aggregator's log has the cause.",
+  unwritableNextStep:
+    "Check that the store's disk has free space and that the database is not read-only. The aggregator's log has the cause.",
+
+  logDeferred: 'could not open the store; monitoring continues without it until it is available',
   logCreated:
     'created a new, empty store; if you expected an existing one, stop the aggregator and check that the path is correct and its volume is mounted',
   logUnreachable: 'the store is unreachable; requests that need it return 503 until it recovers',

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
+import { silenceScheduleSchema } from './silenceSchedule.ts';
 
 /**
  * Schemas of alarm acknowledgments, silences and "intentionally off" marks, which the server shares with all clients.
@@ -39,6 +40,11 @@ export const silenceSchema = z.object({
   startsAtMs: z.number(),
   /** `null` if it lasts until it is removed. */
   expiresAtMs: lenientNumber,
+  /**
+   * Set if the silence repeats, until `untilMs` or until it is removed. `startsAtMs` and `expiresAtMs` are then those of
+   * the current or next window, so a client needs no knowledge of schedules.
+   */
+  repeat: silenceScheduleSchema.extend({ untilMs: lenientNumber }).optional().catch(undefined),
 });
 export type Silence = z.infer<typeof silenceSchema>;
 

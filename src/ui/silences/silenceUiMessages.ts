@@ -56,6 +56,8 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   localAcknowledgementType: 'Acknowledgment in this editor',
   silenceType: 'Silence',
   scheduledSilenceType: 'Silence starting {time}',
+  repeatingSilenceType: 'Repeating silence ({schedule}), next starting {time}',
+  activeRepeatingSilenceType: 'Repeating silence ({schedule}), active now',
   markType: 'Intentionally off',
   markedBy: 'Marked by {user} on {time}.',
   markedByUntil: 'Marked by {user} on {time}. Expires {until}.',

@@ -17,6 +17,7 @@ import type { ModelConnection } from '../../domain/model/fleetRecordLookup.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { formatSchedule } from './scheduleText.ts';
 import { silenceUiMessages as messages } from './silenceUiMessages.ts';
 
 /** Lists and describes acknowledgments, silences and "intentionally off" marks. */
@@ -139,11 +140,15 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
     (item): SuppressionRow => ({
       id: `silence ${entry.id} ${item.id}`,
       label: scopeText(model, entry, item),
-      description:
-        item.startsAtMs > item.atMs && toLocal(item.startsAtMs) > nowMs
-          ? messages.scheduledSilenceType({ time: formatDayAndTime(toLocal(item.startsAtMs)) })
-          : messages.silenceType(),
-      detail: acknowledgementText({ ...toLocalAcknowledgement(model, connection, item), silenceId: item.id }),
+      description: silenceType(item, toLocal(item.startsAtMs), nowMs),
+      detail: acknowledgementText({
+        ...toLocalAcknowledgement(
+          model,
+          connection,
+          item.repeat ? { ...item, expiresAtMs: item.repeat.untilMs } : item,
+        ),
+        silenceId: item.id,
+      }),
       target: { type: 'silence', entry, item },
     }),
   );
@@ -157,6 +162,17 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
     }),
   );
   return [...acknowledgements, ...silences, ...marks];
+}
+
+function silenceType({ startsAtMs, atMs, repeat }: Silence, localStartMs: number, nowMs: number): string {
+  const isUpcoming = startsAtMs > atMs && localStartMs > nowMs;
+  const time = formatDayAndTime(localStartMs);
+  if (repeat === undefined)
+    return isUpcoming ? messages.scheduledSilenceType({ time }) : messages.silenceType();
+  const schedule = plainText(formatSchedule(repeat));
+  return isUpcoming
+    ? messages.repeatingSilenceType({ schedule, time })
+    : messages.activeRepeatingSilenceType({ schedule });
 }
 
 function markText(

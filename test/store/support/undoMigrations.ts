@@ -16,6 +16,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'migration_claims',
     'write_probe',
     'notification_channels',
+    'notification_gaps',
     'notification_incidents',
     'notification_outbox',
     'alarm_occurrences',

@@ -166,7 +166,7 @@ export class WatchedCluster {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
       alarms: this.engine,
-      polling: createFleetPolling(this.collector, clock, () => pollIntervalMs),
+      polling: createFleetPolling(this.collector, this.engine, clock, () => pollIntervalMs),
       store: transientOutboxStore,
       listNotices,
       clock,

@@ -42,6 +42,8 @@ export interface FakeAggregator {
   readonly service: NotificationService;
   /** The alarms that the service has raised about itself. */
   ownAlarms(): readonly FleetAlarm[];
+  /** Returns whether it has sent a heartbeat in the last three seconds. */
+  hasHeartbeat(): boolean;
   /** Keeps its alarms and the time of its data as they are now, until the result is disposed of. */
   stallPolling(): Disposable;
   /** Stops its timers, store and channels without any cleanup. */
@@ -71,8 +73,13 @@ export class FakeFleet {
   }
 
   /** Creates a service without channels. */
-  createAggregator(store: OutboxStore, channelOf: (name: string) => Channel): FakeAggregator {
+  createAggregator(
+    store: OutboxStore,
+    channelOf: (name: string) => Channel,
+    clusters = ['prod'],
+  ): FakeAggregator {
     let isAlive = true;
+    let heartbeatAtMs = Number.NEGATIVE_INFINITY;
     let ownAlarms: readonly FleetAlarm[] = [];
     let stalled: { readonly alarms: readonly FleetAlarm[]; readonly atMs: number } | null = null;
     const never = new Promise<never>(() => undefined);
@@ -100,6 +107,7 @@ export class FakeFleet {
       polling: {
         pollIntervalMs: () => 5_000,
         hasCluster: (key) => key !== this.removedCluster,
+        clusters: () => clusters,
         isProgressing: () => this.isProgressing,
         watch: () => {
           this.watchCount += 1;
@@ -107,6 +115,12 @@ export class FakeFleet {
         },
       },
       store: { ...store, claim: whileAlive(store.claim), save: whileAlive(store.save) },
+      heartbeatReceiver: {
+        async request() {
+          heartbeatAtMs = clock.now();
+        },
+        dispose: () => undefined,
+      },
       listNotices: async () => approvalNotices(this.requests, this.#clock.now()),
       openChannel: ({ name }) => {
         const channel = channelOf(name);
@@ -123,6 +137,7 @@ export class FakeFleet {
     return {
       service,
       ownAlarms: () => ownAlarms,
+      hasHeartbeat: () => clock.now() - heartbeatAtMs < 3_000,
       stallPolling: () => {
         stalled = { alarms: this.#alarms, atMs: clock.now() };
         return toDisposable(() => {

@@ -14,7 +14,7 @@ export async function notifyCluster({
   const channel = new RecordingChannel(clock);
   await new NotificationService({
     alarms: engine,
-    polling: createFleetPolling(collector, clock, () => 5_000),
+    polling: createFleetPolling(collector, engine, clock, () => 5_000),
     store: transientOutboxStore,
     listNotices: async () => [],
     openChannel: () => channel,

@@ -12,16 +12,17 @@ import { statusMessages } from './statusMessages.ts';
  * Adds the "intentionally off" marks from the database to the configuration of each cluster. If the database cannot be
  * read, the marked nodes and storages raise alarms, which errs on the safe side.
  */
-export async function withIntentionallyOffMarks({
-  store,
-  clusters,
-}: ResolvedConfig): Promise<readonly ResolvedCluster[]> {
+export async function withIntentionallyOffMarks(
+  { store, clusters }: ResolvedConfig,
+  onStoreError: (error: unknown) => void,
+): Promise<readonly ResolvedCluster[]> {
   if (store === null) return clusters;
   const { inspectStore } = await import('../../store/inspectStore.ts');
   const marks = await inspectStore(store, { clock: systemClock, logger: nullLogger }, async (found) =>
     found.schema === 'current' ? silenceRepository(found.db).listMarks() : null,
   ).catch((error: unknown) => {
     warn(statusMessages.intentionallyOffListUnreadable({ reason: describeError(error).lines.join(' ') }));
+    onStoreError(error);
     return null;
   });
   return clusters.map((cluster) => {

@@ -1,9 +1,12 @@
 import { delay, systemClock } from '../../../base/clock.ts';
 import { nullLogger } from '../../../base/logger.ts';
+import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { summarizeCluster } from '../../../domain/queries/fleetQueries.ts';
 import type { ResolvedConfig } from '../../config.ts';
 import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
+import { storeAlarm } from '../../store/storeAlarm.ts';
+import { isStoreOutage } from '../../store/storeFailure.ts';
 import type { FleetData } from './fleetStatus.ts';
 import { withIntentionallyOffMarks } from './intentionallyOffMarks.ts';
 
@@ -19,10 +22,17 @@ const stableRounds = 2;
  * not write to the store, so an aggregator can be running at the same time.
  */
 export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetData> {
+  const storeAlarms: FleetAlarm[] = [];
+  const clusters = await withIntentionallyOffMarks(config, (error) => {
+    if (isStoreOutage(error))
+      storeAlarms.push(
+        storeAlarm(config.store?.kind === 'sqlite' ? 'unwritable' : 'unreachable', systemClock.now()),
+      );
+  });
   const aggregator = await openAggregator({
     config: {
       ...config,
-      clusters: await withIntentionallyOffMarks(config),
+      clusters,
       ...{ store: null, netbox: null, pluginEncryptionKey: null },
       notifications: { channels: [], heartbeat: null },
     },
@@ -32,6 +42,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
     allowedHosts: [],
   });
   try {
+    aggregator.alarms.setServerAlarms('store', storeAlarms);
     await readUntilStable(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
     const alarms = await aggregator.alarms.read();
     const summaries = aggregator.alarms

@@ -8,6 +8,17 @@ export const serverKinds = {
       'A cluster has not been read completely yet. The alarm appears only in API responses and is not stored.',
     severities: ['warning'],
   },
+  storeFailed: {
+    name: 'Store failed',
+    description: "The aggregator's store is unreachable, full or read-only.",
+    severities: ['critical'],
+  },
+  clusterNotCovered: {
+    name: 'Cluster without notifications',
+    description:
+      'Only a standby aggregator monitors a cluster, or a heartbeat is configured and no channel covers the cluster.',
+    severities: ['warning'],
+  },
   channelFailing: {
     name: 'Channel failing',
     description: 'A channel cannot deliver its messages.',

@@ -19,6 +19,7 @@ describe('the lease of a channel', () => {
       },
       clock,
       logger: nullLogger,
+      clusters: () => [],
       onAcquired: () => undefined,
     });
     lease.start();

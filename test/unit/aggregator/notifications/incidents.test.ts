@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { notificationText } from '../../../../src/aggregator/notifications/notificationText.ts';
+import { notificationTextMessages as texts } from '../../../../src/aggregator/notifications/notificationTextMessages.ts';
 import { transientOutboxStore } from '../../../../src/aggregator/notifications/outboxStore.ts';
+import { formatNameList } from '../../../../src/base/format.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/fleetAlarm.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { clusterWideAlarm, FakeFleet, nodeAlarm } from '../../../support/notifications/fakeFleet.ts';
@@ -56,7 +59,11 @@ describe('the messages about an incident', () => {
     );
     await show(40, nodeAlarm('pve3', { kind: 'nodeFailing' }), replication);
     await show(120);
-    assert.deepEqual(channel.lines, ['started nodeLost pve3', 'resolved nodeLost pve3']);
+    assert.deepEqual(channel.lines, [
+      'started nodeLost pve3',
+      'resolved nodeLost pve3',
+      'resolved nodeFailing pve3',
+    ]);
   });
 
   it('name what is still wrong when an outage ends, and report it if it lasts', async () => {
@@ -70,7 +77,7 @@ describe('the messages about an incident', () => {
     assert.deepEqual(channel.lines.slice(1), ['resolved nodeLost pve3', 'started guestStopped prod']);
   });
 
-  it('name the guests that have not started when their node is back', async () => {
+  it('name the guests that have not started when their node is back, and report when they run', async () => {
     await start();
     await show(30, nodeAlarm('pve3', { guests: guests(101) }));
     const starting = nodeAlarm('pve3', { kind: 'guestsStarting', severity: 'info', guests: guests(101) });
@@ -79,6 +86,8 @@ describe('the messages about an incident', () => {
       channel.messages[1]?.events[0].remaining.map(({ summary }) => summary),
       [starting.summary],
     );
+    await show(10);
+    assert.deepEqual(channel.lines.slice(2), ['resolved guestsStarting pve3']);
   });
 
   for (const [title, other] of [
@@ -318,12 +327,70 @@ describe('the messages about an incident', () => {
     ]);
   });
 
-  it('do not resolve the alarms of a cluster that was removed', async () => {
+  it('close the alarms of a removed cluster as no longer monitored', async () => {
     await start();
     await show(5, nodeAlarm('pve3'));
     fleet.removedCluster = 'prod';
     await show(30);
-    assert.deepEqual(channel.lines, ['started nodeLost pve3']);
+    assert.deepEqual(channel.messages.slice(1).map(notificationText), [
+      {
+        title: texts.clusterHeadline({
+          label: texts.unmonitored(),
+          cluster: 'prod',
+          summary: 'pve3 offline',
+        }),
+        body: texts.unmonitoredNote(),
+      },
+    ]);
+  });
+
+  for (const gapSeconds of [null, 5])
+    it(`have the totals in the title if two nodes fail ${gapSeconds ?? 0}s apart`, async () => {
+      await start();
+      if (gapSeconds !== null) await show(gapSeconds, nodeAlarm('pve3'));
+      await show(1, nodeAlarm('pve3'), nodeAlarm('pve4', { guests: guests(1, 2) }));
+      const { title, body } = notificationText(channel.messages.at(-1) ?? assert.fail());
+      assert.ok(
+        title.endsWith(
+          texts.nodesOfflineWithGuests({
+            count: 2,
+            guestCount: 3,
+            nodes: formatNameList(['pve3', 'pve4'], 4),
+          }),
+        ),
+        title,
+      );
+      assert.match(body, /pve4 offline/);
+    });
+
+  for (const [cause, between] of [
+    ['ends', []],
+    ['is acknowledged', [nodeAlarm('pve3', { acknowledgement })]],
+  ] as const)
+    it(`are limited if an alarm ${cause} again and again, and never end with a wrong "Resolved"`, async () => {
+      await start();
+      for (let round = 0; round < 40; round += 1) {
+        await show(10, ...between);
+        await show(5, nodeAlarm('pve3'));
+        assert.equal(channel.messages.at(-1)?.status, 'firing');
+      }
+      assert.deepEqual(
+        [channel.messages.length, channel.messages.at(-1)?.events[0].isRateLimited],
+        [9, true],
+      );
+      await show(601);
+      await show(0, nodeAlarm('pve3'));
+      assert.deepEqual(channel.lines.slice(9), ['resolved nodeLost pve3', 'started nodeLost pve3']);
+    });
+
+  it('include a higher severity and other outages despite the rate limit', async () => {
+    await start();
+    for (let round = 0; round < 6; round += 1) {
+      await show(20, storage('warning'), clusterWideAlarm('quorumLost'));
+      await show(10);
+    }
+    await show(20, storage('critical'), nodeAlarm('pve3'));
+    assert.deepEqual(channel.lines.slice(18), ['started nodeLost pve3', 'worsened storageFull nas']);
   });
 
   it('form a few digests in a storm, which together contain every alarm once', async () => {

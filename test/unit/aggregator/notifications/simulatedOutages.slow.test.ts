@@ -12,7 +12,7 @@ describe('the notifications about a simulated power failure', () => {
     ['two of three nodes', [1, 2], 'quorumLost', 'everyNode'],
     ['two of three nodes behind a load balancer', [1, 2], 'quorumLost', 'loadBalancer'],
   ] as const)
-    it(`are one message for ${title}, and one on recovery`, async () => {
+    it(`are one message for ${title}, one on recovery, and one when the guests run`, async () => {
       const cluster = new WatchedCluster({ guests: 12, ha: 6, addressing });
       const channel = await notifyCluster(cluster);
       const nodes = cluster.nodes.filter((_, index) => (positions as readonly number[]).includes(index));
@@ -32,6 +32,7 @@ describe('the notifications about a simulated power failure', () => {
         [
           ['firing', [kind]],
           ['resolved', [kind]],
+          ['resolved', nodes.map(() => 'guestsStarting')],
         ],
       );
       const [firing] = channel.messages;
@@ -135,7 +136,7 @@ describe('the notifications about a simulated node that is flapping', () => {
     await cluster.run(180_000);
     cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', true, nowMs));
     await cluster.run(240_000);
-    assert.deepEqual(takeLines(), ['resolved nodeLost sim-n03']);
+    assert.deepEqual(takeLines(), ['resolved nodeLost sim-n03', 'resolved guestsStarting sim-n03']);
   });
 
   it('include a crash from which the node returns within a minute', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { AcknowledgementCleaner } from '../../../../src/aggregator/silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from '../../../../src/aggregator/silences/suppressionPublisher.ts';
 import type { SharedAcknowledgement, Silence } from '../../../../src/contract/model/acknowledgement.ts';
+import { weekdays } from '../../../../src/contract/model/silenceSchedule.ts';
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 
 const minuteMs = 60_000;
@@ -83,6 +84,30 @@ describe('acknowledgements, silences and marks on a watched cluster', () => {
     await sim.run(3 * minuteMs);
     assert.deepEqual(stored.rows.acknowledgements, []);
     assert.deepEqual(stored.journal, [{ acknowledged_by: 'mira', reason: 'alarm_ended' }]);
+  });
+
+  it('applies a repeating silence only during its window', async () => {
+    const timeIn = (minutes: number): string =>
+      new Date(sim.clock.now() + minutes * minuteMs).toISOString().slice(11, 16);
+    const repeat = { days: [...weekdays], from: timeIn(2), to: timeIn(4), timeZone: 'UTC', untilMs: null };
+    stored.rows.silences.push({
+      id: 'nightly',
+      node,
+      vmid: null,
+      storage: null,
+      kind: null,
+      startsAtMs: sim.clock.now(),
+      repeat,
+      ...note(),
+    });
+    setPower(false);
+    const states = [];
+    for (const minutes of [0.5, 2, 2]) {
+      await sim.run(minutes * minuteMs);
+      states.push(lost()?.acknowledgement !== null);
+    }
+    assert.deepEqual(states, [false, true, false]);
+    assert.ok((publisher.forCluster('sim').silences[0]?.startsAtMs ?? 0) > sim.clock.now());
   });
 
   it('keeps an acknowledgement while the cluster is unreachable', async () => {

@@ -25,12 +25,16 @@ function escapeChatMarkup(text: string): string {
 export function webhookBody(notification: Notification) {
   const { id, status, events } = notification;
   const { title, body } = notificationText(notification);
+  const unmonitored = events
+    .filter(({ isUnmonitored }) => isUnmonitored)
+    .map(({ incident }) => incident.alarm.id);
   return {
     status,
     text: truncate(escapeChatMarkup(`${title}\n${body}`), maxTextLength),
     alarm: events[0].incident.alarm,
     id,
     alarms: events.map(({ incident }) => incident.alarm),
+    ...(unmonitored.length > 0 && { unmonitored }),
   };
 }
 
