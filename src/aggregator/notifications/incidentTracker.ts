@@ -132,7 +132,7 @@ export class IncidentTracker {
       }
       if (activeByKey.has(key) || this.#outages.supersedes(alarm) || isGuestStillDown(alarm, alarms))
         continue;
-      if (incident.isOnlyMentioned && alarms.some((other) => continuesProblem(other, alarm))) continue;
+      if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
@@ -145,6 +145,15 @@ export class IncidentTracker {
         this.#rateLimit.record(event, nowMs);
         return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
       });
+  }
+
+  /** Whether an active alarm has taken over guests from one that has ended, or is part of the same recovery. */
+  #delaysAllClear(active: FleetAlarm, ended: FleetAlarm): boolean {
+    if (active.cluster !== ended.cluster || !(isOutage(active) || hasGuestsDown(active))) return false;
+    const isAwaitingMessage = this.#pending.get(incidentKey(active))?.state === 'started';
+    return (
+      isAwaitingMessage || active.guests.some(({ vmid }) => ended.guests.some((guest) => guest.vmid === vmid))
+    );
   }
 
   #announcedIncident(key: string): Incident | undefined {
@@ -269,12 +278,6 @@ function toIncident(alarm: FleetAlarm, previous?: Incident): Incident {
 function blocksAllClear(alarm: FleetAlarm): boolean {
   const { severity, kind } = alarm;
   return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
-}
-
-/** Whether an active alarm has taken over guests from one that has ended, so that an all-clear would be wrong. */
-function continuesProblem(active: FleetAlarm, ended: FleetAlarm): boolean {
-  if (active.cluster !== ended.cluster || !(isOutage(active) || hasGuestsDown(active))) return false;
-  return active.guests.some(({ vmid }) => ended.guests.some((guest) => guest.vmid === vmid));
 }
 
 function toBaseline(alarm: FleetAlarm): Incident['baseline'] {

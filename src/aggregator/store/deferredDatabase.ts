@@ -71,16 +71,12 @@ class DeferredDriver implements Driver {
 
   async acquireConnection(): Promise<DatabaseConnection> {
     const database = this.#database;
-    if (database === null) throw new StoreUnreachableError(this.#error);
+    // The query fails instead of this call, because Kysely would keep SQLite's only connection locked.
+    if (database === null) return toConnection(() => Promise.reject(new StoreUnreachableError(this.#error)));
     return new Promise((resolve, reject) => {
       const borrow = (borrowed: Database): Promise<void> =>
         new Promise((release) => {
-          const connection: DatabaseConnection = {
-            executeQuery: <Row>(query: CompiledQuery) => borrowed.executeQuery<Row>(query),
-            async *streamQuery<Row>(query: CompiledQuery) {
-              yield await borrowed.executeQuery<Row>(query);
-            },
-          };
+          const connection = toConnection(<Row>(query: CompiledQuery) => borrowed.executeQuery<Row>(query));
           this.#releases.set(connection, release);
           resolve(connection);
         });
@@ -124,4 +120,13 @@ class DeferredDriver implements Driver {
       this.#options.logger.error(storeMessages.logDeferred(), { error });
     this.#error = error;
   }
+}
+
+function toConnection(executeQuery: DatabaseConnection['executeQuery']): DatabaseConnection {
+  return {
+    executeQuery,
+    async *streamQuery<Row>(query: CompiledQuery) {
+      yield await executeQuery<Row>(query);
+    },
+  };
 }

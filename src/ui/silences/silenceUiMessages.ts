@@ -27,6 +27,11 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   selectStart: 'Select when the silence starts',
   startNow: 'Now',
   startLater: 'Later…',
+  startOnSchedule: 'On a schedule…',
+  schedulePrompt:
+    'Enter the days and times, such as Mon-Fri 22:00-06:00. Times are local unless you add a time zone.',
+  invalidSchedule:
+    'Enter a schedule such as 22:00-06:00, Sat,Sun 00:00-24:00 or Mon-Fri 01:00-03:00 Europe/Vienna.',
   startPrompt: 'Enter the local start time as HH:MM or YYYY-MM-DD HH:MM.',
   invalidStart: 'Enter a future time, such as 22:00 or 2030-01-31 22:00.',
   silenced: 'The silence for {scope} was saved. Notifications are suppressed, but the alarms remain visible.',

@@ -1,7 +1,9 @@
+import type { SilenceSchedule } from '../../../contract/model/silenceSchedule.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../../domain/alarms/guestNames.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { parseSchedule } from '../../silences/scheduleText.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { parseStartTime } from '../../silences/startTime.ts';
 import { type SilenceCriteria, scopeText } from '../../silences/suppressionRows.ts';
@@ -33,17 +35,19 @@ export async function silenceAlarms(context: FlowContext, argument: unknown): Pr
   const criteria = { ...subject, kind };
   const scope = scopeText(model, entry, criteria);
   const title = messages.silenceTitle({ scope });
-  const startMs = await promptForStart(context, title);
-  if (startMs === undefined) return;
+  const start = await promptForStart(context, title);
+  if (start === undefined) return;
+  const { startMs, repeat } = start;
   const options = await promptForSuppressionOptions(context, title, {
     label: messages.untilRemoved(),
-    isDefault: false,
+    isDefault: repeat !== undefined,
   });
   if (options === undefined) return;
   const connectionId = entry.connection.id;
   await callClusterServer(context, entry, (client) =>
     client.silence(entry.record.key, {
       ...criteria,
+      ...(repeat && { repeat }),
       startsAtMs: startMs === null ? null : toServerTime(context, connectionId, startMs),
       ...toSuppressionFields(context, connectionId, options, startMs ?? undefined),
     }),
@@ -88,22 +92,38 @@ async function pickKind(context: FlowContext, entry: ClusterEntry): Promise<stri
   return chosen?.value;
 }
 
-/** Resolves to the start on the local clock, or to `null` for now. */
-async function promptForStart(context: FlowContext, title: string): Promise<number | null | undefined> {
+/** Resolves to the start on the local clock, which is `null` for now, and to the schedule if the silence repeats. */
+async function promptForStart(
+  context: FlowContext,
+  title: string,
+): Promise<{ startMs: number | null; repeat?: SilenceSchedule } | undefined> {
   const chosen = await context.host.pick(
-    [
-      { label: messages.startNow(), isNow: true },
-      { label: messages.startLater(), isNow: false },
-    ],
+    (['startNow', 'startLater', 'startOnSchedule'] as const).map((value) => ({
+      label: messages[value](),
+      value,
+    })),
     { title: escapeIcons(title), placeHolder: messages.selectStart() },
   );
   if (chosen === undefined) return undefined;
-  if (chosen.isNow) return null;
-  const parse = (text: string): number | null => parseStartTime(text, context.clock.now());
-  const text = await context.host.input({
-    title,
-    prompt: messages.startPrompt(),
-    validateInput: (input) => (parse(input) === null ? messages.invalidStart() : null),
-  });
-  return text === undefined ? undefined : parse(text);
+  if (chosen.value === 'startNow') return { startMs: null };
+  const ask = async <T>(
+    prompt: string,
+    invalid: string,
+    parse: (text: string) => T | null,
+  ): Promise<T | null> => {
+    const text = await context.host.input({
+      title,
+      prompt,
+      validateInput: (input) => (parse(input) === null ? invalid : null),
+    });
+    return text === undefined ? null : parse(text);
+  };
+  if (chosen.value === 'startOnSchedule') {
+    const repeat = await ask(messages.schedulePrompt(), messages.invalidSchedule(), parseSchedule);
+    return repeat === null ? undefined : { startMs: null, repeat };
+  }
+  const startMs = await ask(messages.startPrompt(), messages.invalidStart(), (text) =>
+    parseStartTime(text, context.clock.now()),
+  );
+  return startMs === null ? undefined : { startMs };
 }

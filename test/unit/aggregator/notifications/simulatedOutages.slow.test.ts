@@ -27,14 +27,17 @@ describe('the notifications about a simulated power failure', () => {
       assert.deepEqual(
         channel.messages.map(({ status, events }) => [
           status,
-          events.map(({ incident }) => incident.alarm.kind),
+          events
+            .filter(({ incident }) => !incident.isOnlyMentioned)
+            .map(({ incident }) => incident.alarm.kind),
         ]),
         [
           ['firing', [kind]],
           ['resolved', [kind]],
-          ['resolved', nodes.map(() => 'guestsStarting')],
+          ['resolved', []],
         ],
       );
+      assert.deepEqual(channel.messages.at(-1)?.events.at(-1)?.remaining, []);
       const [firing] = channel.messages;
       assert.ok(firing);
       const { guests, explanation, nextStep } = firing.events[0].incident.alarm;
