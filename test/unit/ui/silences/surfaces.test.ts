@@ -5,6 +5,8 @@ import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { clusterState } from '../../../../src/ui/quorum/clusterState.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
+import { formatSchedule, parseSchedule } from '../../../../src/ui/silences/scheduleText.ts';
+import { silenceUiMessages } from '../../../../src/ui/silences/silenceUiMessages.ts';
 import { parseStartTime } from '../../../../src/ui/silences/startTime.ts';
 import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts';
 import { clusterRow } from '../../../../src/ui/tree/clusterRows.ts';
@@ -103,6 +105,27 @@ describe('the surfaces that show alarms', () => {
 });
 
 describe('the list of acknowledgements, silences and marks', () => {
+  it('shows the schedule of a repeating silence', () => {
+    const repeat = { ...(parseSchedule('Sat 22:00-06:00 UTC') ?? assert.fail()), untilMs: null };
+    const criteria = {
+      id: 's',
+      node: null,
+      vmid: null,
+      storage: null,
+      kind: null,
+      by: 'mira',
+      comment: null,
+    };
+    const silences = [
+      { ...criteria, atMs: 0, startsAtMs: builtAtMs - 1, expiresAtMs: builtAtMs + 60_000, repeat },
+    ];
+    const { model } = openModel({ a: withOutages([], { silences }) });
+    assert.equal(
+      suppressionRows(model, null, builtAtMs)[0]?.description,
+      silenceUiMessages.activeRepeatingSilenceType({ schedule: formatSchedule(repeat) }),
+    );
+  });
+
   it('includes local acknowledgements until they are removed', () => {
     const mark = {
       type: 'node',
