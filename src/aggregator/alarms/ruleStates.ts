@@ -125,8 +125,9 @@ export class RuleStates implements Disposable {
   async save(): Promise<void> {
     const { collector, engine, store } = this.#options;
     if (store.backend === 'memory') return;
-    // The store was unavailable at startup.
-    if (!this.#isRestored) await this.restore(true);
+    // A state that could not be read at startup must not be overwritten.
+    if (!this.#isRestored) await this.restore(true).catch(() => undefined);
+    if (!this.#isRestored) return;
     for (const { key } of [...collector.readers]) {
       const atMs = collector.records(key)?.clusters[0]?.sections.resources.readAtMs ?? null;
       if (atMs === null || engine.observedAtMs(key) === null) continue;
