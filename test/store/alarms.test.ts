@@ -133,6 +133,21 @@ describeOnEngines('stored alarms', (stores) => {
     assert.deepEqual(await ends('guestStopped'), [false]);
   });
 
+  it('report a crashed guest again if the store returns only after the restart', async () => {
+    const first = await start();
+    await pass(6);
+    changeResource(proxmox, 'qemu/101', { status: 'stopped' });
+    await pass(45);
+    await stop(first);
+    const down = (): Promise<never> => Promise.reject(new Error('down'));
+    const late: AlarmStore = { ...store, ruleStates: down, listOpen: down };
+    const second = await start(proxmox, late);
+    await pass(30);
+    Object.assign(late, store);
+    await pass(24);
+    assert.equal(second.find('guestStopped')?.guests[0]?.vmid, 101);
+  });
+
   it('count the departures of a flapping node across restarts', async () => {
     for (let departure = 0; departure < 3; departure += 1) {
       const aggregator = await start();
