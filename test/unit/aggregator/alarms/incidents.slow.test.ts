@@ -297,7 +297,7 @@ describe('alarms in a simulated incident', () => {
     );
   });
 
-  it('send one message within a poll interval when the master loses power, and one each when it and its guests are back', async () => {
+  it('send one message within a poll interval when the master loses power, and one on recovery', async () => {
     await open();
     await cluster.startNotifying();
     setPower('sim-n01', false);
@@ -309,7 +309,7 @@ describe('alarms in a simulated incident', () => {
     assert.deepEqual(await kindsDuring(3 * minute), nodeLoss);
     assert.deepEqual(
       cluster.notifications.map(({ status }) => status),
-      ['firing', 'resolved', 'resolved'],
+      ['firing', 'resolved'],
     );
   });
 

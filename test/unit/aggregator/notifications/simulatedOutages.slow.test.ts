@@ -12,7 +12,7 @@ describe('the notifications about a simulated power failure', () => {
     ['two of three nodes', [1, 2], 'quorumLost', 'everyNode'],
     ['two of three nodes behind a load balancer', [1, 2], 'quorumLost', 'loadBalancer'],
   ] as const)
-    it(`are one message for ${title}, one on recovery, and one when the guests run`, async () => {
+    it(`are one message for ${title}, and one on recovery`, async () => {
       const cluster = new WatchedCluster({ guests: 12, ha: 6, addressing });
       const channel = await notifyCluster(cluster);
       const nodes = cluster.nodes.filter((_, index) => (positions as readonly number[]).includes(index));
@@ -27,14 +27,11 @@ describe('the notifications about a simulated power failure', () => {
       assert.deepEqual(
         channel.messages.map(({ status, events }) => [
           status,
-          events
-            .filter(({ incident }) => !incident.isOnlyMentioned)
-            .map(({ incident }) => incident.alarm.kind),
+          events.map(({ incident }) => incident.alarm.kind),
         ]),
         [
           ['firing', [kind]],
           ['resolved', [kind]],
-          ['resolved', []],
         ],
       );
       assert.deepEqual(channel.messages.at(-1)?.events.at(-1)?.remaining, []);
