@@ -10,6 +10,7 @@ import type {
   ApprovalRequestInput,
   ConfirmedTarget,
   RequestComparison,
+  RequestPreview,
 } from '../contract/intent/approvalRequest.ts';
 import {
   type AuditEntry,
@@ -19,6 +20,7 @@ import {
 } from '../contract/intent/audit.ts';
 import type { IntentDiff } from '../contract/intent/diff.ts';
 import type { GuestKind } from '../contract/intent/guestPayload.ts';
+import type { TokenCheck } from '../contract/intent/guidedChanges.ts';
 import {
   type CreationSources,
   type GuestSettings,
@@ -136,6 +138,8 @@ export interface IntentClient {
   suggestPlacement(cluster: string, request: PlacementRequest): Promise<PlacementSuggestion>;
   /** Reads the editable settings of a guest from its node. */
   guestSettings(cluster: string, vmid: number): Promise<GuestSettings>;
+  /** Lists the privileges for operating that the cluster's token lacks. */
+  tokenCheck(cluster: string): Promise<TokenCheck>;
   /** Checks the preconditions of steps without running them. */
   checkSteps(cluster: string, steps: readonly OperationStep[]): Promise<readonly StepCheck[]>;
   /** Returns the steps that would drain a node, without changing anything. */
@@ -163,6 +167,8 @@ export interface IntentClient {
   approvalRequest(id: number): Promise<ApprovalRequest>;
   /** Creates an approval request. Nothing happens until a second person approves it. */
   requestApproval(request: ApprovalRequestInput): Promise<ApprovalRequest>;
+  /** Lists what a request would destroy, without creating it. */
+  previewRequest(request: ApprovalRequestInput): Promise<RequestPreview>;
   compareRequest(id: number): Promise<RequestComparison>;
   approveRequest(id: number, target: ConfirmedTarget): Promise<ApprovalRequest>;
   rejectRequest(id: number, reason: string): Promise<ApprovalRequest>;
@@ -236,6 +242,8 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       call(guidedChangeRoutes.suggestPlacement, { params: { cluster }, body, timeoutMs: longTimeoutMs }),
     guestSettings: (cluster, vmid) =>
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
+    tokenCheck: (cluster) =>
+      call(guidedChangeRoutes.tokenCheck, { params: { cluster }, timeoutMs: longTimeoutMs }),
     checkSteps: async (cluster, steps) =>
       (
         await call(operationRoutes.check, {
@@ -272,6 +280,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     },
     requestApproval: (body) => call(intentRoutes.createApprovalRequest, { body, timeoutMs: longTimeoutMs }),
     approvalRequest: (id) => call(intentRoutes.approvalRequest, { params: { id } }),
+    previewRequest: (body) => call(intentRoutes.previewApprovalRequest, { body, timeoutMs: longTimeoutMs }),
     compareRequest: (id) => call(intentRoutes.compareRequest, { params: { id } }),
     approveRequest: (id, target) => call(intentRoutes.approveRequest, { params: { id }, body: target }),
     rejectRequest: (id, reason) => call(intentRoutes.rejectRequest, { params: { id }, body: { reason } }),

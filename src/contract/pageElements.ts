@@ -43,6 +43,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
   /** Clears the HA error state of guests, after showing what failed. */
   z.strictObject({ kind: z.literal('recover'), ids: z.array(z.string().max(400)).min(1).max(1_000) }),
+  /** Deletes guests after a confirmation for each, or requests their deletion. */
+  z.strictObject({ kind: z.literal('deleteGuests'), ids: z.array(z.string().max(400)).min(1).max(1_000) }),
   z.strictObject({ kind: z.literal('copy'), text: z.string().max(200_000) }),
   z.strictObject({ kind: z.literal('refresh') }),
   z.strictObject({ kind: z.literal('openLog') }),
@@ -69,7 +71,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     endpoint: z.string().max(300).optional(),
   }),
   /** A page-specific input: the name of a control and its value. */
-  z.strictObject({ kind: z.literal('input'), name: z.string().max(40), value: z.string().max(400) }),
+  z.strictObject({ kind: z.literal('input'), name: z.string().max(40), value: z.string().max(600) }),
 ]);
 export type PageAction = z.infer<typeof pageActionSchema>;
 

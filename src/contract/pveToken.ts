@@ -30,6 +30,30 @@ export function parsePveToken(text: string): PveToken | null {
   return id === undefined || secret === undefined ? null : { id, secret };
 }
 
+/** Whitespace, quotes, commas and table borders, which surround a value that was copied from a terminal or a file. */
+export const pasteSeparators = /[\s"'`,;|\u2018-\u201f\u2500-\u257f]+/;
+
+const secretPattern = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+/** Bounds the cost of the patterns. */
+const maxWordLength = 300;
+
+/**
+ * Finds a token's ID and its complete secret in pasted text, such as the output of `pveum user token add` in any format,
+ * with or without line breaks. Of several secrets, it returns the last, with the ID that precedes it.
+ */
+export function findPveToken(text: string): Partial<PveToken> {
+  const words = text
+    .split(pasteSeparators)
+    .filter((word) => word.length <= maxWordLength)
+    .flatMap((word) => word.split('='));
+  const index = words.findLastIndex((word) => secretPattern.test(word));
+  return {
+    id: words.slice(0, index + 1).findLast(isPveTokenId) ?? words.find(isPveTokenId),
+    secret: words[index],
+  };
+}
+
 /** Formats a token for Proxmox's Authorization header. */
 export function formatPveToken({ id, secret }: PveToken): string {
   return `${id}=${secret}`;

@@ -79,7 +79,9 @@ export async function startEmbeddedAggregator(
     logger: options.logger,
     label: 'aggregator',
     readyTimeoutMs,
-    ...(options.shouldFinishRuns === false ? {} : { shutdownGraceMs: shutdownTimeoutMs }),
+    ...(options.shouldFinishRuns === false
+      ? {}
+      : { shutdownGraceMs: shutdownTimeoutMs, outlivesParent: true }),
   });
   const ready = aggregatorReadySchema.safeParse(child.ready);
   if (!ready.success) {

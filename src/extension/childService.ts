@@ -26,7 +26,7 @@ export interface ChildServiceOptions {
   readonly readyTimeoutMs: number;
   /** Time to wait for the process to exit after its input is closed, before killing it. Default: 2 seconds. */
   readonly shutdownGraceMs?: number;
-  /** Set for a process that ignores the end of its input and decides for itself when to exit. */
+  /** Set for a process that decides for itself when to exit, such as after finishing its runs. */
   readonly outlivesParent?: boolean;
 }
 

@@ -41,4 +41,6 @@ export const httpMessages = defineMessages('http', {
   proxyRequiresLogin: 'the proxy {proxy} requires a valid user name and password (HTTP 407)',
   proxyRejected: 'the proxy {proxy} returned HTTP {status}',
   proxyAndDirectFailed: '{proxyError}, and the direct connection failed ({reason})',
+  noRouteOnMacOs:
+    'there is no network route to {endpoint}, or this app lacks the Local Network permission (System Settings > Privacy & Security)',
 });

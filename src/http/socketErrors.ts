@@ -31,6 +31,9 @@ const socketErrors: ReadonlyMap<string, SocketError> = new Map([
 ]);
 
 /** Looks up an error code of Node or undici. Returns `undefined` for uncommon codes. */
-export function socketErrorOf(systemCode: string): SocketError | undefined {
+export function socketErrorOf(systemCode: string, platform = process.platform): SocketError | undefined {
+  // macOS 15 also returns this code to an app that may not access the local network.
+  if (systemCode === 'EHOSTUNREACH' && platform === 'darwin')
+    return { ...noRoute, describe: httpMessages.noRouteOnMacOs };
   return socketErrors.get(systemCode);
 }

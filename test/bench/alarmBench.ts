@@ -80,7 +80,7 @@ function inProcessModel(collector: FleetCollector): FleetModel {
 async function connect(workbench: Workbench, url: string): Promise<void> {
   await workbench.openViewContainer('Proxbox');
   await workbench.runCommand('Proxbox: Add Connection…');
-  await workbench.choose(messagePattern(connectionSetupMessages.kindAggregator));
+  await workbench.choose(messagePattern(connectionSetupMessages.joinAggregator));
   await workbench.fillInputBox(messagePattern(connectionSetupMessages.aggregatorAddressPrompt), url);
   await workbench.choose(messagePattern(tlsPromptMessages.useHttp));
   await workbench.fillInputBox(messagePattern(connectionSetupMessages.keyPrompt), benchKey);

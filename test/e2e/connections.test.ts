@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,6 +16,7 @@ import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeNamesakes } from './namesakeTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
+import { startWizard } from './support/connectNodes.ts';
 import { waitMs } from './support/locators.ts';
 import { Tree, type TreeRow } from './support/tree.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
@@ -71,32 +71,25 @@ describe('a connection to Proxmox nodes', function () {
     const cluster = lab();
     assert.ok(cluster);
     const dialog = workbench.page.locator('.monaco-dialog-box');
-    const trust = async (button: string, fingerprint: string | null): Promise<void> => {
-      await dialog.waitFor();
-      assert.ok(
-        ((await dialog.textContent()) ?? '').includes(String(fingerprint)),
-        'the whole fingerprint is shown',
-      );
-      await workbench.saveForReview(
-        button === tlsPromptMessages.trustCaButton() ? 'authority' : 'certificate',
-      );
-      await dialog.getByText(button, { exact: true }).click();
-    };
-    await workbench.runCommand('Proxbox: Add Connection…');
-    await choose(messagePattern(connectionSetupMessages.kindProxmox));
-    await answer(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
-    // A full token is accepted immediately, so its secret does not stay visible.
-    await workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() }).waitFor();
-    await workbench.quickInput().locator('input').first().fill(cluster.token);
-    await choose(messagePattern(tlsPromptMessages.trustCertificateItem));
-    await trust(tlsPromptMessages.trustCertificateButton(), cluster.fingerprint);
-    await choose(messagePattern(tlsPromptMessages.trustCaItem, { cluster: 'lab' }));
-    await trust(
-      tlsPromptMessages.trustCaButton(),
-      new X509Certificate(String(cluster.authority)).fingerprint256,
-    );
-    await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');
+    await startWizard(workbench, `${cluster.url}/#v1:0:18:4:::::::`);
+    await choose(messagePattern(connectionSetupMessages.copyTokenCommands));
+    const [id, secret] = cluster.token.split('=');
+    // The output is accepted immediately, so its secret does not stay visible.
+    await workbench
+      .quickInput()
+      .filter({ hasText: connectionSetupMessages.pasteOutputPrompt() })
+      .locator('input')
+      .first()
+      .fill(`│ full-tokenid │ ${id} │\n├──┼──┤\n│ value │ ${secret} │`);
+    await dialog.getByText(String(cluster.fingerprint)).waitFor();
+    await workbench.saveForReview('certificate');
+    await dialog.getByText(tlsPromptMessages.trustClusterButton(), { exact: true }).click();
     await workbench.tree('Clusters').waitForRow('lab', isQuorate);
+    const settings = JSON.parse(
+      readFileSync(path.join(workbench.dataDir, 'data', 'User', 'settings.json'), 'utf8'),
+    );
+    const [saved] = settings['proxbox.connections'][0].clusters;
+    assert.deepEqual([saved.endpoints.length, saved.ca.trim()], [3, String(cluster.authority).trim()]);
   });
 
   it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
@@ -105,11 +98,12 @@ describe('a connection to Proxmox nodes', function () {
     const address = new URL(url).host;
     const title = (text: RegExp): Promise<void> => workbench.quickInput().filter({ hasText: text }).waitFor();
     await workbench.runCommand('Proxbox: Add Connection…');
-    await choose(messagePattern(connectionSetupMessages.kindProxmox));
+    await choose(messagePattern(connectionSetupMessages.watchCluster));
     await answer(messagePattern(connectionSetupMessages.nodesPrompt), `http://${address}`);
     await title(messagePattern(connectionSetupMessages.nodesRequireHttps));
     await workbench.quickInput().locator('input').first().fill(address);
     await page.keyboard.press('Enter');
+    await choose(messagePattern(connectionSetupMessages.useExistingToken));
     await title(messagePattern(connectionSetupMessages.tokenIdPrompt));
     const box = workbench.quickInput().locator('input').first();
     await box.fill(token.slice(token.indexOf('=') + 1));
@@ -126,6 +120,7 @@ describe('a connection to Proxmox nodes', function () {
     await title(messagePattern(connectionSetupMessages.idInsteadOfSecret));
     await workbench.quickInput().locator('input').first().fill('wrong');
     await page.keyboard.press('Enter');
+    await page.locator('.monaco-dialog-box').getByText(tlsPromptMessages.otherOptions()).click();
     await choose(messagePattern(tlsPromptMessages.connectUnverifiedItem));
     await page
       .locator('.monaco-dialog-box')
@@ -151,7 +146,7 @@ describe('a connection to Proxmox nodes', function () {
     await title(messagePattern(connectionSetupMessages.tokenSecretPrompt));
     await page.keyboard.press('Escape');
     await workbench.runCommand('Proxbox: Add Connection…');
-    await title(messagePattern(connectionSetupMessages.kindProxmox));
+    await title(messagePattern(connectionSetupMessages.watchCluster));
     await page.keyboard.press('Enter');
     await title(messagePattern(connectionSetupMessages.nodesPrompt));
     assert.equal(await workbench.quickInput().locator('input').first().inputValue(), address);
@@ -202,7 +197,7 @@ describe('a connection to Proxmox nodes', function () {
     );
     await planned.getByText(applyButton).first().waitFor();
     await workbench.runCommand('Proxbox: Apply Plan…');
-    await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
+    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
     await running

@@ -111,7 +111,7 @@ describe('the demo in a workbench', function () {
       waitMs,
     );
     await workbench.runCommand('Proxbox: Apply Plan…');
-    await page.locator('.monaco-dialog-box').getByText(applyButton, { exact: true }).click();
+    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
     await running

@@ -126,15 +126,10 @@ describe('changing guests with two-person approval', function () {
       await workbench.saveForReview(`intent-plan-${theme}`);
     });
 
-  it('applies the plan after one confirmation, and turns the deletion into a request', async () => {
+  it('applies the plan after the cluster name is typed, and turns the deletion into a request', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Apply Plan…');
-    const dialog = workbench.page.locator('.monaco-dialog-box');
-    await dialog.waitFor();
-    const question = (await dialog.textContent()) ?? '';
-    assert.match(question, messagePattern(changeTextMessages.deletionsNeedApproval));
-    await workbench.saveForReview('intent-apply-question');
-    await dialog.getByText(applyButton, { exact: true }).click();
+    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
     const frame = await runFrame();
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
     await waitForText(frame, messagePattern(runStateMessages.applied));
@@ -145,7 +140,7 @@ describe('changing guests with two-person approval', function () {
     assert.ok((await approvals().labels()).includes(approvalViewMessages.groupOthers()));
   });
 
-  it('does not let the requester approve, and shows the reason next to the button', async () => {
+  it('does not let the requester approve, and shows the reason', async () => {
     await approvals().click('105 old-wiki');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
     const text = await waitForText(frame, messagePattern(approvalRequestMessages.ownRequest));

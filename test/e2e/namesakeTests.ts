@@ -38,10 +38,10 @@ export function describeNamesakes(getParts: () => { workbench: Workbench; simula
       );
       await planNew(inOrder(demoLab), demoLab);
       await workbench.runCommand('Proxbox: Apply Plan…');
-      const dialog = workbench.page.locator('.monaco-dialog-box', {
-        hasText: changeTextMessages.applyQuestion({ count: 1, cluster: demoLab }),
-      });
-      await dialog.getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true }).click();
+      await workbench.fillInputBox(
+        messagePattern(changeTextMessages.applyProtectedTitle, { cluster: demoLab }),
+        'lab',
+      );
       const run = await workbench.webviewFrame(
         `${planPageMessages.runTitle()}: new.proxbox-intent.yaml → ${demoLab}`,
       );

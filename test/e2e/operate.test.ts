@@ -48,7 +48,7 @@ describe('everyday jobs, started from a row of the tree', function () {
       viewport: { width: 1300, height: 1300 },
     });
     await workbench.openViewContainer('Proxbox');
-    await connectNodes(workbench, simulator, 'edge', { connectionName: 'Edge', row: 'edge-01' });
+    await connectNodes(workbench, simulator, 'edge', { row: 'edge-01' });
     await connectNodes(workbench, simulator, 'lab');
     await workbench.turnOnWrites('lab');
     await clusters().collapse('edge-01');

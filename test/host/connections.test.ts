@@ -110,7 +110,7 @@ describe('connections in a real extension host', () => {
     );
     await noticed;
     assert.deepEqual(parts.services.registry.settings, []);
-    assert.equal(getProtection('cluster:conn.lab'), 'guarded');
+    assert.equal(getProtection('cluster:conn.lab'), null);
     assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000);
   });
 

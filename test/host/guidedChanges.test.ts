@@ -19,7 +19,7 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
-import { runCommand } from './support/scriptedCommands.ts';
+import { enableWriteAccess } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 /** The text to type, or part of the label to select. A function runs while its prompt is open. */
@@ -92,8 +92,7 @@ describe('creating and editing guests in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('guided', { speed: 200, clusters: ['lab', 'prod'] });
     await showSimulator(simulated);
-    for (const typed of ['lab', 'prod'])
-      await runCommand('proxbox.intent.turnOnWrites', `cluster:guided.${typed}`, { typed });
+    for (const typed of ['lab', 'prod']) await enableWriteAccess(`cluster:guided.${typed}`);
   });
   afterEach(closePages);
   after(async () => {

@@ -9,8 +9,8 @@ import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessag
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
-import { runCommand } from './support/scriptedCommands.ts';
+import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
+import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('HA operations in a real extension host', () => {
@@ -21,14 +21,7 @@ describe('HA operations in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('ha', { speed: 200 });
     await showSimulator(simulated);
-    await withStubbedPrompt(
-      'showInformationMessage',
-      () => undefined,
-      () =>
-        withTypedInput('lab', async () => {
-          await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:ha.lab');
-        }),
-    );
+    await enableWriteAccess('cluster:ha.lab');
   });
   after(async () => {
     await setConnections([]);

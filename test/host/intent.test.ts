@@ -24,6 +24,7 @@ import {
   withStubbedPrompt,
   withTypedInput,
 } from './support/access.ts';
+import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 const text = `version: 1
@@ -253,26 +254,10 @@ describe('intent documents in a real extension host', () => {
       intent.changeSettings({ netbox_to_proxmox_enabled: true }),
       messagePattern(storeMessages.confirmationMissing, { phrase: enableWritesPhrase }),
     );
-    await withStubbedPrompt(
-      'showInformationMessage',
-      () => undefined,
-      async () =>
-        withTypedInput(enableWritesPhrase, async () =>
-          vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:intent.lab'),
-        ),
-    );
+    await enableWriteAccess('cluster:intent.lab', enableWritesPhrase);
     // Turning on writes also replans the visible document.
     assert.deepEqual((await session()).blockers(), []);
-    let question = '';
-    await withStubbedPrompt(
-      'showWarningMessage',
-      (title, _options, button) => {
-        question = String(title);
-        return button;
-      },
-      async () => vscode.commands.executeCommand('proxbox.intent.apply', uri),
-    );
-    assert.match(question, messagePattern(changeTextMessages.applyQuestion, { count: 3, cluster: 'lab' }));
+    await runCommand('proxbox.intent.apply', uri, { typed: 'lab' });
     const { follower } = await session();
     const run = await follower?.waitForEnd();
     assert.deepEqual(

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { access, setConnections } from './support/access.ts';
-import { runCommand } from './support/scriptedCommands.ts';
+import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('rebooting a node that quorum and Ceph need', function () {
@@ -13,7 +13,7 @@ describe('rebooting a node that quorum and Ceph need', function () {
     await access();
     simulated = await connectSimulator('risk', { clusters: ['duo'], nodes: 2, guests: 2, ha: 0, speed: 50 });
     await showSimulator(simulated);
-    await runCommand('proxbox.intent.turnOnWrites', 'cluster:risk.duo', { typed: 'duo' });
+    await enableWriteAccess('cluster:risk.duo');
   });
   after(async () => {
     await setConnections([]);

@@ -2,11 +2,12 @@ import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { restoreViewMessages } from '../../src/ui/restore/restoreViewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { access, setConnections } from './support/access.ts';
-import { runCommand } from './support/scriptedCommands.ts';
+import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('Restore Backup in a real extension host', () => {
@@ -23,7 +24,7 @@ describe('Restore Backup in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('restore', { speed: 200 });
     await showSimulator(simulated);
-    await runCommand('proxbox.intent.turnOnWrites', 'cluster:restore.lab', { typed: 'lab' });
+    await enableWriteAccess('cluster:restore.lab');
     backup = putBackup(world(), 150);
   });
   after(async () => {
@@ -48,13 +49,17 @@ describe('Restore Backup in a real extension host', () => {
     assert.equal(world().guests.get(777)?.status, 'running');
   });
 
-  it('requests approval to overwrite the guest', async () => {
+  it('overwrites the guest after self-approval is allowed and its name is typed', async () => {
     const picks = [original, restoreViewMessages.overwrite({ guest: original })];
-    await runCommand(command, 'guest:restore.lab/150', { picks, line: 'the upgrade failed' });
+    await runCommand(command, 'guest:restore.lab/150', {
+      picks,
+      buttons: [intentCommandMessages.allowButton()],
+      typed: 'scratch',
+    });
     const request = (await parts.changes.load()).poller.snapshot('restore')?.requests[0];
     assert.deepEqual(
       [request?.action, request?.state, request?.backup?.volume],
-      ['restore', 'pending', backup],
+      ['restore', 'succeeded', backup],
     );
   });
 });

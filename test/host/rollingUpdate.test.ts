@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert';
-import * as vscode from 'vscode';
 import { rollingLabelMessages } from '../../src/domain/text/rollingLabelMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { pendingUpdates } from '../../src/simulator/world/packages.ts';
@@ -14,9 +13,8 @@ import {
   openTabs,
   setConnections,
   withStubbedPrompt,
-  withTypedInput,
 } from './support/access.ts';
-import { runCommand, withTerminals } from './support/scriptedCommands.ts';
+import { enableWriteAccess, runCommand, withTerminals } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('rolling updates in a real extension host', function () {
@@ -29,15 +27,7 @@ describe('rolling updates in a real extension host', function () {
     parts = await access();
     simulated = await connectSimulator('roll', { clusters: ['trio'], nodes: 3, guests: 6, ha: 2, speed: 50 });
     await showSimulator(simulated);
-    await withStubbedPrompt(
-      'showInformationMessage',
-      () => undefined,
-      () =>
-        withTypedInput(
-          'trio',
-          async () => void (await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', clusterId)),
-        ),
-    );
+    await enableWriteAccess(clusterId);
   });
   after(async () => {
     await closePages();

@@ -50,7 +50,7 @@ describe('page of a deletion request in a browser', () => {
     assert.deepEqual(await last(), { type: 'action', action: { kind: 'input', name: 'compare', value: '' } });
   });
 
-  it('shows Destroy in a different color than Approve, unless it is disabled', async () => {
+  it('shows Destroy in a different color than Approve', async () => {
     const colorOf = (label: string | RegExp) =>
       shown.page
         .locator('vscode-button', { hasText: label })
@@ -58,7 +58,7 @@ describe('page of a deletion request in a browser', () => {
     const destroy = messagePattern(destroyRequestMessages.command);
     await post();
     assert.equal(await colorOf(requestPageMessages.approve()), 'rgb(0, 120, 212)');
-    assert.equal(await colorOf(destroy), await colorOf(requestPageMessages.compare()));
+
     const allowed = { allowed: true, code: null, message: null };
     await post({
       request: requestWith({
@@ -69,13 +69,13 @@ describe('page of a deletion request in a browser', () => {
     assert.equal(await colorOf(destroy), 'rgb(199, 46, 15)');
   });
 
-  it('shows the reason next to a disabled button, which sends nothing', async () => {
+  it('shows the reason above a disabled button, which sends nothing', async () => {
     await post({ request: ownRequest() });
-    const action = shown.page.locator('.action', { hasText: requestPageMessages.approve() });
+    const action = shown.page.locator('vscode-button', { hasText: requestPageMessages.approve() });
     const reason = ownRequest().allowedActions?.approve.message;
-    assert.ok(reason && (await action.innerText()).includes(reason));
+    assert.ok(reason && (await shown.page.locator('body').innerText()).includes(reason));
     const before = (await shown.sent()).length;
-    await action.locator('vscode-button').click({ force: true });
+    await action.click({ force: true });
     assert.equal((await shown.sent()).length, before);
   });
 

@@ -21,7 +21,7 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
   endpointAmbiguous:
     'Cannot determine which registered endpoint node {node} belongs to. Specify name or proxmox_endpoint_ids.',
   approvalNeeded:
-    'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
+    'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. It must be approved and executed in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
     'If this key is used only by NetBox, you can trust approvals made in NetBox by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
   notDeleted: 'Proxbox approval request {id} is in the {state} state. Review it in the Proxbox extension.',

@@ -4,6 +4,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../changes/changeServiceMessages.ts';
 import type { ClusterApi } from '../changes/clusterAccess.ts';
+import { checkToken } from '../changes/guided/checkToken.ts';
 import { listCreationSources } from '../changes/guided/creationSources.ts';
 import { readGuestSettings } from '../changes/guided/readGuestSettings.ts';
 import { suggestPlacement } from '../changes/guided/suggestPlacement.ts';
@@ -41,6 +42,11 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
   registrar.route(guidedChangeRoutes.suggestPlacement, ({ params, body }, request) =>
     readCluster(params.cluster, request, async (api) =>
       suggestPlacement(api, body, (await intent.readSnapshot?.(params.cluster, new Set())) ?? null),
+    ),
+  );
+  registrar.route(guidedChangeRoutes.tokenCheck, ({ params }, request) =>
+    readCluster(params.cluster, request, () =>
+      checkToken(intent.resolveCluster(params, identityOf(request))),
     ),
   );
   registrar.route(guidedChangeRoutes.guestSettings, ({ params }, request) =>

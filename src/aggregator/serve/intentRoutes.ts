@@ -307,6 +307,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
+    intentRoutes.previewApprovalRequest,
+    translateErrors(async ({ body }, request) =>
+      intent.approvals.preview(clusterOf(body, request), actorOf(request), body),
+    ),
+  );
+
+  registrar.route(
     intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);

@@ -53,7 +53,7 @@ export function registerSettingsRoutes(
 
 /** Lists every configured cluster, and also removed clusters that still have a stored setting. */
 function toWire(settings: Settings, clusters: readonly ClusterRef[], limit: ClusterLimit) {
-  const { endpoints, updated_at_ms: updatedMs, updated_by, ...flags } = settings;
+  const { endpoints, protection, updated_at_ms: updatedMs, updated_by, ...flags } = settings;
   const keys = new Set([...clusters.map(({ key }) => key), ...endpoints.map(({ cluster }) => cluster)]);
   return {
     ...flags,
@@ -65,6 +65,7 @@ function toWire(settings: Settings, clusters: readonly ClusterRef[], limit: Clus
           cluster: key,
           endpoint_id: clusters.find((cluster) => cluster.key === key)?.endpointIds[0] ?? null,
           allow_writes: setting?.allow_writes === 1,
+          protection: protection.get(key) ?? null,
           updated_at: setting === undefined ? null : setting.updated_at_ms / 1000,
           updated_by: setting?.updated_by ?? null,
         };

@@ -1,6 +1,7 @@
 import type { Kysely, Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
+import { chosenProtectionSchema } from '../../contract/intent/protection.ts';
 import { enableWritesPhrase, type IntentSettingsPatch } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { StoreChangeRejectedError } from '../audit/storeChangeRejectedError.ts';
@@ -18,6 +19,9 @@ const storedSchema = z.object({
   intent_deletion_request_ttl_days: z.number().int().min(1).catch(7),
 });
 type StoredSettings = z.infer<typeof storedSchema>;
+
+/** The level of each cluster is a setting whose name is this prefix and the cluster's key. */
+const protectionPrefix = 'protection:';
 
 /** The current write settings, under their API names. */
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
@@ -101,6 +105,14 @@ export async function readSettings(db: Kysely<StoreSchema>) {
     // Writes are enabled only if the confirmation phrase is stored too.
     netbox_to_proxmox_enabled: stored.netbox_to_proxmox_enabled && phrase === enableWritesPhrase,
     endpoints,
+    protection: new Map(
+      rows
+        .filter(({ name }) => name.startsWith(protectionPrefix))
+        .map(({ name, value_json }) => [
+          name.slice(protectionPrefix.length),
+          chosenProtectionSchema.parse(parseStoredJson(value_json)),
+        ]),
+    ),
     updated_at_ms: latest?.updated_at_ms ?? null,
     updated_by: latest?.updated_by ?? null,
   };
@@ -115,7 +127,10 @@ async function write(
   // The phrase is stored and cleared with the flag, so that neither works alone.
   if (changes.netbox_to_proxmox_enabled !== undefined)
     values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? enableWritesPhrase : '';
-  for (const [name, value] of Object.entries(values)) {
+  const levels = (endpoints ?? []).map(
+    ({ cluster, protection }) => [protectionPrefix + cluster, protection] as const,
+  );
+  for (const [name, value] of [...Object.entries(values), ...levels]) {
     if (value === undefined) continue;
     const change = { value_json: JSON.stringify(value), ...updateFields };
     await db
@@ -125,6 +140,7 @@ async function write(
       .execute();
   }
   for (const { cluster, allow_writes } of endpoints ?? []) {
+    if (allow_writes === undefined) continue;
     const change = { allow_writes: allow_writes ? (1 as const) : (0 as const), ...updateFields };
     await db
       .insertInto('endpoint_settings')
@@ -148,8 +164,9 @@ function findSingleAffectedCluster({
 
 /** Returns the current values of the settings in a patch. */
 function currentValues(settings: Settings, changes: IntentSettingsPatch): Readonly<Record<string, unknown>> {
-  const endpoints = (changes.endpoints ?? []).map(({ cluster }) => ({
+  const endpoints = (changes.endpoints ?? []).map(({ cluster, protection }) => ({
     cluster,
+    ...(protection === undefined ? {} : { protection: settings.protection.get(cluster) ?? null }),
     allow_writes: settings.endpoints.some((row) => row.cluster === cluster && row.allow_writes === 1),
   }));
   const all: Readonly<Record<string, unknown>> = { ...settings, endpoints };

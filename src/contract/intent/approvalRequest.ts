@@ -250,6 +250,30 @@ export const latestBackupSchema = z.object({
 });
 export type LatestBackup = z.infer<typeof latestBackupSchema>;
 
+/** What a request would destroy, according to the live guest. */
+export const requestPreviewSchema = approvalRequestSchema
+  .pick({
+    action: true,
+    cluster: true,
+    vmid: true,
+    kind: true,
+    name: true,
+    snapshot: true,
+    backup: true,
+    metadata_snapshot: true,
+  })
+  .extend({
+    /** `null` when they could not be read. */
+    side_effects: lenientRows(sideEffectSchema).nullable().catch(null).default(null),
+    last_backup: latestBackupSchema.nullable().catch(null).default(null),
+    /** What would prevent the execution now, such as `guest_not_stopped`. */
+    blocker: z.object({ code: z.string(), message: z.string() }).nullable(),
+  });
+export type RequestPreview = z.infer<typeof requestPreviewSchema>;
+
+/** The fields that a request shares with its preview. */
+export type RequestSubject = Omit<RequestPreview, 'side_effects' | 'last_backup' | 'blocker'>;
+
 /** Compares the current state of a guest with its state at the time of the request. */
 export const requestComparisonSchema = z.object({
   /**

@@ -27,6 +27,14 @@ export const creationSourcesSchema = z.object({
 });
 export type CreationSources = z.infer<typeof creationSourcesSchema>;
 
+export const tokenCheckSchema = z.object({
+  /** The IDs of the cluster's tokens or users. */
+  credentials: lenientRows(z.string()),
+  /** The privileges that are not granted on any path; `null` if Proxmox did not report them. */
+  missing: z.array(z.string()).nullable().catch(null),
+});
+export type TokenCheck = z.infer<typeof tokenCheckSchema>;
+
 /** The properties of a new guest that affect its placement. */
 export const placementRequestSchema = z.strictObject({
   kind: guestKindSchema,
@@ -92,6 +100,17 @@ export const guidedChangeRoutes = {
     params: z.strictObject({ cluster }),
     query: z.strictObject({ kind: guestKindSchema }),
     reply: creationSourcesSchema,
+  }),
+  tokenCheck: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/token-check',
+    isPublic: false,
+    permission: 'admin',
+    scope: 'cluster',
+    summary: "Lists the privileges for operating that the cluster's Proxmox token lacks",
+    params: z.strictObject({ cluster }),
+    query: noQuery,
+    reply: tokenCheckSchema,
   }),
   suggestPlacement: route({
     method: 'POST',

@@ -8,6 +8,7 @@ import {
   newApprovalRequestSchema,
   requestComparisonSchema,
   requestExecutionSchema,
+  requestPreviewSchema,
   requestRejectionSchema,
 } from './approvalRequest.ts';
 import { permissions } from './permissions.ts';
@@ -162,6 +163,20 @@ export const intentRoutes = {
     oneOf: requestPermissions,
     permissionRule: `Requires ${requestPermissionRule}.`,
     reply: approvalRequestSchema,
+  }),
+  previewApprovalRequest: route({
+    method: 'POST',
+    path: '/intent/deletion-requests/preview',
+    isPublic: false,
+    scope: 'filtered',
+    summary:
+      'Checks a deletion, rollback or overwrite and lists what it would destroy; no request is created',
+    params: noParams,
+    query: noQuery,
+    body: newApprovalRequestSchema,
+    oneOf: requestPermissions,
+    permissionRule: `Requires ${requestPermissionRule}.`,
+    reply: requestPreviewSchema,
   }),
   approvalRequest: route({
     method: 'GET',

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
+import { chosenProtectionSchema, protectionLevels } from './protection.ts';
 
 /** Schemas and routes of the settings that control write access and approvals. */
 
@@ -18,6 +19,8 @@ export const endpointSettingSchema = z.object({
   endpoint_id: lenientNumber,
   /** Whether the aggregator may change this cluster. Defaults to false. */
   allow_writes: z.boolean().catch(false).default(false),
+  /** The confirmation that clients ask for. `null` if no level is set. */
+  protection: chosenProtectionSchema,
   updated_at: lenientNumber,
   updated_by: lenientText,
 });
@@ -46,7 +49,17 @@ export const intentSettingsPatchSchema = z
     intent_warn_plaintext_password: z.boolean().optional(),
     intent_deletion_request_ttl_days: ttlDays.optional(),
     endpoints: z
-      .array(z.strictObject({ cluster: z.string().min(1).max(63), allow_writes: z.boolean() }))
+      .array(
+        z
+          .strictObject({
+            cluster: z.string().min(1).max(63),
+            allow_writes: z.boolean().optional(),
+            protection: z.enum(protectionLevels).nullable().optional(),
+          })
+          .refine((change) => change.allow_writes !== undefined || change.protection !== undefined, {
+            error: intentValidationMessages.noSettings(),
+          }),
+      )
       .max(1_000)
       .refine((list) => new Set(list.map(({ cluster }) => cluster)).size === list.length, {
         error: intentValidationMessages.duplicateCluster(),

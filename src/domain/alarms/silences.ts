@@ -46,6 +46,23 @@ export function findSilence(
   };
 }
 
+/** Above this number of guests, an alarm is silenced by its subject instead of guest by guest. */
+const maxGuestSilences = 20;
+
+/** Returns the criteria of the narrowest silences that together cover an alarm. */
+export function silencesCovering(
+  source: FleetRecordLookup,
+  alarm: Alarm,
+): (Target & Pick<Silence, 'kind'>)[] {
+  const guests = guestTargets(source, alarm);
+  const isPerGuest =
+    guests.length > 0 && guests.length <= maxGuestSilences && guests.every(({ vmid }) => vmid !== null);
+  const targets = isPerGuest
+    ? guests.map((guest) => ({ ...guest, node: null }))
+    : [subjectTarget(source, alarm)];
+  return targets.map((target) => ({ ...target, kind: alarm.kind }));
+}
+
 function matches(silence: Silence, target: Target): boolean {
   return (['node', 'vmid', 'storage'] as const).every(
     (field) => silence[field] === null || silence[field] === target[field],

@@ -1,14 +1,18 @@
+import * as vscode from 'vscode';
+import type { TokenPurpose } from '../../contract/pveumCommands.ts';
+import { createTokenCommands, dedicatedTokenId } from '../../contract/pveumCommands.ts';
 import {
   type ConnectionDraft,
   draftNode,
   type ParsedAddress,
   parseAddressInput,
+  parseAddressList,
   updateTlsSettings,
   verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { promptForTokenId, promptForTokenSecret } from './tokenPrompts.ts';
+import { promptForTokenId, promptForTokenSecret, unquote } from './tokenPrompts.ts';
 import {
   type PickItem,
   type StepAnswer,
@@ -28,23 +32,32 @@ function applyAnswer<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next
   return 'next';
 }
 
-const kinds: readonly PickItem<ConnectionDraft['kind']>[] = [
+type Goal = TokenPurpose | 'aggregator' | 'demo';
+
+const goals: readonly PickItem<Goal>[] = [
+  {
+    label: `$(eye) ${connectionSetupMessages.watchCluster()}`,
+    description: connectionSetupMessages.watchDescription(),
+    value: 'watch',
+  },
+  {
+    label: `$(server) ${connectionSetupMessages.operateCluster()}`,
+    description: connectionSetupMessages.operateDescription(),
+    value: 'operate',
+  },
+  {
+    label: `$(cloud) ${connectionSetupMessages.joinAggregator()}`,
+    description: connectionSetupMessages.aggregatorDescription(),
+    value: 'aggregator',
+  },
   {
     label: `$(beaker) ${connectionSetupMessages.tryDemo()}`,
     description: connectionSetupMessages.demoDescription(),
     value: 'demo',
   },
-  {
-    label: `$(server) ${connectionSetupMessages.kindProxmox()}`,
-    description: connectionSetupMessages.proxmoxDescription(),
-    value: 'proxmox',
-  },
-  {
-    label: `$(cloud) ${connectionSetupMessages.kindAggregator()}`,
-    description: connectionSetupMessages.aggregatorDescription(),
-    value: 'aggregator',
-  },
 ];
+
+const goalOf = ({ kind, purpose }: ConnectionDraft): Goal => (kind === 'proxmox' ? purpose : kind);
 
 export const kindStep: Step = async (draft, position) =>
   applyAnswer(
@@ -52,11 +65,11 @@ export const kindStep: Step = async (draft, position) =>
       position,
       connectionSetupMessages.selectKind(),
       // List the current choice first, so that Enter keeps it.
-      kinds.toSorted((a, b) => Number(b.value === draft.kind) - Number(a.value === draft.kind)),
+      goals.toSorted((a, b) => Number(b.value === goalOf(draft)) - Number(a.value === goalOf(draft))),
     ),
-    (kind) => {
-      draft.kind = kind;
-      if (kind === 'proxmox') draft.useHttps = true;
+    (goal) => {
+      if (goal === 'aggregator' || goal === 'demo') draft.kind = goal;
+      else Object.assign(draft, { kind: 'proxmox', purpose: goal, useHttps: true });
     },
   );
 
@@ -149,7 +162,7 @@ export const nodesStep: Step = async (draft, position) =>
     }),
     (text) => {
       const previousNodes = draft.nodes;
-      draft.nodes = splitNodes(text).flatMap((address) => {
+      draft.nodes = parseAddressList(text).flatMap((address) => {
         if ('validationError' in address) return [];
         const node = draftNode(address.host, address.port ?? 8006);
         return [previousNodes.find(({ host, port }) => host === node.host && port === node.port) ?? node];
@@ -186,12 +199,31 @@ export const keyStep: Step = async (draft, position) =>
       check: (text) => (text.length === 0 ? connectionSetupMessages.keyRequired() : null),
     }),
     (key) => {
-      draft.secret = key;
+      draft.secret = unquote(key);
     },
   );
 
+/** Offers the commands that create a token. The clipboard is changed only at the user's request. */
+export const tokenSourceStep: Step = async (draft, position) => {
+  const { purpose, newTokenName } = draft;
+  const id = dedicatedTokenId(newTokenName);
+  const answer = await showPickStep(position, connectionSetupMessages.selectTokenSource(), [
+    {
+      label: `$(copy) ${connectionSetupMessages.copyTokenCommands()}`,
+      detail: connectionSetupMessages.copyTokenCommandsDetail({ id }),
+      value: true,
+    },
+    { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: false },
+  ]);
+  if (typeof answer === 'object' && answer.value)
+    await vscode.env.clipboard.writeText(createTokenCommands(purpose, newTokenName));
+  return applyAnswer(answer, (isCopied) => {
+    draft.expectedTokenId = isCopied ? id : undefined;
+  });
+};
+
 export const tokenIdStep: Step = async (draft, position) =>
-  applyAnswer(await promptForTokenId(position, draft.tokenId), (answer) => {
+  applyAnswer(await promptForTokenId(position, draft.tokenId, draft.expectedTokenId), (answer) => {
     const fullToken = typeof answer === 'string' ? null : answer;
     draft.tokenId = typeof answer === 'string' ? answer : answer.id;
     if (fullToken !== null) draft.secret = fullToken.secret;
@@ -212,16 +244,8 @@ function validateAddress(address: ParsedAddress): string | null {
     : null;
 }
 
-function splitNodes(text: string): ParsedAddress[] {
-  return text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')
-    .map(parseAddressInput);
-}
-
 function validateNodes(text: string): string | null {
-  const addresses = splitNodes(text);
+  const addresses = parseAddressList(text);
   if (addresses.length === 0) return connectionSetupMessages.nodesRequired();
   const validationError = addresses.map(validateAddress).find((found) => found !== null);
   if (validationError !== undefined) return validationError;

@@ -1,4 +1,6 @@
-import { formatPveToken } from '../../contract/pveToken.ts';
+import { randomUUID } from 'node:crypto';
+import { formatPveToken, pasteSeparators } from '../../contract/pveToken.ts';
+import type { TokenPurpose } from '../../contract/pveumCommands.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret } from '../storage/connectionSecrets.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
@@ -28,6 +30,12 @@ export interface ConnectionDraft {
   ca: string | undefined;
   /** Timeout for each Proxmox API call. */
   callDeadlineSeconds: number | undefined;
+  /** What the user wants to do with a new direct connection. */
+  purpose: TokenPurpose;
+  /** The name of the token that the offered commands create. */
+  newTokenName: string;
+  /** That token's ID, once the user has copied the commands. */
+  expectedTokenId?: string;
   tokenId: string;
   /** Whether the secret was entered together with the ID, so that its step is skipped. */
   hasFullToken: boolean;
@@ -62,7 +70,7 @@ export function updateTlsSettings(
 /** Creates a draft with default values. */
 export function emptyDraft(): ConnectionDraft {
   return {
-    kind: 'demo',
+    kind: 'proxmox',
     name: '',
     suggestedName: '',
     host: '',
@@ -75,6 +83,8 @@ export function emptyDraft(): ConnectionDraft {
     nodes: [],
     ca: undefined,
     callDeadlineSeconds: undefined,
+    purpose: 'watch',
+    newTokenName: `editor-${randomUUID().slice(0, 6)}`,
     tokenId: '',
     hasFullToken: false,
     secret: '',
@@ -158,9 +168,11 @@ export type ParsedAddress =
   | { readonly host: string; readonly port: number | null; readonly https: boolean | null }
   | { readonly validationError: string };
 
-/** Parses `host`, `host:port`, `[v6]:port` and URLs. */
+/** Parses `host`, `host:port`, `[v6]:port` and URLs, ignoring a path and surrounding quotes or table borders. */
 export function parseAddressInput(text: string): ParsedAddress {
-  const input = text.trim();
+  const input = splitPasted(text)
+    .join(' ')
+    .replace(/^((?:[a-z][a-z0-9+.-]*:\/\/)?[^/?#]*).*$/is, '$1');
   if (input === '') return { validationError: connectionSetupMessages.addressRequired() };
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(input)?.[1]?.toLowerCase() ?? null;
   if (scheme !== null && scheme !== 'http' && scheme !== 'https')
@@ -186,6 +198,16 @@ export function parseAddressInput(text: string): ParsedAddress {
     port: port ?? (scheme === 'https' ? 443 : scheme === 'http' ? 80 : null),
     https: scheme === null ? null : scheme === 'https',
   };
+}
+
+/** Parses a list of addresses with any separator. */
+export function parseAddressList(text: string): ParsedAddress[] {
+  // The fragment of a browser's URL can contain separators.
+  return splitPasted(text.replace(/[?#]\S*/g, '')).map(parseAddressInput);
+}
+
+function splitPasted(text: string): string[] {
+  return text.split(pasteSeparators).filter((part) => part !== '');
 }
 
 /** An IPv6 address needs brackets inside a URL. */

@@ -15,18 +15,17 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   removeButton: 'Remove Connection',
   editButton: 'Edit Connection',
 
-  selectKind: 'Select a connection type',
+  selectKind: 'Select what you want to do',
   kindDemo: 'Demo',
   kindProxmox: 'Proxmox nodes',
   kindAggregator: 'Aggregator server',
   tryDemo: 'Try the demo',
   demoDescription: 'Three simulated clusters on this machine',
-  proxmoxDescription: 'Connect with an API token through the built-in aggregator',
   aggregatorDescription: 'A server that already monitors your clusters',
 
   aggregatorAddressPrompt: 'Enter the address or URL of the aggregator.',
   nodesPrompt:
-    'Enter one or more node addresses, separated by commas. The other nodes are discovered automatically.',
+    'Enter the address of a node, or paste the URL of its web interface. The other nodes are discovered automatically.',
   addressRequired: 'Enter a host name or IP address.',
   nodesRequired: 'Enter at least one address.',
   addressInvalid: 'Enter a valid address, such as pve1.example.net, 192.0.2.11:8006 or [2001:db8::1]:8006.',
@@ -44,11 +43,10 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   newKeyTitle: 'New API Key for {name}',
   keyRequired: 'Enter an API key.',
   tokenTitle: 'API Token for {name}',
-  tokenIdPrompt:
-    'Enter the token ID or the full API token. The PVEAuditor role on / is sufficient for read-only access.',
+  tokenIdPrompt: 'Enter the token ID or the full API token, or paste the output of pveum.',
   tokenIdInvalid: 'Enter a token ID such as ops@pve!console.',
   secretInsteadOfId: 'That looks like a token secret. Enter the token ID first, such as ops@pve!console.',
-  tokenSecretPrompt: 'Enter the secret for {id}. It will be kept in secret storage.',
+  tokenSecretPrompt: 'Enter the secret for {id}, or paste another token. It will be kept in secret storage.',
   secretRequired: 'Enter the token secret.',
   idInsteadOfSecret: 'That is a token ID. Enter its secret or the full token.',
   secretHasSpaces: 'The secret must not contain spaces.',
@@ -72,4 +70,18 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   saveAnywayDescription: 'Save the connection despite the error',
   namePrompt: 'Enter a name for this connection.',
   nameRequired: 'Enter a name.',
+  watchCluster: 'Watch a Proxmox cluster',
+  watchDescription: 'Read-only',
+  operateCluster: 'Watch and operate a Proxmox cluster',
+  operateDescription: 'Also manage guests, nodes and HA',
+  joinAggregator: 'Connect to an aggregator',
+  selectTokenSource: 'Proxbox needs a Proxmox API token',
+  copyTokenCommands: 'Copy the commands that create a token',
+  copyTokenCommandsDetail: 'They add a dedicated user, its roles and the token {id}.',
+  useExistingToken: 'Use an existing token',
+  pasteOutputPrompt:
+    'The commands were copied. Run them as root in the shell of any node, then paste their output here.',
+  outputHasNoSecret:
+    'This text has no token secret. Run the commands on a node, and paste the table that they print.',
+  readingCluster: 'Connecting to {name}…',
 });

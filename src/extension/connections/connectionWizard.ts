@@ -5,6 +5,7 @@ import { haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { showModal, withProgressNotification } from '../dialogs.ts';
+import { localHomeUri } from '../localHomeUri.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
@@ -14,6 +15,7 @@ import {
   timeoutStep,
   tokenIdStep,
   tokenSecretStep,
+  tokenSourceStep,
   useHttpsStep,
   verifySslStep,
 } from './addConnectionSteps.ts';
@@ -24,14 +26,15 @@ import {
   draftToSecret,
   draftToSetting,
   updateTlsSettings,
+  verifiesSsl,
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { isEndpoint } from './endpointAddress.ts';
-import { nodeTrustStep } from './nodeTrustStep.ts';
+import { nodeTrustStep, trustReportedNodes } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from './probeConnection.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { confirmCertificate } from './trustCertificate.ts';
+import { confirmCertificate, confirmFirstNode } from './trustCertificate.ts';
 import {
   type PickItem,
   runWizard,
@@ -56,6 +59,8 @@ export interface WizardOptions {
 interface WizardState {
   readonly draft: ConnectionDraft;
   probe: ProbeResult | null;
+  /** Whether a new cluster is trusted with one confirmation. It is cleared when the user asks for other options. */
+  isGuided: boolean;
   /** The draft as it was before discovered nodes were added. */
   beforeDiscovery: (TrustedNodes & { readonly cluster: ProbedCluster }) | null;
 }
@@ -65,6 +70,8 @@ export interface WizardScope {
   readonly title: string;
   readonly includeKindStep: boolean;
   readonly includeSecretSteps: boolean;
+  /** A new cluster's connection is named without a prompt, unless its name is one of these. */
+  readonly usedNames?: readonly string[];
 }
 
 /**
@@ -76,7 +83,7 @@ export async function runConnectionWizard(
   scope: WizardScope,
   options: WizardOptions,
 ): Promise<boolean> {
-  const state: WizardState = { draft, probe: null, beforeDiscovery: null };
+  const state: WizardState = { draft, probe: null, isGuided: scope.includeKindStep, beforeDiscovery: null };
   const withDraft =
     (step: WizardStep<ConnectionDraft>): WizardStep<WizardState> =>
     (current, position) =>
@@ -91,12 +98,18 @@ export async function runConnectionWizard(
     // When the user goes back, start over from the addresses that were entered.
     current.draft.nodes = current.beforeDiscovery.nodes;
     current.draft.ca = current.beforeDiscovery.ca;
-    return nodeTrustStep(current.draft, position, current.beforeDiscovery.cluster, async () => {
+    const probeAgain = async (): Promise<ProbeResult> => {
       const outcome = await probeDraft(current.draft, options);
       if (isSuccessful(outcome)) current.probe = outcome;
       if (current.probe !== null) suggestNames(current.draft, current.probe);
       return outcome;
-    });
+    };
+    const discovered = current.beforeDiscovery.cluster;
+    if (!current.isGuided || verifiesSsl(draft) !== true)
+      return nodeTrustStep(draft, position, discovered, probeAgain);
+    if (position.isGoingBack) return 'back';
+    await trustReportedNodes(draft, discovered, probeAgain);
+    return 'next';
   };
   return runWizard(
     scope.title,
@@ -108,7 +121,7 @@ export async function runConnectionWizard(
       probe,
       ...(current.kind === 'proxmox' ? [nodes] : []),
       ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
-      withDraft(nameStep(state)),
+      withDraft(nameStep(state, scope)),
     ],
     [probe],
   );
@@ -143,7 +156,7 @@ const newNodesStep: WizardStep<ConnectionDraft> = async (draft, position) => {
 function secretSteps(draft: ConnectionDraft): WizardStep<ConnectionDraft>[] {
   if (draft.kind === 'aggregator') return [keyStep];
   if (draft.kind !== 'proxmox') return [];
-  return draft.hasFullToken ? [tokenIdStep] : [tokenIdStep, tokenSecretStep];
+  return [tokenSourceStep, tokenIdStep, ...(draft.hasFullToken ? [] : [tokenSecretStep])];
 }
 
 type ProbeChoice = 'save' | 'retry' | 'back' | 'pin' | 'caFile' | 'unverified';
@@ -162,11 +175,36 @@ async function probeStep(
       return 'next';
     }
     const failure = failureOf(state.draft, probe);
+    const trust = await offerClusterTrust(state, failure.error);
+    if (trust === undefined) return 'cancelled';
+    if (trust === 'trust') continue;
     const choice = await promptAfterFailure(position, failure);
     if (choice === 'back' || choice === 'cancelled') return choice;
     const result = await applyChoice(choice.value, state.draft, failure.error);
     if (result !== null) return result;
   }
+}
+
+/** Treats the untrusted certificate of a new cluster as the normal case. Returns `other` for any other failure. */
+async function offerClusterTrust(
+  state: WizardState,
+  error: FleetError | null,
+): Promise<'trust' | 'other' | undefined> {
+  const { draft } = state;
+  const isFirstContact =
+    state.isGuided &&
+    draft.kind === 'proxmox' &&
+    draft.nodes.every(({ fingerprint }) => fingerprint === undefined);
+  if (!isFirstContact || error?.certificate == null || error.endpoint === null) return 'other';
+  const answer = await confirmFirstNode(error.certificate, error.endpoint);
+  if (answer === 'trust')
+    updateTlsSettings(
+      draft,
+      { fingerprint: error.certificate.fingerprint256 },
+      filterByFailingEndpoint(draft, error),
+    );
+  else state.isGuided = false;
+  return answer;
 }
 
 /** Prompts for what to do after a failed test. A quick pick shows only one line, so an item opens the full message. */
@@ -221,6 +259,7 @@ async function applyChoice(
       return null;
     case 'caFile': {
       const chosen = await vscode.window.showOpenDialog({
+        defaultUri: localHomeUri(),
         title: tlsPromptMessages.caFileDialogTitle(),
         canSelectMany: false,
         filters: { Certificates: ['pem', 'crt', 'cer'] },
@@ -370,8 +409,11 @@ function suggestNames(draft: ConnectionDraft, probe: ProbeResult): void {
   draft.suggestedName = suggestion;
 }
 
-function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
+function nameStep(state: WizardState, { usedNames = [] }: WizardScope): WizardStep<ConnectionDraft> {
   return async (draft, position) => {
+    const hasUniqueName = draft.name !== '' && !usedNames.includes(draft.name);
+    if (state.isGuided && draft.kind === 'proxmox' && isSuccessful(state.probe) && hasUniqueName)
+      return 'next';
     const answer = await showInputStep(position, {
       prompt: [...describeProbe(state.probe), connectionSetupMessages.namePrompt()].join(' '),
       value: draft.name,

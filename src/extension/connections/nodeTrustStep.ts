@@ -58,6 +58,40 @@ export async function nodeTrustStep(
   }
 }
 
+/**
+ * Adds the other nodes without prompts. The list and the CA came over a verified connection, so they are as trustworthy
+ * as the first node. A node that presents a certificate that the cluster did not report remains untrusted.
+ */
+export async function trustReportedNodes(
+  draft: ConnectionDraft,
+  { addresses, endpoints }: ProbedCluster,
+  probe: () => Promise<ProbeResult>,
+): Promise<void> {
+  if (addresses === null) return;
+  const original = { nodes: draft.nodes, ca: draft.ca };
+  const nodes = matchClusterNodes(draft.nodes, endpoints, addresses);
+  if (addresses.ca !== null && hasCaSignedNodes(addresses)) trustClusterCa(draft, nodes, addresses.ca.pem);
+  else
+    draft.nodes = [
+      ...draft.nodes,
+      ...nodes.flatMap(({ isUserEntered, address }) => (isUserEntered ? [] : address)),
+    ];
+  const outcome = await probe();
+  const probed = outcome.state === 'connected' ? outcome.clusters[0] : undefined;
+  if (probed === undefined) return void Object.assign(draft, original);
+  draft.nodes = draft.nodes.map((address) => {
+    const rejected = probed.endpoints.find((endpoint) => isEndpoint(address, endpoint.address))?.error
+      ?.certificate?.fingerprint256;
+    if (rejected === undefined) return address;
+    const reported = nodes.find((node) => isSameAddress(node.address, address))?.node.fingerprint256;
+    // A proxy in front of a node has its own certificate, which the user has already trusted.
+    return rejected === reported
+      ? withPinnedCertificate(address, rejected)
+      : (original.nodes.find((entered) => isSameAddress(entered, address)) ?? address);
+  });
+  removeUnreachable(draft, probed, nodes);
+}
+
 function promptText({ name }: ProbedCluster, { nodes, error }: ClusterAddresses): string {
   const question = tlsPromptMessages.nodeTrustQuestion({ cluster: plainText(name, 40), count: nodes.length });
   if (error === null) return question;

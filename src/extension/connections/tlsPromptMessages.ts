@@ -76,4 +76,11 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   subjectLine: 'Subject: {subject}',
   issuerLine: 'Issuer: {issuer}',
   validityLine: 'Valid: {from} to {to}',
+  trustClusterQuestion: 'Trust {endpoint} and its cluster?',
+  trustClusterAdvice:
+    'Proxmox signs its own certificates by default. Compare this fingerprint with the one under System > Certificates in Proxmox. The token has not been sent yet.',
+  trustClusterScope:
+    "The cluster's certificate authority and its other nodes will be trusted for this connection too.",
+  trustClusterButton: 'Trust and Connect',
+  otherOptions: 'Other Options…',
 });

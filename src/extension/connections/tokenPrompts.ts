@@ -1,31 +1,49 @@
-import { isPveTokenId, type PveToken, parsePveToken } from '../../contract/pveToken.ts';
+import { findPveToken, isPveTokenId, type PveToken, parsePveToken } from '../../contract/pveToken.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps.ts';
 
 /** Wizard prompts for the ID and secret of a Proxmox API token. */
 
-/** Matches a complete token secret (a UUID) at the end of the input. A partly typed one does not match. */
-const trailingSecretPattern = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
-
 /**
- * Prompts for a token ID. If the user pastes a full token, it is accepted immediately so that the secret does not
- * stay visible.
+ * Prompts for a token ID, a full token or the output of `pveum`. Text with a complete secret is accepted or cleared
+ * immediately, so that the secret does not stay visible.
+ *
+ * @param expectedId the token that the copied commands create. Its secret alone is then sufficient.
  */
 export async function promptForTokenId(
   position: StepPosition,
   value: string,
+  expectedId?: string,
 ): Promise<StepAnswer<string | PveToken>> {
+  const parse = (text: string) =>
+    completeToken(text, expectedId) ?? parsePveToken(text) ?? findPveToken(text).id;
   const answer = await showInputStep(position, {
-    prompt: connectionSetupMessages.tokenIdPrompt(),
-    placeholder: 'ops@pve!console',
-    value,
-    check: (text) =>
-      isPveTokenId(text) || parsePveToken(text) !== null ? null : connectionSetupMessages.tokenIdInvalid(),
-    acceptsImmediately: (text) => trailingSecretPattern.test(text) && parsePveToken(text) !== null,
+    prompt:
+      expectedId === undefined
+        ? connectionSetupMessages.tokenIdPrompt()
+        : connectionSetupMessages.pasteOutputPrompt(),
+    placeholder: expectedId === undefined ? 'ops@pve!console' : '',
+    value: expectedId === undefined ? value : '',
+    check(text) {
+      if (text.includes('pveum ') && completeToken(text, expectedId) === null)
+        return connectionSetupMessages.outputHasNoSecret();
+      return parse(text) === undefined ? connectionSetupMessages.tokenIdInvalid() : null;
+    },
+    acceptsImmediately: (text) => completeToken(text, expectedId) !== null,
     reasonToClear: (text) =>
-      trailingSecretPattern.test(text) ? connectionSetupMessages.secretInsteadOfId() : null,
+      findPveToken(text).secret === undefined ? null : connectionSetupMessages.secretInsteadOfId(),
   });
-  return typeof answer === 'object' ? { value: parsePveToken(answer.value) ?? answer.value } : answer;
+  return typeof answer === 'object' ? { value: parse(answer.value) ?? answer.value } : answer;
+}
+
+function completeToken(text: string, defaultId: string | undefined): PveToken | null {
+  const { id = defaultId, secret } = findPveToken(text);
+  return id === undefined || secret === undefined ? null : { id, secret };
+}
+
+/** Removes the quotes around a pasted key or secret. */
+export function unquote(text: string): string {
+  return text.replace(/^(["'`])(.*)\1$/, '$2');
 }
 
 /** Prompts for a token's secret. A full token also replaces the ID. */
@@ -39,13 +57,16 @@ export async function promptForTokenSecret(
     check: validateSecret,
   });
   return typeof answer === 'object'
-    ? { value: parsePveToken(answer.value) ?? { id, secret: answer.value } }
+    ? {
+        value: completeToken(answer.value, id) ??
+          parsePveToken(answer.value) ?? { id, secret: unquote(answer.value) },
+      }
     : answer;
 }
 
 /** Catches paste mistakes, because the input is masked and may replace a working secret. */
 function validateSecret(text: string): string | null {
-  if (parsePveToken(text) !== null) return null;
+  if (findPveToken(text).secret !== undefined || parsePveToken(text) !== null) return null;
   if (text === '') return connectionSetupMessages.secretRequired();
   if (isPveTokenId(text.replace(/=$/, ''))) return connectionSetupMessages.idInsteadOfSecret();
   return /\s/.test(text) ? connectionSetupMessages.secretHasSpaces() : null;

@@ -3,6 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { ClusterCa } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
 import { showModal } from '../dialogs.ts';
+import { editorPrompts } from '../host/editorPrompts.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 
 /** Dialogs that ask the user whether to trust a certificate or a certificate authority. */
@@ -23,6 +24,25 @@ export async function confirmCertificate(
     [...certificateLines(certificate), '', tlsPromptMessages.trustCertificateAdvice()],
     tlsPromptMessages.trustCertificateButton(),
     certificate.fingerprint256,
+  );
+}
+
+/** Asks whether to trust the first node of a new connection, and the cluster that it reports. */
+export async function confirmFirstNode(
+  certificate: Certificate,
+  endpoint: string,
+): Promise<'trust' | 'other' | undefined> {
+  const lines = [
+    tlsPromptMessages.trustClusterAdvice(),
+    '',
+    ...certificateLines(certificate),
+    '',
+    tlsPromptMessages.trustClusterScope(),
+  ];
+  return editorPrompts.ask(
+    tlsPromptMessages.trustClusterQuestion({ endpoint: plainText(endpoint, 100) }),
+    lines.join('\n'),
+    { trust: tlsPromptMessages.trustClusterButton(), other: tlsPromptMessages.otherOptions() },
   );
 }
 

@@ -21,6 +21,7 @@ import { openTerminal } from '../consoles/terminalConsole.ts';
 import type { IntentFeature } from '../intent/intentFeature.ts';
 import { pickDocument } from '../intent/pickDocument.ts';
 import { unusedUri } from '../intent/unusedUri.ts';
+import { localHomeUri } from '../localHomeUri.ts';
 import type { NetBoxFeature } from '../netbox/netboxFeature.ts';
 import type { Services } from '../services.ts';
 import { getProtection, setProtection } from '../settings/protectionSetting.ts';
@@ -126,7 +127,7 @@ function createHost(
     runCommand: async (...args) => void (await vscode.commands.executeCommand(...args)),
     settings: { protection: getProtection, setProtection, isTrusted: () => vscode.workspace.isTrusted },
     terminal(name, line, preserveFocus) {
-      const terminal = vscode.window.createTerminal({ name });
+      const terminal = vscode.window.createTerminal({ name, cwd: localHomeUri() });
       terminal.show(preserveFocus);
       terminal.sendText(line, false);
     },

@@ -1,21 +1,18 @@
-import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyConfirmation.ts';
+import type { ProtectionLevel } from '../../contract/intent/protection.ts';
+import { chosenProtectionSchema } from '../../contract/intent/protection.ts';
 import { getUserSetting, setUserSetting } from './userSettings.ts';
 
 /** Reads and saves the protection level of a cluster. */
 
-/**
- * Returns a cluster's protection level from the user settings, so that a workspace cannot lower it. An unlisted
- * cluster is `guarded`, and an invalid value counts as the strictest level.
- */
-export function getProtection(clusterId: string): ProtectionLevel {
+/** Returns the level that the user chose for a cluster, if any. A workspace cannot lower it. */
+export function getProtection(clusterId: string): ProtectionLevel | null {
   const value = levels()[settingKey(clusterId)];
-  if (value === undefined) return 'guarded';
-  return protectionLevels.find((level) => level === value) ?? 'protected';
+  return value === undefined ? null : (chosenProtectionSchema.parse(value) ?? 'protected');
 }
 
 /** Saves a cluster's protection level in the user settings. */
-export async function setProtection(clusterId: string, level: ProtectionLevel): Promise<void> {
-  const next = { ...levels(), [settingKey(clusterId)]: level };
+export async function setProtection(clusterId: string, level: ProtectionLevel | null): Promise<void> {
+  const next = { ...levels(), [settingKey(clusterId)]: level ?? undefined };
   await setUserSetting('protection', next);
 }
 

@@ -126,8 +126,13 @@ export class ConsoleSockets {
     const reader =
       ticket.kind === 'screen' ? this.#createVncServer(session) : this.#createTerminalReader(session);
     socket.on('message', (data) => {
-      // Messages are Buffers unless another binary type is configured.
-      if (!reader.read(data as Buffer)) socket.close();
+      try {
+        // Messages are Buffers unless another binary type is configured.
+        if (!reader.read(data as Buffer)) socket.close();
+      } catch {
+        // A failed console must not end the simulator.
+        socket.close(1011);
+      }
     });
   }
 

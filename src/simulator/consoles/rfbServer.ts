@@ -193,6 +193,7 @@ function vncResponse(password: string, challenge: Buffer): Buffer {
   for (const [index, byte] of key.entries())
     key[index] = Number.parseInt(byte.toString(2).padStart(8, '0').split('').reverse().join(''), 2);
   // Triple DES with one repeated key equals single DES, which OpenSSL no longer provides.
-  const cipher = createCipheriv('des-ede3-ecb', Buffer.concat([key, key, key]), null).setAutoPadding(false);
+  // Electron knows the ECB mode only by this name.
+  const cipher = createCipheriv('des-ede3', Buffer.concat([key, key, key]), null).setAutoPadding(false);
   return Buffer.concat([cipher.update(challenge), cipher.final()]);
 }

@@ -64,7 +64,8 @@ export class AlarmList {
   /** Handles the inputs of the table's own controls, and ignores all others. */
   async handle(input: PageInput): Promise<void> {
     this.#expanded.handle(input);
-    if (input.name === silenceInput) await this.#services.run('proxbox.alarm.silence', input.value);
+    if (input.name === silenceInput)
+      await this.#services.run('proxbox.alarm.silence', { alarm: input.value });
   }
 
   #row(alarm: Alarm, { isCompact, isBrief }: AlarmListOptions): ListRow {
@@ -160,14 +161,12 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
 
 /** Returns the actions of an alarm, followed by Acknowledge and Silence. */
 export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
-  const { id, clusterId, recordId, actions, acknowledged } = alarm;
+  const { id, clusterId, actions, acknowledged } = alarm;
   const list = actions.map((button) => withAvailability(model, button));
   if (acknowledged === null)
     list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
-  if (clusterId !== null) {
-    const value = model.record(recordId) === undefined ? clusterId : recordId;
-    list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value } });
-  }
+  if (clusterId !== null)
+    list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value: id } });
   return list;
 }
 

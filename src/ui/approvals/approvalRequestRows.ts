@@ -12,6 +12,7 @@ import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { descriptionAndTooltip } from '../tree/rowDescription.ts';
 import { stateFact } from '../tree/shortLabels.ts';
+import { approvalRuleState } from './approvalRules.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** Builds the rows and the badge of the Approvals view. */
@@ -139,19 +140,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
     const label = isApprover
       ? approvalViewMessages.approver({ user })
       : approvalViewMessages.nonApprover({ user });
-    const state = me.four_eyes
-      ? stateView(
-          approvalViewMessages.fourEyesEnforced,
-          'neutral',
-          'account',
-          approvalViewMessages.fourEyesEnforcedExplanation(),
-        )
-      : stateView(
-          approvalViewMessages.fourEyesNotEnforced,
-          'warn',
-          'unverified',
-          approvalViewMessages.fourEyesNotEnforcedExplanation(),
-        );
+    const state = approvalRuleState(me);
     rows.push({
       id: `identity/${connectionId}`,
       label,

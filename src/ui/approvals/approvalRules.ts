@@ -1,8 +1,12 @@
 import { plainText } from '../../base/text.ts';
+import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentSettings } from '../../contract/intent/settings.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { stateView } from '../../domain/states/states.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Rows, validation and prompts for editing a server's approval settings. */
 
@@ -65,4 +69,24 @@ export function validateTtl(text: string): string | null {
   return /^\d+$/.test(text.trim()) && days >= 1 && days <= maxTtlDays
     ? null
     : approvalViewMessages.invalidTtl({ max: maxTtlDays });
+}
+
+/** Returns who may approve requests on a server. */
+export function approvalRuleState(me: Me): StateView {
+  const messages = approvalViewMessages;
+  if (!me.four_eyes)
+    return stateView(
+      messages.fourEyesNotEnforced,
+      'warn',
+      'unverified',
+      messages.fourEyesNotEnforcedExplanation(),
+    );
+  return me.self_approval_allowed === true
+    ? stateView(
+        requestPageMessages.selfApprovalAllowed,
+        'warn',
+        'unverified',
+        messages.selfApprovalExplanation(),
+      )
+    : stateView(messages.fourEyesEnforced, 'neutral', 'account', messages.fourEyesEnforcedExplanation());
 }

@@ -22,7 +22,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
     'The server identifies users by their API keys and prevents them from approving their own requests.',
   fourEyesNotEnforced: 'Two-person approval not enforced',
   fourEyesNotEnforcedExplanation: 'This server does not check that the approver differs from the requester.',
-  selfApprovalExplanation: 'An administrator has allowed users to approve their own requests.',
+  selfApprovalExplanation: 'Users can approve their own requests.',
   ownRequestsNeedApproval: 'Your own requests must be approved by another user.',
   approvalsNotSupported: 'Approvals not supported',
   approvalsNotSupportedExplanation:
@@ -69,7 +69,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
   snapshotLoss: 'Data written since this snapshot will be lost.',
 
   selfApprovalRule: 'Self-approval',
-  selfApprovalRuleDetail: 'When self-approval is not allowed, every request requires a second person.',
+  selfApprovalRuleDetail: 'Whether users can approve their own deletions, rollbacks and overwrites.',
   allowed: 'Allowed',
   notAllowed: 'Not allowed',
   ttlRule: 'Request expiration',
@@ -84,4 +84,5 @@ export const approvalViewMessages = defineMessages('approvalView', {
   selfApprovalPrompt:
     "A single user will be able to destroy or roll back any guest in this server's clusters. Type {connection} to continue.",
   connectionNameMismatch: 'The text does not match the connection name.',
+  moreSettings: '{count} more {count:setting|settings} will change.',
 });

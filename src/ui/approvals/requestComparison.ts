@@ -5,7 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
-import { explainedState, section, text } from '../pages/blocks.ts';
+import { buttons, explainedState, pageButton, section } from '../pages/blocks.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
@@ -18,7 +18,7 @@ export type ComparisonResult =
   | { readonly kind: 'read'; readonly comparison: RequestComparison };
 
 /** Returns the page section that lists the changes since the request. */
-export function comparisonSection(result: ComparisonResult, request: ApprovalRequest): PageBlock {
+export function comparisonSection(result: ComparisonResult): PageBlock {
   const sectionWith = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
     section('comparison', requestPageMessages.comparisonTitle(), explainedState(state), ...blocks);
   if (result.kind === 'loading')
@@ -48,15 +48,11 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
     deleted: stateView(requestPageMessages.deleted, 'off', 'circle-slash', explanation),
     unknown: notReportedState(explanation === '' ? approvalViewMessages.noClusterResponse() : explanation),
   };
-  const isSameGuest = liveState === 'same' || liveState === 'changed';
-  const total = isSameGuest ? Object.keys(request.metadata_snapshot?.config ?? {}).length : 0;
-  const unchangedCount = total - changes.length;
+
   return sectionWith(
     states[liveState],
     changes.length === 0 ? null : changesTable(changes),
-    unchangedCount <= 0
-      ? null
-      : text([{ muted: requestPageMessages.unchangedSettings({ count: unchangedCount }) }]),
+    changes.length === 0 ? null : buttons(pageButton('compare', requestPageMessages.compare())),
   );
 }
 

@@ -1,12 +1,20 @@
-import { formatAge } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
-import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
+import { formatAge, formatNameList } from '../../base/format.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import type {
+  ApprovalRequest,
+  RequestComparison,
+  RequestPreview,
+  RequestSubject,
+} from '../../contract/intent/approvalRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
+import { backupTargetLine } from '../changes/restoreImpact.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
+import { backupLine } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
+import { excludedDiskKeys } from './requestVerdict.ts';
 
 /** Checks and confirmation prompts for approving and executing a request. */
 
@@ -77,15 +85,45 @@ export function approveConfirmation(request: ApprovalRequest, serverNowMs: numbe
 }
 
 /** Returns the confirmation for executing a request. The user must type the guest's name, or its VMID if it has no name. */
-export function executeConfirmation(request: ApprovalRequest, serverNowMs: number): Confirmation {
+export function executeConfirmation(
+  request: RequestSubject,
+  serverNowMs: number,
+  details: readonly string[] = [],
+): Confirmation {
   const name = plainText(request.name ?? '', 80);
   const instruction =
     name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();
   return {
     kind: 'typed',
     title: withSnapshot(actionMessagesOf(request).command({ guest: requestGuestLabel(request) }), request),
-    prompt: `${dataLossWarning(request, serverNowMs)} ${instruction}`,
+    prompt: joinSentences(dataLossWarning(request, serverNowMs), ...details, instruction),
     expected: name === '' ? String(request.vmid) : name,
     mismatchMessage: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
   };
+}
+
+const maxListedSettings = 3;
+
+/** Lists what an approver would read on the request's page, for a user who confirms without that page. */
+export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowMs: number): string[] {
+  const { action, backup, side_effects: effects } = preview;
+  const excluded = excludedDiskKeys(preview) ?? [];
+  const settings = (effects ?? []).filter(({ subject }) => subject === 'setting');
+  // The warning of a rollback already states its data loss.
+  const others = (effects ?? []).filter(
+    ({ subject }) => subject !== 'setting' && (subject !== 'data' || action !== 'rollback'),
+  );
+  const omitted = settings.length - maxListedSettings;
+  return [
+    ...(backup === undefined ? [] : [backupTargetLine(backup, serverNowMs)]),
+    ...(effects === null ? [requestPageMessages.sideEffectsNotReported()] : []),
+    ...[...others, ...settings.slice(0, maxListedSettings)].map(({ message }) => plainText(message, 400)),
+    ...(omitted > 0 ? [approvalViewMessages.moreSettings({ count: omitted })] : []),
+    `${backupLine(preview.last_backup, serverNowMs)}.`,
+    ...(excluded.length === 0
+      ? []
+      : [
+          `${requestPageMessages.disksExcluded({ disks: formatNameList(excluded, 6), count: excluded.length })}.`,
+        ]),
+  ];
 }

@@ -1,15 +1,15 @@
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { notReportedState } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
-import { approvalRequestState, permissionFor } from '../changes/approvalRequestStates.ts';
+import { approvalRequestState, isSelfApprovable, permissionFor } from '../changes/approvalRequestStates.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
@@ -25,6 +25,7 @@ import {
   verdictBanner,
 } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { approvalRuleState } from './approvalRules.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestBanners } from './requestBanners.ts';
 import { type ComparisonResult, comparisonSection } from './requestComparison.ts';
@@ -41,6 +42,8 @@ export interface RequestPageInput {
   readonly request: ApprovalRequest | null;
   readonly comparison: ComparisonResult;
   readonly me: Me | null;
+  /** Whether the connection is direct, and therefore has only one user. */
+  readonly isDirect?: boolean;
   /** The error of the latest poll. */
   readonly failure: string | null;
   /** Add this to a server time to get the local time. */
@@ -87,6 +90,11 @@ export function requestContent(input: RequestPageInput): PageContent {
     };
   const state = approvalRequestState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
+  const decision = decisionOf(request, input);
+  const remedies: Readonly<Record<string, ActionButton | null>> = {
+    verdict: shutDownButton(input),
+    backup: backUpButton(input),
+  };
   return {
     ...header,
     breadcrumb: input.breadcrumb ?? [],
@@ -98,16 +106,15 @@ export function requestContent(input: RequestPageInput): PageContent {
     banners: requestBanners(request, comparison, failure, isOpen(request) ? input.offlineNode : null),
     summary: state.label,
     blocks: [
-      ...verdictBanners(request, comparison, serverNowMs, input.guest?.haComment ?? null).map(bannerBlock),
+      ...verdictBanners(
+        request,
+        comparison,
+        serverNowMs,
+        input.guest?.haComment ?? null,
+        decision.nextStep,
+      ).map((banner) => bannerBlock({ ...banner, buttons: [remedies[banner.id] ?? []].flat() })),
       { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
-      {
-        id: 'buttons',
-        ...buttons(
-          backUpButton(input),
-          ...decisionButtons(request, comparison, input.offlineNode ?? null),
-          shutDownButton(input),
-        ),
-      },
+      ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
       columns(
         'details',
         section(
@@ -118,7 +125,7 @@ export function requestContent(input: RequestPageInput): PageContent {
         ...(request.action === 'destroy'
           ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
           : []),
-        comparisonSection(comparison, request),
+        comparisonSection(comparison),
         section(
           'history',
           requestPageMessages.historyTitle(),
@@ -175,49 +182,44 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
 }
 
 /**
- * Returns the buttons for a request. Those that the user may not use, or that the server would refuse, are disabled
- * with the reason. Approve is the primary button only once a backup has been found.
+ * Returns the button that advances an open request, and the sentence that explains it. The button is disabled if the
+ * server would refuse. Approve is the primary button only once a backup has been found.
  */
-function decisionButtons(
+function decisionOf(
   request: ApprovalRequest,
-  comparison: ComparisonResult,
-  offlineNode: string | null,
-): (ActionButton | null)[] {
+  { comparison, offlineNode, me, isDirect }: RequestPageInput,
+): { readonly button: ActionButton; readonly nextStep: string | null } {
   const isPending = request.state === 'pending';
+  const permission = permissionFor(request, isPending ? 'approve' : 'execute');
+  if (isDirect === true && permission?.code === 'self_approval_not_allowed')
+    return {
+      button: pageButton('allowSelfApproval', requestPageMessages.allowSelfApproval()),
+      nextStep: requestPageMessages.needsSelfApproval(),
+    };
+  const denial = disabledReason(permission);
   const offlineReason = offlineNode && requestPageMessages.nodeOffline({ node: nameText(offlineNode) });
-  const button = (
-    name: 'approve' | 'reject' | 'execute',
-    label: string,
-    blocker: string | null,
-  ): ActionButton => {
-    const denial = disabledReason(permissionFor(request, name));
-    // A banner already explains the blocker, so the button only needs to explain a missing permission.
-    return { ...pageButton(name, label, denial ?? blocker), isReasonShownElsewhere: denial === null };
+  const reason = denial ?? offlineReason ?? (isPending ? approvalBlockedReason(comparison) : null);
+  if (isPending && !isSelfApprovable(request, me))
+    return {
+      button: {
+        ...pageButton('approve', requestPageMessages.approve(), reason),
+        isPrimary: backupStateOf(comparison) === 'found' && reason === null,
+        isReasonShownElsewhere: true,
+      },
+      nextStep: denial ?? requestPageMessages.approvalDoesNotExecute(),
+    };
+  const label = `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`;
+  return {
+    button: { ...pageButton('execute', label, reason), isDestructive: true, isReasonShownElsewhere: true },
+    nextStep: denial,
   };
-  const approve = button(
-    'approve',
-    requestPageMessages.approve(),
-    offlineReason ?? approvalBlockedReason(comparison),
-  );
-  const execute = button(
-    'execute',
-    `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
-    offlineReason,
-  );
-  return [
-    isPending
-      ? { ...approve, isPrimary: backupStateOf(comparison) === 'found' && approve.disabledReason == null }
-      : null,
-    isOpen(request) ? button('reject', requestPageMessages.reject(), null) : null,
-    {
-      ...pageButton('compare', requestPageMessages.compare(), offlineReason),
-      isReasonShownElsewhere: isOpen(request),
-    },
-    isOpen(request)
-      ? // A banner already says that a pending request is waiting for approval.
-        { ...execute, isDestructive: true, ...(isPending ? { isReasonShownElsewhere: true } : {}) }
-      : null,
-  ];
+}
+
+function rejectButton(request: ApprovalRequest): ActionButton {
+  return {
+    ...pageButton('reject', requestPageMessages.reject(), disabledReason(permissionFor(request, 'reject'))),
+    isReasonShownElsewhere: true,
+  };
 }
 
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
@@ -263,21 +265,8 @@ function twoPersonRuleState(me: Me | null): StateView {
   const identity = me.permissions.includes('authorize_deletion_request')
     ? requestPageMessages.youCanApprove({ user })
     : requestPageMessages.youCannotApprove({ user });
-  if (!me.four_eyes)
-    return stateView(
-      approvalViewMessages.fourEyesNotEnforced,
-      'warn',
-      'unverified',
-      `${approvalViewMessages.fourEyesNotEnforcedExplanation()} ${identity}`,
-    );
-  if (me.self_approval_allowed === true)
-    return stateView(
-      requestPageMessages.selfApprovalAllowed,
-      'warn',
-      'unverified',
-      `${approvalViewMessages.selfApprovalExplanation()} ${identity}`,
-    );
-  return stateView(approvalViewMessages.fourEyesEnforced, 'neutral', 'shield', identity);
+  const state = approvalRuleState(me);
+  return { ...state, explanation: joinSentences(state.tone === 'warn' ? state.explanation : null, identity) };
 }
 
 const stepLabels: Readonly<Record<Exclude<ApprovalRequest['state'], 'succeeded'>, () => string>> = {

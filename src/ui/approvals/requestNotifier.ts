@@ -4,7 +4,7 @@ import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { needsMyApproval } from '../changes/approvalRequestStates.ts';
+import { isSelfApprovable, needsMyApproval } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
@@ -69,7 +69,8 @@ export class RequestNotifier {
       cluster: request.cluster && clusterNameOf(request.cluster),
     });
     const [first, ...others] = requests.filter(
-      (request) => needsMyApproval(request) && !previous.states.has(request.id),
+      (request) =>
+        needsMyApproval(request) && !isSelfApprovable(request, me) && !previous.states.has(request.id),
     );
     const decided = requests.filter((request) => {
       const previousState = previous.states.get(request.id);

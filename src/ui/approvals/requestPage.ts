@@ -72,6 +72,7 @@ class RequestPage extends BasePage implements PageController {
       request: this.#request === null ? null : withClusterDisplayName(model, connectionId, this.#request),
       comparison: this.#comparison,
       me: snapshot?.me ?? null,
+      isDirect: model.connection(connectionId)?.kind === 'proxmox',
       failure: snapshot?.failure ?? this.#failure,
       clockOffsetMs: model.clockOffsetMs(connectionId),
       nowMs,
@@ -121,6 +122,8 @@ class RequestPage extends BasePage implements PageController {
       case 'compare':
         await run(`proxbox.deletion.${name}`, this.#reference);
         return;
+      case 'allowSelfApproval':
+        return run('proxbox.intent.changeRules', { selfApprovalOn: this.#reference.connectionId });
       case 'openTaskLog': {
         const task =
           this.#request === null ? null : taskOfRequest(this.#reference.connectionId, this.#request);

@@ -91,7 +91,6 @@ export const requestPageMessages = defineMessages('requestPage', {
   changedNextStep: 'Review the changes. If in doubt, reject the request.',
   replaced: 'Replaced by a different guest',
   deleted: 'Deleted',
-  unchangedSettings: '{count} {count:setting is|settings are} unchanged.',
   changedSettings: 'Changed settings',
   settingColumn: 'Setting',
   atRequest: 'At request time',
@@ -107,9 +106,11 @@ export const requestPageMessages = defineMessages('requestPage', {
   stepByUser: '{step} by {user}',
   stepByUserWithKey: '{step} by {user} (API key created by {creator})',
 
-  fourEyesTitle: 'Two-person approval',
+  fourEyesTitle: 'Approval rule',
   identityNotReported: 'The server did not report your identity.',
   youCanApprove: 'You are signed in as {user} and can approve requests.',
   youCannotApprove: 'You are signed in as {user} and cannot approve requests.',
   selfApprovalAllowed: 'Self-approval allowed',
+  allowSelfApproval: 'Allow Self-Approval…',
+  needsSelfApproval: 'You are the only user of this connection. Allow self-approval to continue.',
 });

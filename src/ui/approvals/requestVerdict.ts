@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
 import { findExcludedDisks } from '../../contract/model/excludedDisks.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
@@ -19,12 +19,14 @@ import { requestPageMessages as messages } from './requestPageMessages.ts';
  * For a closed request, it returns the result.
  *
  * @param haComment the comment of the guest's HA resource, which may say why the guest is kept.
+ * @param nextStep what the user can do with an open request, or why they cannot decide it.
  */
 export function verdictBanners(
   request: ApprovalRequest,
   comparison: ComparisonResult,
   serverNowMs: number,
   haComment: string | null,
+  nextStep: string | null,
 ): Banner[] {
   const state = approvalRequestState(request);
   if (request.state !== 'pending' && request.state !== 'approved') {
@@ -50,7 +52,7 @@ export function verdictBanners(
       { tone: 'busy', icon: state.icon },
       headline,
       dataLossWarning(request, serverNowMs),
-      request.state === 'pending' ? messages.approvalDoesNotExecute() : null,
+      nextStep,
     ),
     backupBanner(comparison, serverNowMs, excluded?.length === 0),
     ...(excluded?.length ? [excludedDisksBanner(excluded)] : []),
@@ -59,7 +61,7 @@ export function verdictBanners(
 }
 
 /** Returns the keys of the affected disks that backups omit, or `null` if the configuration is unknown. */
-function excludedDiskKeys({ action, metadata_snapshot: snapshot }: ApprovalRequest): string[] | null {
+export function excludedDiskKeys({ action, metadata_snapshot: snapshot }: RequestSubject): string[] | null {
   if (snapshot === null || snapshot.kind === 'unknown' || disksOf(snapshot).length === 0) return null;
   // Paths on the host are neither deleted nor overwritten.
   const excluded = findExcludedDisks(snapshot.kind, snapshot.config).filter(

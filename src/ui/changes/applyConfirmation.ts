@@ -1,6 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import { enableWritesPhrase } from '../../contract/intent/settings.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import {
@@ -14,10 +15,6 @@ import {
 } from './planText.ts';
 
 /** Confirmation prompts for applying a plan and for enabling writes. */
-
-/** Protection levels of a cluster. A higher level requires a stricter confirmation before a plan is applied. */
-export const protectionLevels = ['open', 'guarded', 'protected'] as const;
-export type ProtectionLevel = (typeof protectionLevels)[number];
 
 /** A confirmation prompt: a modal dialog, or an input box in which the user must type a given text. */
 export type Confirmation =
@@ -38,12 +35,13 @@ const maxListedChanges = 12;
 /**
  * Returns the confirmation for applying a plan, according to the cluster's protection level.
  *
+ * @param level `null` if no level was chosen, which also requires typing.
  * @param displayName the name that distinguishes clusters with the same key. The user types only the key.
  */
 export function applyConfirmation(
   plan: PlanReply,
   cluster: string,
-  level: ProtectionLevel,
+  level: ProtectionLevel | null,
   expiresInMs: number | null,
   displayName = cluster,
 ): Confirmation {
@@ -52,7 +50,7 @@ export function applyConfirmation(
   const counts = countsSummary(verdictCounts);
   const name = plainText(displayName, 60);
   const planId = shortId(plan.plan_hash);
-  if (level === 'protected')
+  if (level === null || level === 'protected')
     return {
       kind: 'typed',
       title: changeTextMessages.applyProtectedTitle({ cluster: name }),
@@ -63,7 +61,7 @@ export function applyConfirmation(
         ...(expiresInMs === null
           ? []
           : [changeTextMessages.planExpiresIn({ duration: formatDuration(expiresInMs) })]),
-        changeTextMessages.typeClusterToApply({ cluster: name, expected: plainText(cluster, 60) }),
+        changeTextMessages.typeClusterToApply({ expected: plainText(cluster, 60) }),
       ].join(' '),
       expected: cluster,
       mismatchMessage: changeTextMessages.clusterNameMismatch(),
@@ -80,11 +78,12 @@ export function applyConfirmation(
 /**
  * Returns the confirmation for enabling write access to a cluster, which affects all users of the server.
  *
+ * @param connectionName `null` for a direct connection, which has no other users.
  * @param cluster the name that the user must type.
  * @param displayName the name that distinguishes clusters with the same name.
  */
 export function enableWritesConfirmation(
-  connectionName: string,
+  connectionName: string | null,
   cluster: string,
   displayName: string,
 ): Confirmation {
@@ -92,11 +91,14 @@ export function enableWritesConfirmation(
   return {
     kind: 'typed',
     title: changeTextMessages.enableWritesTitle({ cluster: name }),
-    prompt: changeTextMessages.enableWritesPrompt({
-      connection: plainText(connectionName, 60),
-      cluster: name,
-      expected,
-    }),
+    prompt:
+      connectionName === null
+        ? changeTextMessages.enableOwnWritesPrompt({ cluster: name, expected })
+        : changeTextMessages.enableWritesPrompt({
+            connection: plainText(connectionName, 60),
+            cluster: name,
+            expected,
+          }),
     expected,
     // Earlier releases asked for a fixed phrase, which runbooks may still contain.
     alternative: enableWritesPhrase,

@@ -1,5 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { Me } from '../../contract/intent/identity.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
@@ -134,4 +135,9 @@ export function permissionFor(
       ? requestStateMessages.alreadyApproved({ approver: actorName(request.authorizer) })
       : requestStateMessages.alreadyRejected();
   return { allowed: false, code: request.state, message };
+}
+
+/** Whether a pending request is the user's own, and they may approve it. They then approve and execute it in one step. */
+export function isSelfApprovable(request: ApprovalRequest, me: Me | null | undefined): boolean {
+  return needsMyApproval(request) && me?.self_approval_allowed === true && request.requested_by === me.actor;
 }

@@ -42,7 +42,7 @@ export const changeTextMessages = defineMessages('changeText', {
   planSummary: 'Plan {plan}: {counts}.',
   planSummaryWithoutId: 'Plan: {counts}.',
   planExpiresIn: 'The plan expires in {duration}.',
-  typeClusterToApply: '{cluster} is protected. Type {expected} to apply the plan.',
+  typeClusterToApply: 'Type {expected} to apply the plan.',
   clusterNameMismatch: 'The text does not match the cluster name.',
   createGuest: 'Create {guest}',
   updateGuest: 'Update {guest}',
@@ -50,11 +50,11 @@ export const changeTextMessages = defineMessages('changeText', {
   unknownGuestChange: 'Unknown operation on {guest}',
   changeOnNode: '{change} on {node}',
   guestsKeepRunning: 'Running guests will not be stopped.',
-  deletionsNeedApproval:
-    'No guest will be destroyed yet. Each deletion requires approval by a second person.',
+  deletionsNeedApproval: 'No guest will be destroyed yet. Each deletion must be approved first.',
 
   enableWritesTitle: 'Enable Write Access for {cluster}',
   enableWritesPrompt:
     'All users of {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
   turnOnWrites: 'Enable Write Access…',
+  enableOwnWritesPrompt: 'Proxbox will be able to change {cluster}. Type {expected} to continue.',
 });

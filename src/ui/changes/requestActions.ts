@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
@@ -29,7 +29,7 @@ export function actionMessagesOf({ action }: Pick<ApprovalRequest, 'action'>): R
 }
 
 /** Describes the data that is lost when a request is executed. */
-export function dataLossWarning(request: ApprovalRequest, serverNowMs: number): string {
+export function dataLossWarning(request: RequestSubject, serverNowMs: number): string {
   switch (request.action) {
     case 'destroy': {
       const guest = request.metadata_snapshot;

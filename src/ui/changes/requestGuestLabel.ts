@@ -1,12 +1,12 @@
 import { plainText } from '../../base/text.ts';
-import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { RequestSubject } from '../../contract/intent/approvalRequest.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { formatGuestLabel } from './planText.ts';
 
 /** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
-export function requestGuestLabel(request: ApprovalRequest): string {
+export function requestGuestLabel(request: RequestSubject): string {
   const guest = formatGuestLabel(request);
   return request.cluster === null
     ? guest
@@ -17,11 +17,11 @@ export function requestGuestLabel(request: ApprovalRequest): string {
  * Replaces the cluster key of a request with its display name. The result is for display only and must not be sent to
  * a server.
  */
-export function withClusterDisplayName(
+export function withClusterDisplayName<Request extends RequestSubject>(
   model: FleetModel,
   connectionId: string,
-  request: ApprovalRequest,
-): ApprovalRequest {
+  request: Request,
+): Request {
   const { cluster } = request;
   return cluster === null ? request : { ...request, cluster: clusterNameByKey(model, connectionId, cluster) };
 }

@@ -7,7 +7,7 @@ export const requestStateMessages = defineMessages('requestState', {
   reviewRequest: 'Review the request.',
   awaitingApproval: 'Awaiting approval',
   awaitingApprovalExplanation:
-    'Another user must approve this request. Either you created it, or you do not have permission to approve it.',
+    'You cannot approve this request. Either you created it, or you lack the permission.',
   approved: 'Approved by {approver}',
   executeRequest: 'Execute the request.',
   approvedButBlocked: 'Approved by {approver}, blocked',
@@ -20,7 +20,7 @@ export const requestStateMessages = defineMessages('requestState', {
   expired: 'Expired',
   expiredExplanation: 'The request was not approved or executed in time.',
   rejected: 'Rejected: {reason}',
-  rejectedExplanation: 'A user rejected the request.',
+  rejectedExplanation: 'The request was closed without being executed.',
   noReason: 'no reason given',
   stateNotReported: 'The server did not report the state of this request.',
   result: '{guest}: {state}. {details}',

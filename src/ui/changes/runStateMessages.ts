@@ -21,8 +21,7 @@ export const runStateMessages = defineMessages('runState', {
   outcomeUnknownExplanation:
     'The connection was lost after the request was sent. The change may have been applied.',
   approvalRequested: 'Approval requested',
-  approvalRequestedExplanation:
-    'A second person must approve this change. Open the request to see its current state.',
+  approvalRequestedExplanation: 'This change must be approved. Open the request to see its current state.',
   pendingRestart: 'Pending restart',
   pendingRestartExplanation: 'The change is saved and will take effect the next time the guest starts.',
   rejected: 'Rejected',

@@ -3,7 +3,8 @@ import { editMessages } from '../drafts/editMessages.ts';
 import { acknowledgeAlarm, acknowledgeImmediately } from './alarms/acknowledge.ts';
 import { manageSuppressions, unmarkIntentionallyOff } from './alarms/manageSuppressions.ts';
 import { markIntentionallyOff } from './alarms/markIntentionallyOff.ts';
-import { silenceAlarms } from './alarms/silenceAlarms.ts';
+import { silence } from './alarms/silenceOneAlarm.ts';
+import { deleteGuests } from './approvals/deleteGuests.ts';
 import { rejectRequest } from './approvals/rejectRequest.ts';
 import { requestRollback } from './approvals/requestRollback.ts';
 import { approveRequest, compareRequest, executeRequest, openRequest } from './approvals/reviewRequest.ts';
@@ -11,6 +12,7 @@ import { exportJournal } from './audit/exportJournal.ts';
 import { openJournal } from './audit/openJournal.ts';
 import { verifyJournal } from './audit/verifyJournal.ts';
 import { onGuest, onGuests } from './chooseGuests.ts';
+import { onGuestWithSnapshots } from './chooseGuestWithSnapshots.ts';
 import { argumentText } from './commandArguments.ts';
 import { chooseConsole } from './consoles/openConsole.ts';
 import { createGuest } from './drafts/createGuest.ts';
@@ -109,7 +111,7 @@ export const commandTable: Readonly<Record<string, Flow>> = {
 
   'proxbox.quorum.acknowledge': acknowledgeImmediately,
   'proxbox.alarm.acknowledge': acknowledgeAlarm,
-  'proxbox.alarm.silence': silenceAlarms,
+  'proxbox.alarm.silence': silence,
   'proxbox.alarm.manageSilences': manageSuppressions,
   'proxbox.alarm.markIntentionallyOff': markIntentionallyOff,
   'proxbox.alarm.unmarkIntentionallyOff': unmarkIntentionallyOff,
@@ -133,10 +135,12 @@ export const commandTable: Readonly<Record<string, Flow>> = {
     (context, id) => showGuest(context, id, 'ha'),
     'is:guest is:ha',
   ),
-  'proxbox.guest.rollBack': onGuest(pickerMessages.selectGuestToRollBack(), requestRollback),
-  'proxbox.guest.compareSnapshots': onGuest(pickerMessages.selectGuestToCompare(), (context, id, argument) =>
-    compareSnapshots(context, id, argumentText(argument, 'snapshot')),
+  'proxbox.guest.rollBack': onGuestWithSnapshots(pickerMessages.selectGuestToRollBack(), requestRollback),
+  'proxbox.guest.compareSnapshots': onGuestWithSnapshots(
+    pickerMessages.selectGuestToCompare(),
+    (context, id, argument) => compareSnapshots(context, id, argumentText(argument, 'snapshot')),
   ),
+  'proxbox.guest.delete': onGuests(pickerMessages.selectGuestToDelete(), deleteGuests),
   'proxbox.guest.unlock': onGuest(pickerMessages.selectGuestToUnlock(), unlockGuest),
   'proxbox.guest.change': onGuest(pickerMessages.selectGuestToChange(), changeGuest),
 

@@ -33,6 +33,9 @@ export async function runPageAction(
     case 'recover':
       await run('proxbox.ha.recover', action.ids[0], action.ids);
       return;
+    case 'deleteGuests':
+      await run('proxbox.guest.delete', action.ids[0], action.ids);
+      return;
     case 'copy':
       await context.host.copy(action.text);
       return;

@@ -40,7 +40,7 @@ export async function pickServer(
 
 /** Calls the aggregator, and converts any failure into a user-facing error that names it. */
 export async function callServer<T>(
-  { intent, name }: PickedServer,
+  { intent, name }: Pick<PickedServer, 'intent' | 'name'>,
   call: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   try {

@@ -13,4 +13,5 @@ export const pickerMessages = defineMessages('picker', {
   nodeUnknown: 'Cannot reveal the node because Proxmox did not report which node the guest is on.',
   groupByTitle: 'Group Guests By',
   groupByPlaceholder: 'Select how to group the guests of each cluster',
+  selectGuestToDelete: 'Select a guest to delete',
 });

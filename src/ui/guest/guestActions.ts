@@ -74,6 +74,7 @@ export function headerActions(
       buttonsFor(actions, ...haOperationOrder),
       guest.lock === null ? [] : [writeActionButton(actions, 'unlock', messages.unlock())],
       generalButtons,
+      [writeActionButton(actions, 'delete', messages.deleteGuest())],
     ],
   };
   const isPrimary = main === undefined;

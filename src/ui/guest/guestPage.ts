@@ -140,9 +140,15 @@ class GuestPage extends BasePage implements PageController {
     if (name === 'console') return this.#services.run('proxbox.row.openConsole', this.pageKey);
     if (name === 'compare')
       return this.#services.run('proxbox.guest.compareSnapshots', { id: this.pageKey, snapshot: value });
-    if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.pageKey);
-    if (name === 'restore')
-      return this.#services.run('proxbox.guest.restoreBackup', { id: this.pageKey, backup: value });
+    if (name === 'rollBack' || name === 'deleteSnapshot')
+      return this.#services.run(`proxbox.guest.${name}`, { id: this.pageKey, snapshot: value });
+    if (name === 'restore' || name === 'overwrite')
+      return this.#services.run('proxbox.guest.restoreBackup', {
+        id: this.pageKey,
+        backup: value,
+        mode: name,
+      });
+    if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
     if (name !== 'refresh') return;
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();

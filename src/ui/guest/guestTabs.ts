@@ -1,7 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
+import type { Block, Line, ListBlock, PageBlock, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { editButton, editLink } from '../drafts/editActions.ts';
@@ -33,6 +33,16 @@ function toolbar(list: readonly ActionButton[]): PageBlock[] {
 
 function listBlocks(id: string, list: Omit<ListBlock, 'kind'> | null): PageBlock[] {
   return list === null || list.rows.length === 0 ? [] : [{ id, kind: 'list', ...list }];
+}
+
+/** @param labels the text of each link, by the name of its input. */
+function rowLinks(labels: Readonly<Record<string, string>>, value: string, accessibleLabel: string): Line {
+  return Object.entries(labels)
+    .flatMap(([name, link]): Span[] => [
+      ' · ',
+      { link, accessibleLabel, action: { kind: 'input', name, value } },
+    ])
+    .slice(1);
 }
 
 function timeCell(timeSeconds: number | null): Line {
@@ -103,22 +113,16 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
 /** Lays out the snapshots, newest first. */
 export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { rows, notice } = snapshots;
-  const compareLink = (name: string): Line => [
-    {
-      link: messages.compareWithCurrent(),
-      accessibleLabel: plainText(name, 40),
-      action: { kind: 'input', name: 'compare', value: name },
-    },
-  ];
+  const links = {
+    compare: messages.compareWithCurrent(),
+    ...(actions?.readOnlyReason === null
+      ? { rollBack: messages.rollBackLink(), deleteSnapshot: messages.deleteLink() }
+      : {}),
+  };
   return [
     ...toolbar([
       ...buttonsFor(actions, 'snapshot'),
-      ...(rows.length === 0
-        ? []
-        : [
-            writeActionButton(actions, 'rollBack', messages.rollBack()),
-            ...buttonsFor(actions, 'delete_snapshot'),
-          ]),
+
       ...(rows.length > 1 ? [pageButton('compare', messages.compareSnapshots())] : []),
     ]),
     ...noticeBlocks('notice', notice),
@@ -129,7 +133,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
         { title: messages.created() },
         { title: messages.ram(), isTitleRequired: true },
         { title: messages.description() },
-        { title: messages.changes() },
+        { title: messages.actionsColumn() },
       ],
       rows: rows.map(({ name, takenAtSeconds, includesMemory, description }) => ({
         cells: [
@@ -137,7 +141,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
           timeCell(takenAtSeconds),
           includesMemory === true ? commonMessages.yes() : commonMessages.no(),
           plainText((description ?? '').trim(), 160),
-          compareLink(name),
+          rowLinks(links, name, plainText(name, 40)),
         ],
       })),
     }),
@@ -164,7 +168,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: commonMessages.storage() },
         { title: messages.size() },
         { title: messages.verificationColumn() },
-        { title: messages.restoreColumn() },
+        { title: messages.actionsColumn() },
       ],
       rows: rows.map(({ takenAtSeconds, storage, sizeBytes, verification }) => ({
         cells: [
@@ -174,14 +178,11 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
           [{ state: verificationState(verification) }],
           actions?.readOnlyReason != null
             ? ''
-            : [
-                {
-                  link: messages.restore(),
-                  accessibleLabel:
-                    takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
-                  action: { kind: 'input', name: 'restore', value: `${storage}/${takenAtSeconds}` },
-                },
-              ],
+            : rowLinks(
+                { restore: messages.restore(), overwrite: messages.overwriteLink() },
+                `${storage}/${takenAtSeconds}`,
+                takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
+              ),
         ],
       })),
     }),

@@ -108,4 +108,5 @@ export const guestTableMessages = defineMessages('guestTable', {
   exportTitle: 'Export Guests',
   exporting: 'Exporting guests…',
   exported: 'The guest list was exported to {file}.',
+  deleteGuests: 'Delete {count:Guest|Guests}…',
 });

@@ -71,6 +71,12 @@ export function selectionActions(
   };
   const readOnlyReasons = guests.map(({ id }) => readOnlyServerReason(model, id));
   const readOnlyReason = readOnlyReasons.includes(null) ? null : (readOnlyReasons[0] ?? null);
+  const deleteButton: ActionButton = {
+    label: messages.deleteGuests({ count: Math.max(1, guests.length) }),
+    action: { kind: 'deleteGuests', ids: guests.map(({ id }) => id) },
+    disabledReason: guests.length === 0 ? invalidSelectionReason : readOnlyReason,
+    isReasonShownElsewhere: true,
+  };
   return {
     buttons: [
       ...(shouldShowBackup ? [toButton('backup')] : []),
@@ -81,6 +87,9 @@ export function selectionActions(
         guests.length === 0 ? invalidSelectionReason : readOnlyReason,
       ),
     ],
-    menu: { label: messages.more(), groups: menuOperations.map((group) => group.map(toButton)) },
+    menu: {
+      label: messages.more(),
+      groups: [...menuOperations.map((group) => group.map(toButton)), [deleteButton]],
+    },
   };
 }

@@ -1,7 +1,8 @@
 import type { Event } from '../../base/event.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
+import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
-import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
+import type { Confirmation } from '../changes/applyConfirmation.ts';
 import type { ConsoleOpener, TerminalOptions } from '../consoles/consoleOpener.ts';
 import type { PageController } from '../pages/pageController.ts';
 import type { SearchHit } from '../search/search.ts';
@@ -108,8 +109,9 @@ export interface SavedFile {
 
 /** The user's personal settings. */
 export interface HostSettings {
-  protection(clusterId: string): ProtectionLevel;
-  setProtection(clusterId: string, level: ProtectionLevel): Promise<void>;
+  /** Returns `null` if the user has chosen no level. */
+  protection(clusterId: string): ProtectionLevel | null;
+  setProtection(clusterId: string, level: ProtectionLevel | null): Promise<void>;
   /** Returns whether the user trusts the source of intent documents. Otherwise no plan can be applied. */
   isTrusted(): boolean;
 }

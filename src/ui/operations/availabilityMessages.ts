@@ -41,4 +41,6 @@ export const availabilityMessages = defineMessages('availability', {
   lockTrim: "The guest's disks are being trimmed.",
   lockDestroyed: 'The guest was being destroyed. Its disks may already be deleted.',
   lockOther: 'A Proxmox task has locked the guest.',
+  tokenReadOnly: "The cluster's API token cannot make changes.",
+  noSnapshots: 'The guest had no snapshots when it was last checked.',
 });

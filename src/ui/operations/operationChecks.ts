@@ -31,7 +31,8 @@ export type DisabledReason =
 export interface OperationRejection {
   readonly reason: DisabledReason;
   readonly text: string;
-  readonly remedy: 'turnOnWrites' | null;
+  /** With `recheck`, a picker still accepts the record, and the command decides. */
+  readonly remedy: 'turnOnWrites' | 'recheck' | null;
 }
 
 /** Checks whether the user may make changes to a cluster. Returns `null` if so, or if only the server can decide. */

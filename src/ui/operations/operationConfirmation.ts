@@ -1,7 +1,8 @@
 import { plainText } from '../../base/text.ts';
+import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
-import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
+import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
@@ -19,7 +20,7 @@ export function operationConfirmation(
   operation: GuestRowOperation,
   guests: readonly Guest[],
   cluster: string,
-  level: ProtectionLevel,
+  level: ProtectionLevel | null,
   { downtime = operationLabels[operation].warning, sideEffects = [] as readonly string[] } = {},
 ): Confirmation | null {
   const { title } = operationLabels[operation];

@@ -1,8 +1,11 @@
+import { operationNames } from '../../contract/operate/operationNames.ts';
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { checkWriteAccess } from '../operations/operationChecks.ts';
+import { availabilityMessages } from '../operations/availabilityMessages.ts';
+import type { OperationRejection } from '../operations/operationChecks.ts';
+import { checkPrivileges, checkWriteAccess } from '../operations/operationChecks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 
 /** Builds the read-only indicator in the header of a page. */
@@ -17,7 +20,14 @@ export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   const entry = model.entryOf(recordId);
   if (entry === undefined) return [];
   const permissions = model.permissions(entry.connection.id);
-  const rejections = changePermissions.map((name) => checkWriteAccess(permissions, entry.record.key, name));
+  const tokenRejection: OperationRejection | null = operationNames.every(
+    (name) => checkPrivileges(name, entry.record) !== null,
+  )
+    ? { reason: 'notPermitted', text: availabilityMessages.tokenReadOnly(), remedy: 'turnOnWrites' }
+    : null;
+  const rejections = changePermissions.map(
+    (name) => checkWriteAccess(permissions, entry.record.key, name) ?? tokenRejection,
+  );
   const rejection = rejections.find((candidate) => candidate?.remedy != null) ?? rejections[0];
   if (rejection == null || rejections.includes(null)) return [];
   const state = { state: stateView(commonMessages.readOnly, 'notice', 'lock', rejection.text) };

@@ -28,7 +28,9 @@ function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: s
 const clusterTests = {
   realCluster: (_, { connection }) => connection.kind !== 'demo',
   readOnlyCluster: (model, entry) =>
-    model.permissions(entry.connection.id)?.me == null || isReadOnly(model, entry),
+    model.permissions(entry.connection.id)?.me == null ||
+    isReadOnly(model, entry) ||
+    entry.record.missingPrivileges.length > 0,
   writableCluster: (model, { connection, record }) =>
     model.permissions(connection.id)?.me?.writable_clusters.includes(record.key) === true,
   offlineNode: hasOfflineNode,

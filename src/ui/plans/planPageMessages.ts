@@ -56,7 +56,7 @@ export const planPageMessages = defineMessages('planPage', {
   deletionAlreadyRequested: 'Deletion already requested',
   operationNotReported: 'The server did not report the operation.',
   noReason: 'The server gave no reason.',
-  requiresApproval: 'Requires approval by a second person',
+  requiresApproval: 'Requires approval',
   fullClone: 'full clone of template {template}',
   linkedClone: 'linked clone of template {template}',
   addTag: 'add tag {tag}',
@@ -96,8 +96,7 @@ export const planPageMessages = defineMessages('planPage', {
   diffTitle: '{guest}: Current ↔ Planned',
   diffNewGuest: 'The guest does not exist yet.',
   diffConfigNotReported: 'The configuration was not reported.',
-  diffDeletion:
-    'The guest will not be deleted until the request is approved by a second person and executed.',
+  diffDeletion: 'The guest will not be deleted until the request is approved and executed.',
 
   runId: 'Run {id}',
   startedBy: 'Started by {user}',

@@ -43,7 +43,7 @@ export const restoreViewMessages = defineMessages('restoreView', {
   running: 'Running',
   existingGuest: 'Existing guest',
   overwrite: 'Overwrite {guest}…',
-  overwriteDetail: 'Requires approval by a second person. All changes since the backup will be lost.',
+  overwriteDetail: 'Requires approval. All changes since the backup will be lost.',
 
   vmidPrompt: 'Enter a free VMID for the restored guest.',
   invalidVmid: 'Enter a whole number from 100 to 999999999.',
@@ -54,7 +54,4 @@ export const restoreViewMessages = defineMessages('restoreView', {
   openGuest: 'Open Guest',
 
   overwriteTitle: 'Request to Overwrite {guest}',
-  reasonPrompt:
-    'Enter a reason. It will be shown to the approver and recorded in the audit journal. Nothing will change until the request is approved and executed.',
-  overwriteRequested: 'A request to overwrite {guest} was created. Another user must approve it.',
 });

@@ -54,7 +54,6 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   node: 'node {name}',
   storage: 'storage {name}',
   guest: 'guest {vmid}',
-  kind: 'kind {kind}',
   allAlarms: 'all alarms',
   scope: '{cluster}: {criteria}',
   acknowledgementType: 'Acknowledgment',
@@ -71,4 +70,8 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',
   notSupported:
     'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator with a store configured.',
+  selectAlarmToSilence: 'Select the alarm to silence',
+  customSilence: 'Other Alarms or Times…',
+  customSilenceDetail: 'Silence a cluster, node, storage or guest, now or later, with a comment.',
+  alarmCleared: 'There is nothing to silence because the alarm has cleared.',
 });

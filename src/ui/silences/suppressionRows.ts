@@ -7,6 +7,7 @@ import type {
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { acknowledgementText, formatDayAndTime } from '../../domain/alarms/alarmStatus.ts';
 import { alarmStatusMessages } from '../../domain/alarms/alarmStatusMessages.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -57,7 +58,7 @@ export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria): st
     ...(node == null ? [] : [messages.node({ name: nameText(node) })]),
     ...(vmid == null ? [] : [messages.guest({ vmid: String(vmid) })]),
     ...(storage == null ? [] : [messages.storage({ name: nameText(storage) })]),
-    ...(kind == null ? [] : [messages.kind({ kind: nameText(kind) })]),
+    ...(kind == null ? [] : [isAlarmKind(kind) ? alarmKind(kind).name : nameText(kind)]),
   ];
   return parts.length === 0 ? messages.allAlarms() : parts.join(', ');
 }

@@ -287,7 +287,15 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         // There is no cluster prompt if there is only one cluster.
         await prompt.or(row).first().waitFor();
         if (!(await prompt.isVisible())) await workbench.choose(new RegExp(cluster));
-        await workbench.fillInputBox(title, cluster);
+        await prompt.waitFor();
+        // Only a direct connection offers self-approval.
+        const keep = messagePattern(intentCommandMessages.keepApprovals);
+        const typed = new RegExp(
+          `${messagePattern(changeTextMessages.enableWritesPrompt).source}|${messagePattern(changeTextMessages.enableOwnWritesPrompt).source}`,
+        );
+        await prompt.getByText(keep).or(prompt.getByText(typed)).filter({ visible: true }).first().waitFor();
+        if (await prompt.getByText(keep).isVisible()) await workbench.choose(keep);
+        await workbench.fillInputBox(typed, cluster);
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async waitForNotification(expected, timeoutMs = waitMs) {

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { intentCommandMessages } from '../../../src/ui/flows/intent/intentCommandMessages.ts';
 import { withStubbedPrompt, withTypedInput } from './access.ts';
 
 /** Runs commands with scripted answers to their prompts. */
@@ -60,6 +61,17 @@ export async function runCommand(
   await withTypedInput(typed, run);
   assert.deepEqual(remainingPicks, [], 'every expected quick pick was shown');
   return shownMessages;
+}
+
+/** Enables write access to a cluster of a direct connection, without self-approval. */
+export async function enableWriteAccess(
+  clusterId: string,
+  typed = clusterId.replace(/.*\./, ''),
+): Promise<void> {
+  await runCommand('proxbox.intent.turnOnWrites', clusterId, {
+    picks: [intentCommandMessages.keepApprovals()],
+    typed,
+  });
 }
 
 /** What commands have done with new terminals. */

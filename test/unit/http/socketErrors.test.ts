@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { httpMessages } from '../../../src/http/httpMessages.ts';
+import { socketErrorOf } from '../../../src/http/socketErrors.ts';
 import { toHttpFailure } from '../../../src/http/toHttpFailure.ts';
 
 const endpoint = '192.0.2.1:8006';
@@ -24,5 +26,12 @@ describe('a socket error', () => {
 
   it("keeps the system's message if it is uncommon", () => {
     assert.match(failureOf('EMFILE').message, /EMFILE/);
+  });
+});
+
+describe('an unreachable host', () => {
+  it('names the Local Network permission only on macOS', () => {
+    assert.equal(socketErrorOf('EHOSTUNREACH', 'darwin')?.describe, httpMessages.noRouteOnMacOs);
+    assert.equal(socketErrorOf('EHOSTUNREACH', 'linux')?.describe, httpMessages.noRoute);
   });
 });

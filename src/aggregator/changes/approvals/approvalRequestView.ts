@@ -1,4 +1,4 @@
-import type { ApprovalRequest } from '../../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequest, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import { redactResponse } from '../../../pve/redactResponse.ts';
 import { pick, seconds } from '../../database/rowMapping.ts';
 import type { RequestHistoryRow } from '../../database/schema.ts';
@@ -29,7 +29,7 @@ export function toWireApprovalRequest(
       : writeBlocker(settings, cluster);
   const withBlocker = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
     check.allowed && blocker !== null ? { allowed: false, ...blocker } : check;
-  const backup = record.target?.backup;
+
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
@@ -41,9 +41,7 @@ export function toWireApprovalRequest(
     approved_at: seconds(record.approved_at_ms),
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
-    // Earlier releases stored the snapshot's description unredacted.
-    snapshot: backup === undefined ? redactResponse(record.target) : null,
-    ...(backup === undefined ? {} : { backup }),
+    ...toWireTarget(record.target),
     metadata_snapshot: record.snapshot,
     history: history.map((step) => ({
       ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),
@@ -55,4 +53,12 @@ export function toWireApprovalRequest(
       execute: withBlocker(canExecute(record, actor, settings)),
     },
   };
+}
+
+/** Converts the target of a request to its `snapshot` and `backup` fields. */
+export function toWireTarget(target: RequestTarget | null): Pick<ApprovalRequest, 'snapshot' | 'backup'> {
+  // Earlier releases stored the snapshot's description unredacted.
+  return target?.backup === undefined
+    ? { snapshot: redactResponse(target) }
+    : { snapshot: null, backup: target.backup };
 }

@@ -1,7 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
-import type { ConfirmedTarget, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
+import type {
+  ConfirmedTarget,
+  RequestComparison,
+  RequestPreview,
+} from '../../../contract/intent/approvalRequest.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
 import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -18,6 +22,7 @@ import { approvalFingerprint } from './guestSnapshot.ts';
 import { actorEntry } from './historyEntries.ts';
 import { LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
+import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { requireTarget, targetFields } from './requestGuards.ts';
 import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
@@ -62,6 +67,15 @@ export class ApprovalService {
   ): Promise<ApprovalRequestRecord> {
     const { guests, pendingTags } = this;
     return createRequest({ ...this.#options, guests, pendingTags }, cluster, actor, request);
+  }
+
+  /** Lists what a request would destroy; see {@link previewRequest}. */
+  preview(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    request: Omit<NewApprovalRequest, 'reason' | 'runUuid'>,
+  ): Promise<RequestPreview> {
+    return previewRequest({ ...this.#options, guests: this.guests }, cluster, actor, request);
   }
 
   /** Approves a request without executing it, and tags the guest if the tag is missing. */

@@ -40,14 +40,14 @@ export interface NewApprovalRequest extends ActionRequest {
   readonly action?: RequestAction;
 }
 
-/** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
-export async function createRequest(
-  options: CreateRequestOptions,
+/** Reads the guest and the target of a new request. Throws a `ChangeRejectedError` if it must not be created. */
+export async function checkNewRequest(
+  options: Pick<CreateRequestOptions, 'settings' | 'guests'>,
   cluster: IntentCluster,
   actor: IntentActor,
-  request: NewApprovalRequest,
-): Promise<ApprovalRequestRecord> {
-  const { store, clock, journal, logger, guests, pendingTags } = options;
+  request: Omit<NewApprovalRequest, 'reason' | 'runUuid'>,
+) {
+  const { guests } = options;
   const settings = await options.settings();
   requireWrites(settings, cluster);
   const action = guardedActions[request.action ?? 'destroy'];
@@ -97,6 +97,18 @@ export async function createRequest(
       blocker.code,
       `${blocker.message} ${approvalRequestMessages.notCreated()}`,
     );
+  return { settings, action, live, target };
+}
+
+/** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
+export async function createRequest(
+  options: CreateRequestOptions,
+  cluster: IntentCluster,
+  actor: IntentActor,
+  request: NewApprovalRequest,
+): Promise<ApprovalRequestRecord> {
+  const { store, clock, journal, logger, pendingTags } = options;
+  const { settings, action, live, target } = await checkNewRequest(options, cluster, actor, request);
   const entry = await beginAuditEntry(options, {
     actor: actor.actor,
     keyId: actor.keyId,

@@ -166,7 +166,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   networkDeviceReplaced:
     "Proxmox will detach and reattach {keys} while the guest is running. This interrupts the guest's connections on that interface.",
 
-  requiresApproval: 'Applying this change creates a deletion request, which a second person must approve.',
+  requiresApproval: 'Applying this change creates a deletion request, which must be approved separately.',
   deletionAlreadyRequested: 'Deletion request {id} is already open for this guest.',
   otherRequestOpen: 'Guest {vmid} has an open {action} request ({id}). That request must be closed first.',
   guestProtected: 'Guest {vmid} is protected from removal. Disable its protection in Proxmox first.',

@@ -1,18 +1,25 @@
+import * as vscode from 'vscode';
+import { systemClock } from '../../../base/clock.ts';
+import { DisposableStore } from '../../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import {
   type ConnectionDraft,
+  draftNode,
   draftToSecret,
   draftToSetting,
   emptyDraft,
 } from '../../connections/connectionDraft.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
+import { withProgressNotification } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
+import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { unusedConnectionId } from '../../settings/connectionSettings.ts';
 import { promptToRemoveDemo } from '../demo/removeDemo.ts';
 
 /** The Add Connection command. */
 
-/** Answers from a canceled wizard, without the secret. They prefill the next wizard in this window. */
+/** Answers from a canceled wizard, without the secret and the trusted certificates. They prefill the next wizard in this window. */
 let unfinishedDraft: ConnectionDraft | null = null;
 
 /** Runs the connection wizard and saves the result. The secret is stored before the setting that refers to it. */
@@ -21,14 +28,19 @@ export async function addConnection(services: Services): Promise<void> {
   const draft = unfinishedDraft ?? emptyDraft();
   const finished = await runConnectionWizard(
     draft,
-    { title: connectionSetupMessages.addTitle(), includeKindStep: true, includeSecretSteps: true },
+    {
+      title: connectionSetupMessages.addTitle(),
+      includeKindStep: true,
+      includeSecretSteps: true,
+      usedNames: services.registry.settings.map(({ name }) => name),
+    },
     {
       open: services.openOptions,
       storedSecret: async () => ({ state: 'absent' }),
       registerSecret: (secret) => services.secrets.registerForRedaction(secret),
     },
   );
-  unfinishedDraft = finished ? null : { ...draft, secret: '', hasFullToken: false };
+  unfinishedDraft = finished ? null : withoutCredentials(draft);
   if (!finished) return;
   const id = unusedConnectionId(draft.name, new Set(services.registry.settings.map((setting) => setting.id)));
   const secret = draftToSecret(draft);
@@ -36,4 +48,41 @@ export async function addConnection(services: Services): Promise<void> {
   const setting = draftToSetting(draft, id);
   await services.registry.save(setting);
   if (setting.kind !== 'demo') void promptToRemoveDemo(services);
+  await vscode.commands.executeCommand('proxbox.showOverview');
+  if (setting.kind === 'proxmox' && draft.purpose === 'operate') await offerWriteAccess(services, setting);
+}
+
+function withoutCredentials(draft: ConnectionDraft): ConnectionDraft {
+  const nodes = draft.nodes.map(({ host, port }) => draftNode(host, port));
+  return {
+    ...draft,
+    nodes,
+    secret: '',
+    hasFullToken: false,
+    verifySsl: true,
+    fingerprint: undefined,
+    ca: undefined,
+    caFile: undefined,
+  };
+}
+
+const firstDataTimeoutMs = 20_000;
+
+/** Continues with Enable Write Access once the new cluster has been read. */
+async function offerWriteAccess({ model }: Services, { id, name }: ConnectionSetting): Promise<void> {
+  const findCluster = () => model.clustersOf(id).find((entry) => model.index(entry.id).ids.node.size > 0);
+  const listeners = new DisposableStore();
+  const listed = new Promise<void>((resolve) => {
+    const check = (): void => {
+      if (findCluster() !== undefined) resolve();
+    };
+    listeners.add(model.onDidChange(check));
+    check();
+  });
+  await withProgressNotification(connectionSetupMessages.readingCluster({ name }), () =>
+    waitWithTimeout(listed, systemClock, firstDataTimeoutMs),
+  );
+  listeners.dispose();
+  const cluster = findCluster();
+  if (cluster !== undefined) await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', cluster.id);
 }

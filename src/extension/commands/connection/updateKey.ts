@@ -1,6 +1,6 @@
 import { formatPveToken, type PveToken, parsePveToken } from '../../../contract/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenPrompts.ts';
+import { promptForTokenId, promptForTokenSecret, unquote } from '../../connections/tokenPrompts.ts';
 import { type StepPosition, showInputStep } from '../../connections/wizardSteps.ts';
 import type { Services } from '../../services.ts';
 import type { AggregatorSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
@@ -30,7 +30,7 @@ async function updateAggregatorKey(services: Services, setting: AggregatorSettin
     },
   );
   if (typeof answer === 'object')
-    await services.secrets.store(setting.id, { kind: 'aggregator', apiKey: answer.value });
+    await services.secrets.store(setting.id, { kind: 'aggregator', apiKey: unquote(answer.value) });
 }
 
 async function updateTokens(services: Services, setting: ProxmoxSetting): Promise<void> {

@@ -8,6 +8,7 @@ import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts'
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
+import type { PickItem } from '../../host/prompts.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { toneIcons } from '../../text/rowFormatting.ts';
@@ -27,7 +28,7 @@ export async function acknowledgeAlarm(context: FlowContext, argument: unknown):
   if (candidates.length === 0) return void context.host.notify('info', messages.noAlarmToAcknowledge());
   const alarm = candidates.length === 1 ? candidates[0] : await pickAlarm(context, candidates);
   if (alarm === undefined) return;
-  const title = messages.acknowledgeTitle({ alarm: labelOf(model, alarm) });
+  const title = messages.acknowledgeTitle({ alarm: alarmLabel(model, alarm) });
   const options = await promptForSuppressionOptions(context, title, {
     label: messages.untilAlarmEnds(),
     isDefault: true,
@@ -61,7 +62,8 @@ function unacknowledgedAlarms(model: FleetModel, argument: unknown): readonly Al
   return alarms.filter((alarm) => alarm.id === argument || toSharedAlarm(alarm).alarm === argument);
 }
 
-function labelOf(model: FleetModel, alarm: Alarm): string {
+/** Returns the headline of an alarm with its cluster. */
+export function alarmLabel(model: FleetModel, alarm: Alarm): string {
   return headlineWithCluster(model, alarm, staticHeadline(alarm));
 }
 
@@ -69,14 +71,19 @@ function acknowledgedScopeOf(alarm: Alarm) {
   return { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
 }
 
-async function pickAlarm(context: FlowContext, alarms: readonly Alarm[]): Promise<Alarm | undefined> {
-  const { model } = context;
-  const items = alarms.map((alarm) => ({
-    label: `$(${severityOf(alarm) === 'info' ? 'info' : toneIcons[alarmTone(alarm)]}) ${escapeIcons(labelOf(model, alarm))}`,
+/** Returns the item that represents an alarm in a picker. */
+export function alarmItem(model: FleetModel, alarm: Alarm): PickItem & { readonly alarm: Alarm } {
+  const icon = severityOf(alarm) === 'info' ? 'info' : toneIcons[alarmTone(alarm)];
+  return {
+    label: `$(${icon}) ${escapeIcons(alarmLabel(model, alarm))}`,
     detail: escapeIcons(alarm.explanation),
     alarm,
-  }));
-  return (await context.host.pick(items, { placeHolder: messages.selectAlarm() }))?.alarm;
+  };
+}
+
+async function pickAlarm({ model, host }: FlowContext, alarms: readonly Alarm[]): Promise<Alarm | undefined> {
+  const items = alarms.map((alarm) => alarmItem(model, alarm));
+  return (await host.pick(items, { placeHolder: messages.selectAlarm() }))?.alarm;
 }
 
 /** Stores the acknowledgment on the aggregator for all its users if possible, and otherwise only for this user. */

@@ -23,6 +23,7 @@ export async function promptForSuppressionOptions(
   context: FlowContext,
   title: string,
   unlimited: { readonly label: string; readonly isDefault: boolean },
+  { asksForComment = true } = {},
 ): Promise<SuppressionOptions | undefined> {
   const withExpiry = [
     ...[1, 4, 12].map((count) => ({ label: messages.hours({ count }), durationMs: count * hourMs })),
@@ -34,6 +35,7 @@ export async function promptForSuppressionOptions(
     { title: escapeIcons(title), placeHolder: messages.selectDuration() },
   );
   if (duration === undefined) return undefined;
+  if (!asksForComment) return { durationMs: duration.durationMs, comment: null };
   const comment = await context.host.input({
     title,
     prompt: messages.commentPrompt(),

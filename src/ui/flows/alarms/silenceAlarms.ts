@@ -1,5 +1,5 @@
 import type { SilenceSchedule } from '../../../contract/model/silenceSchedule.ts';
-import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import { alarmKind, alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../../domain/alarms/guestNames.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
@@ -80,7 +80,7 @@ async function pickKind(context: FlowContext, entry: ClusterEntry): Promise<stri
   const items = [...new Set([...alarms.map(({ kind }) => kind), ...alarmKinds])].map((value) => {
     const example = alarms.find(({ kind }) => kind === value);
     return {
-      label: value,
+      label: alarmKind(value).name,
       description: example === undefined ? '' : escapeIcons(staticHeadline(example)),
       value,
     };

@@ -8,9 +8,6 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   noSnapshots: '{guest} has no snapshots to roll back to.',
   selectSnapshot: 'Select a snapshot of {guest} to roll back to',
   rollbackTitle: 'Request Rollback of {guest} to {snapshot}',
-  rollbackReasonPrompt:
-    'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved.',
-  rollbackRequested: 'A rollback of {guest} was requested. Another user must approve it.',
   rejectReasonLength: 'Enter 3 to 255 characters.',
 
   selectRequest: 'Select a request',
@@ -31,4 +28,18 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
     'The request for {guest} was not executed. {reason} The request is still approved, so you can try again.',
   resultUnknown:
     'The result for {guest} is unknown because the connection was disabled. Enable the connection and check the request.',
+  reasonPrompt:
+    'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved.',
+  requested: 'The request for {guest} is awaiting approval.',
+  deleteOperation: 'Delete Guest',
+  rollbackOperation: 'Roll Back',
+  deleteTitle: 'Request Deletion of {guest}',
+  alreadyRequested: '{guest} already has an open request. Complete or reject that request first.',
+  checking: 'Checking what will be lost',
+  willShutDown: 'The guest is running and will be shut down first.',
+  notShutDown: 'The request was withdrawn because the guest was not shut down. {reason}',
+  changedSinceConfirmation:
+    'Nothing was done because {guest} changed while you were confirming. Run the command again.',
+  withdrawn: 'Withdrawn because it could not be executed',
+  guestUnknown: 'Proxmox did not report the node and type of this guest. Refresh the view.',
 });

@@ -1,17 +1,22 @@
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { requestPageKey } from '../../approvals/requestPage.ts';
 import { snapshotChoices } from '../../approvals/snapshotChoices.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import { requestGuestLabel } from '../../changes/requestGuestLabel.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { argumentText } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
+import { checkClusterAccess } from '../operations/clusterAccess.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
+import { submitRequest } from './submitRequest.ts';
 
-/** Prompts for a snapshot and a reason, then creates an approval request to roll the guest back. */
-export async function requestRollback(context: FlowContext, guestId: string): Promise<void> {
+/** Rolls a guest back, or requests that. Prompts for a snapshot unless the argument names one. */
+export async function requestRollback(
+  context: FlowContext,
+  guestId: string,
+  argument: unknown,
+): Promise<void> {
   const { model } = context;
   const guest = model.guest(guestId);
   const active = context.server(parseFleetId(guestId)?.connectionId ?? '');
@@ -20,6 +25,13 @@ export async function requestRollback(context: FlowContext, guestId: string): Pr
   const { intent, connection } = active;
   const { cluster, vmid, node, kind } = guest;
   const label = approvalCommandMessages.guestOnCluster({ guest: formatGuestLabel(guest), cluster });
+  const access = await checkClusterAccess(
+    context,
+    model.clusterIdOf(guestId) ?? '',
+    approvalCommandMessages.rollbackOperation(),
+    kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
+  );
+  if (access === null) return;
   const me = await intent.me().catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, active.name));
   });
@@ -34,37 +46,18 @@ export async function requestRollback(context: FlowContext, guestId: string): Pr
     );
   if (snapshots.length === 0)
     throw new UserFacingError(approvalCommandMessages.noSnapshots({ guest: label }));
-  const chosen = await context.host.pick(snapshotChoices(snapshots, serverTimeMs), {
-    placeHolder: approvalCommandMessages.selectSnapshot({ guest: label }),
-  });
+  const choices = snapshotChoices(snapshots, serverTimeMs);
+  const chosen =
+    choices.find(({ name }) => name === argumentText(argument, 'snapshot')) ??
+    (await context.host.pick(choices, {
+      placeHolder: approvalCommandMessages.selectSnapshot({ guest: label }),
+    }));
   if (chosen === undefined) return;
-  const reason = await context.host.input({
-    title: approvalCommandMessages.rollbackTitle({ guest: label, snapshot: chosen.label }),
-    prompt: approvalCommandMessages.rollbackReasonPrompt(),
-    validateInput: (text) => (text.trim().length <= 255 ? null : hostMessages.maxLength({ max: 255 })),
-  });
-  if (reason === undefined) return;
-  try {
-    const request = await intent.requestApproval({
-      cluster,
-      vmid,
-      node,
-      kind,
-      action: 'rollback',
-      snapshot: chosen.name,
-      ...(reason.trim() === '' ? {} : { reason: reason.trim() }),
-    });
-    // VS Code sets a webview's accessible name only once, so load the request before opening its page.
-    await context.poller.refresh();
-    void context.host.notify(
-      'info',
-      approvalCommandMessages.rollbackRequested({ guest: requestGuestLabel(request) }),
-    );
-    await context.host.openPage(
-      'proxbox.deletion',
-      requestPageKey({ connectionId: active.id, requestId: request.id }),
-    );
-  } catch (error) {
-    throw new UserFacingError(formatIntentError(error, active.name));
-  }
+  const title = approvalCommandMessages.rollbackTitle({ guest: label, snapshot: chosen.label });
+  await submitRequest(
+    context,
+    access,
+    { cluster, vmid, node, kind, action: 'rollback', snapshot: chosen.name },
+    title,
+  );
 }

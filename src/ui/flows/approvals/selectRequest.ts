@@ -2,7 +2,11 @@ import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { ApprovalRequest } from '../../../contract/intent/approvalRequest.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
-import { approvalRequestState, permissionFor } from '../../changes/approvalRequestStates.ts';
+import {
+  approvalRequestState,
+  isSelfApprovable,
+  permissionFor,
+} from '../../changes/approvalRequestStates.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
@@ -50,7 +54,10 @@ export async function fetchPermittedRequest(
   );
   const request = withClusterDisplayName(context.model, reference.connectionId, response);
   const permission = permissionFor(request, decision);
-  if (permission?.allowed !== true)
+  if (
+    permission?.allowed !== true &&
+    !isSelfApprovable(request, context.poller.snapshot(reference.connectionId)?.me)
+  )
     throw new UserFacingError(
       notPermittedMessages[decision]({
         guest: requestGuestLabel(request),

@@ -1,14 +1,16 @@
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../../contract/consoles.ts';
+import { isNodeOffline } from '../../../domain/states/nodeStates.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { ConsoleOpener, TerminalOptions } from '../../consoles/consoleOpener.ts';
 import { consoleTabMessages } from '../../consoles/consoleTabMessages.ts';
 import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../consoles/consoleTarget.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { availabilityMessages } from '../../operations/availabilityMessages.ts';
+import type { OperationRejection } from '../../operations/operationChecks.ts';
 import { argumentText, knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { pickBySearch } from '../pickers.ts';
 
 /** The command that opens the terminal of a guest or node, or the screen of a VM. */
 
@@ -56,7 +58,13 @@ export async function openConsole(
 export async function chooseConsole(context: FlowContext, argument: unknown): Promise<void> {
   const id =
     knownRecordId(context.model, argument) ??
-    (await pickBySearch(context, 'is:console', consoleTabMessages.selectTarget()))?.id;
+    (
+      await context.host.search({
+        queryPrefix: 'is:console',
+        placeHolder: consoleTabMessages.selectTarget(),
+        rejectionFor: (candidate) => pickerRejectionOf(context, candidate),
+      })
+    )?.id;
   const display = consoleDisplays.find((candidate) => candidate === argumentText(argument, 'display'));
   if (id !== undefined) await openConsole(context, id, display);
 }
@@ -100,4 +108,16 @@ async function showErrorWithRemedy(
       `cluster:${target.connectionId}.${target.cluster}`,
     );
   else if (choice === 'start') await context.host.runCommand('proxbox.guest.start', target.id);
+}
+
+function pickerRejectionOf({ model }: FlowContext, id: string): OperationRejection | null {
+  const node = model.node(id);
+  if (node !== undefined)
+    return isNodeOffline(node) === true
+      ? { reason: 'nodeLost', text: availabilityMessages.nodeOffline(), remedy: null }
+      : null;
+  const target = consoleTarget(model, id);
+  // Permissions are left to the command, because they would hide the guest's state.
+  const problem = target && consoleRejection(model, target, undefined);
+  return problem && { reason: 'notApplicable', text: problem.text, remedy: problem.remedy && 'recheck' };
 }

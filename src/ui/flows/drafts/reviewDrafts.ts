@@ -6,7 +6,7 @@ import { draftMessages as messages } from '../../drafts/draftMessages.ts';
 import { draftProblem, effectiveChanges, reviewDetail, reviewQuestion } from '../../drafts/draftReview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { applyConfirmedPlan, showRunResult } from '../intent/applyPlan.ts';
-import { getProtection } from '../protection.ts';
+import { readProtection } from '../protection.ts';
 import { applyToClusters, type PlannedDraft } from './applyToClusters.ts';
 import { type Draft, withDrafts } from './draft.ts';
 
@@ -97,7 +97,7 @@ async function confirmProtectedClusters(
   for (const { draft, cluster, plan } of ready) {
     const { session } = draft.document;
     const entry = session.plannedCluster();
-    if (entry === null || getProtection(context, entry.id) !== 'protected') continue;
+    if (entry === null || (await readProtection(context, entry.id)) !== 'protected') continue;
     const confirmation = applyConfirmation(
       plan,
       entry.record.name,

@@ -13,7 +13,8 @@ import type { RunFollower } from '../../plans/runFollower.ts';
 import { runResultText } from '../../plans/runSection.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { PlanDocument } from '../planRegistry.ts';
-import { getProtection } from '../protection.ts';
+import { isDraftKey } from '../planRegistry.ts';
+import { readProtection } from '../protection.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { chooseDocument } from './planDocument.ts';
@@ -37,7 +38,8 @@ export async function applyPlan(context: FlowContext, argument: unknown): Promis
   const confirmation = applyConfirmation(
     plan,
     cluster.record.name,
-    getProtection(context, cluster.id),
+    // A draft is confirmed on its page as in its command's dialog.
+    (await readProtection(context, cluster.id)) ?? (isDraftKey(intentDocument.key) ? 'guarded' : null),
     session.validForMs(),
     session.plannedClusterName() ?? undefined,
   );

@@ -8,7 +8,9 @@ import {
   validateTtl,
 } from '../../approvals/approvalRules.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { argumentText } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
+import type { Server } from '../flowServices.ts';
 import { callServer, pickServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
@@ -21,7 +23,10 @@ interface Change {
 }
 
 /** Changes a server-wide rule: self-approval, request expiration, or the warning about plaintext passwords. */
-export async function changeApprovalRules(context: FlowContext): Promise<void> {
+export async function changeApprovalRules(context: FlowContext, argument: unknown): Promise<void> {
+  // The page of a request passes its connection.
+  const requested = context.server(argumentText(argument, 'selfApprovalOn') ?? '');
+  if (requested !== undefined) return void (await offerSelfApproval(context, requested));
   const server = await pickServer(context, intentCommandMessages.selectServerForRules());
   if (server === undefined) return;
   const name = plainText(server.name, 60);
@@ -83,4 +88,21 @@ async function promptForChange(
       };
     }
   }
+}
+
+/** Offers self-approval to the only user of a direct connection. Resolves to whether it was enabled. */
+export async function offerSelfApproval(context: FlowContext, server: Server): Promise<boolean> {
+  if (context.model.connection(server.id)?.kind !== 'proxmox') return false;
+  const isConfirmed = await context.host.confirm({
+    kind: 'modal',
+    title: intentCommandMessages.selfApprovalQuestion({ name: plainText(server.name, 60) }),
+    detail: intentCommandMessages.selfApprovalDetail(),
+    button: intentCommandMessages.allowButton(),
+  });
+  if (!isConfirmed) return false;
+  await callServer(server, (intent) =>
+    intent.changeSettings({ intent_apply_authorization_self_approve_allowed: true }),
+  );
+  await context.poller.refresh();
+  return true;
 }

@@ -44,8 +44,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
 
   selectClusterToEnableWrites: 'Select a cluster to enable write access',
   selectClusterToDisableWrites: 'Select a cluster to disable write access',
-  writesEnabled:
-    'Write access is now enabled for {cluster} on {name}. Deletions, rollbacks and overwrites still require approval by another user.',
+  writesEnabled: 'Write access is enabled for {cluster}.',
   disableWritesQuestion: 'Disable write access for {name}?',
   disableWritesDetail: 'Any run in progress will stop before its next change.',
   onlyCluster: 'Only {cluster}',
@@ -56,7 +55,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   selectProtection: 'Select the confirmation required to apply a plan',
   protectionOpen: 'Confirm with a single button.',
   protectionGuarded: 'Review the consequences, then confirm.',
-  protectionProtected: 'Type the cluster name to confirm.',
+  protectionProtected: 'Type the cluster name for every plan, edit and disruptive operation.',
 
   selectServerForRules: 'Select a server to change its approval rules',
   rulesRequireAdmin:
@@ -70,4 +69,31 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   expiryChanged: 'Pending requests now expire after {days} {days:day|days}.',
   passwordWarningEnabled: 'Plans now warn about plaintext passwords.',
   passwordWarningDisabled: 'Plans no longer warn about plaintext passwords.',
+  protectionDefaultLabel: 'default',
+  protectionDefault:
+    'Type the cluster name to apply an intent document. Confirm other changes with a button.',
+  protectionForAll: 'For all users of this server',
+  protectionForMe: 'Only for me',
+  serverProtectionApplies: '{cluster} remains "{level}", because the level on the server applies.',
+  selectApprovalMode: 'Select how to confirm deletions, rollbacks and overwrites',
+  keepApprovals: 'Keep them blocked',
+  keepApprovalsDetail: 'You can allow self-approval later.',
+  allowSelfApproval: 'Allow self-approval',
+  allowSelfApprovalDetail: "You will see what will be lost, and confirm by typing the guest's name.",
+  selfApprovalQuestion: 'Allow self-approval on {name}?',
+  selfApprovalDetail:
+    "Deletions, rollbacks and overwrites need approval, and you are the only user of this connection. With self-approval, you will see what will be lost, and confirm by typing the guest's name.",
+  allowButton: 'Allow Self-Approval',
+  tokenReadOnly: 'The API token of {cluster} cannot make changes.',
+  tokenIncomplete: 'The API token of {cluster} lacks {privileges}.',
+  grantAdvice: 'To grant the missing privileges, copy the commands and run them as root on any node.',
+  newTokenAdvice:
+    'To create a dedicated token with all required privileges, copy the commands and run them as root on any node.',
+  replaceOnServer: "Then replace the token in the aggregator's configuration.",
+  commandsCopied: 'The commands were copied.',
+  tokenNotChecked: "The token's privileges could not be checked.",
+  copyCommands: 'Copy Commands',
+  checkAgain: 'Check Again',
+  pasteToken: 'Paste New Token…',
+  continueAnyway: 'Continue Anyway',
 });

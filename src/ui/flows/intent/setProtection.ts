@@ -1,9 +1,12 @@
+import type { ProtectionLevel } from '../../../contract/intent/protection.ts';
+import { protectionLevels } from '../../../contract/intent/protection.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { type ProtectionLevel, protectionLevels } from '../../changes/applyConfirmation.ts';
+import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
+import { callClusterServer } from '../alarms/callClusterServer.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickClusterId } from '../pickCluster.ts';
-import { getProtection } from '../protection.ts';
+import { readProtection } from '../protection.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
 /** The command that sets how much confirmation a cluster requires before a plan is applied. */
@@ -14,23 +17,49 @@ const levelDescriptions: Readonly<Record<ProtectionLevel, string>> = {
   protected: intentCommandMessages.protectionProtected(),
 };
 
-/** Prompts for the confirmation that a cluster requires before a plan is applied, and saves it in the user settings. */
+/** Prompts for a cluster's protection level, and saves it for the user or on the server. */
 export async function chooseProtection(context: FlowContext, argument: unknown): Promise<void> {
-  const { model } = context;
-  const clusterId = await pickClusterId(context, argument, intentCommandMessages.selectClusterToProtect());
-  const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
-  if (entry === undefined) return;
-  const current = getProtection(context, entry.id);
-  const chosen = await context.host.pick(
-    protectionLevels.map((level) => ({
-      label: level,
-      description: level === current ? hostMessages.current() : '',
-      detail: levelDescriptions[level],
-    })),
-    {
-      title: intentCommandMessages.protectionTitle({ cluster: clusterDisplayName(model, entry) }),
-      placeHolder: intentCommandMessages.selectProtection(),
-    },
+  const { model, host } = context;
+  const entry = model.clusterEntry(
+    (await pickClusterId(context, argument, intentCommandMessages.selectClusterToProtect())) ?? '',
   );
-  if (chosen !== undefined) await context.host.settings.setProtection(entry.id, chosen.label);
+  if (entry === undefined) return;
+  const cluster = clusterDisplayName(model, entry);
+  const title = intentCommandMessages.protectionTitle({ cluster });
+  const current = await readProtection(context, entry.id);
+  const chosen = await host.pick(
+    [null, ...protectionLevels].map((level) => ({
+      level,
+      label: level ?? intentCommandMessages.protectionDefaultLabel(),
+      description: level === current ? hostMessages.current() : '',
+      detail: level === null ? intentCommandMessages.protectionDefault() : levelDescriptions[level],
+    })),
+    { title, placeHolder: intentCommandMessages.selectProtection() },
+  );
+  const isShared = chosen && (await shouldSaveOnServer(context, entry, title));
+  if (chosen === undefined || isShared === undefined) return;
+  if (isShared)
+    await callClusterServer(context, entry, (client) =>
+      client.changeSettings({ endpoints: [{ cluster: entry.record.key, protection: chosen.level }] }),
+    );
+  await host.settings.setProtection(entry.id, chosen.level);
+  const level = await readProtection(context, entry.id);
+  if (level !== null && level !== chosen.level)
+    void host.notify('info', intentCommandMessages.serverProtectionApplies({ cluster, level }));
+}
+
+/** Prompts only an administrator of a shared aggregator. Resolves to `undefined` if the user cancels. */
+async function shouldSaveOnServer(
+  { host, poller }: FlowContext,
+  { connection }: ClusterEntry,
+  title: string,
+): Promise<boolean | undefined> {
+  const me = poller.snapshot(connection.id)?.me;
+  if (me?.intent_available !== true || !me.permissions.includes('admin')) return false;
+  if (connection.kind !== 'aggregator') return true;
+  const items = [
+    { label: intentCommandMessages.protectionForAll(), isShared: true },
+    { label: intentCommandMessages.protectionForMe(), isShared: false },
+  ];
+  return (await host.pick(items, { title }))?.isShared;
 }

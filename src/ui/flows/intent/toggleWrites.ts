@@ -1,4 +1,5 @@
-import { plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { Me } from '../../../contract/intent/identity.ts';
 import type { IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { enableWritesPhrase } from '../../../contract/intent/settings.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -6,36 +7,76 @@ import { enableWritesConfirmation } from '../../changes/applyConfirmation.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { availabilityMessages } from '../../operations/availabilityMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickClusterId } from '../pickCluster.ts';
+import { callServer } from '../pickServer.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
+import { reviewToken } from './reviewToken.ts';
 
 /** Commands that turn write access to Proxmox on and off. */
 
-/** Turns on the server's master switch and the switch of one cluster, after the user has typed the cluster's name. */
-export async function turnOnWrites(
-  context: FlowContext,
-
-  argument: unknown,
-): Promise<void> {
+/**
+ * Checks the token, and turns on the server's master switch and the switch of one cluster after the user has typed the
+ * cluster's name. On a direct connection, it also offers self-approval.
+ */
+export async function turnOnWrites(context: FlowContext, argument: unknown): Promise<void> {
+  const { host } = context;
   const chosen = await chooseCluster(context, argument, intentCommandMessages.selectClusterToEnableWrites());
   if (chosen === undefined) return;
-  if (
-    !(await context.host.confirm(
-      enableWritesConfirmation(chosen.active.name, chosen.reportedName, chosen.name),
-    ))
-  )
-    return;
+  const { active, entry, name } = chosen;
+  const me = await callServer(active, (intent) => intent.me());
+  if (!me.permissions.includes('admin'))
+    throw new UserFacingError(
+      availabilityMessages.missingPermission({ connection: active.name, permission: 'admin' }),
+    );
+  const token = await reviewToken(context, entry);
+  if (token === 'canceled') return;
+  // The buttons depend on the polled privileges, which are otherwise read only every few minutes.
+  if (entry.record.missingPrivileges.length > 0) void active.connection.refresh().catch(() => undefined);
+  const isEnabled = me.writes_enabled === true && me.writable_clusters.includes(entry.record.key);
+  if (!isEnabled && !(await confirmAndEnable(context, chosen, me))) return;
+  void host.notify(
+    'info',
+    joinSentences(
+      intentCommandMessages.writesEnabled({ cluster: name }),
+      token === 'notChecked' ? intentCommandMessages.tokenNotChecked() : null,
+    ),
+  );
+  await context.plans.replanOpen(active.id);
+}
+
+async function confirmAndEnable(context: FlowContext, chosen: SelectedCluster, me: Me): Promise<boolean> {
+  const { active, entry, name } = chosen;
+  const isDirect = entry.connection.kind === 'proxmox';
+  const confirmation = enableWritesConfirmation(isDirect ? null : active.name, entry.record.name, name);
+  const allowsSelfApproval =
+    isDirect && me.self_approval_allowed !== true && (await pickSelfApproval(context, confirmation.title));
+  if (allowsSelfApproval === undefined || !(await context.host.confirm(confirmation))) return false;
   await patchSettings(context, chosen, {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
-    endpoints: [{ cluster: chosen.key, allow_writes: true }],
+    endpoints: [{ cluster: entry.record.key, allow_writes: true }],
+    ...(allowsSelfApproval ? { intent_apply_authorization_self_approve_allowed: true } : {}),
   });
-  void context.host.notify(
-    'info',
-    intentCommandMessages.writesEnabled({ name: plainText(chosen.active.name, 60), cluster: chosen.name }),
-  );
-  await context.plans.replanOpen(chosen.active.id);
+  return true;
+}
+
+async function pickSelfApproval({ host }: FlowContext, title: string): Promise<boolean | undefined> {
+  const items = [
+    {
+      label: intentCommandMessages.keepApprovals(),
+      detail: intentCommandMessages.keepApprovalsDetail(),
+      isAllowed: false,
+    },
+    {
+      label: intentCommandMessages.allowSelfApproval(),
+      detail: intentCommandMessages.allowSelfApprovalDetail(),
+      isAllowed: true,
+    },
+  ];
+  return (await host.pick(items, { title, placeHolder: intentCommandMessages.selectApprovalMode() }))
+    ?.isAllowed;
 }
 
 /**
@@ -64,7 +105,7 @@ export async function turnOffWrites(
     chosen,
     answer === 'server'
       ? { netbox_to_proxmox_enabled: false }
-      : { endpoints: [{ cluster: chosen.key, allow_writes: false }] },
+      : { endpoints: [{ cluster: chosen.entry.record.key, allow_writes: false }] },
   );
   await context.plans.replanOpen(chosen.active.id);
 }
@@ -81,8 +122,7 @@ async function chooseCluster(context: FlowContext, argument: unknown, placeholde
     );
   return {
     active,
-    key: entry.record.key,
-    reportedName: entry.record.name,
+    entry,
     name: plainText(clusterDisplayName(model, entry), 60),
   };
 }

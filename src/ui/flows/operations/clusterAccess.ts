@@ -11,7 +11,7 @@ import {
 } from '../../operations/operationChecks.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
-import { getProtection } from '../protection.ts';
+import { readProtection } from '../protection.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Permission checks and confirmations that precede an operation on a cluster. */
@@ -26,7 +26,11 @@ export async function confirmOnCluster<Button extends string>(
   const { model } = context;
   const entry = model.clusterEntry(clusterId);
   const chosen = await context.host.ask(`${dialog.title}?`, dialog.lines.join('\n'), buttons);
-  if (chosen === undefined || entry === undefined || getProtection(context, clusterId) !== 'protected')
+  if (
+    chosen === undefined ||
+    entry === undefined ||
+    (await readProtection(context, clusterId)) !== 'protected'
+  )
     return chosen;
   const expected = clusterDisplayName(model, entry);
   const name = plainText(expected, 60);

@@ -1,4 +1,5 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
+import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -16,7 +17,7 @@ import { operationConfirmation } from '../../operations/operationConfirmation.ts
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { getProtection } from '../protection.ts';
+import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { haOptionPrompts } from './haOptionPrompts.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -32,6 +33,8 @@ const largeBatchThreshold = 10;
 /** State that is shared by the per-cluster runs of one command. */
 interface Batch {
   readonly guestCount: number;
+  /** The options that the command's row supplied, which replace the prompts. */
+  readonly presetOptions: Readonly<Record<string, unknown>> | undefined;
   /** Serializes the prompts, because VS Code would dismiss one cluster's prompt when it shows the next. */
   readonly prompts: KeyedQueue;
   /** Canceling the prompt for one cluster also skips the clusters that follow. */
@@ -43,6 +46,7 @@ export async function runGuestOperation(
   context: FlowContext,
   operation: GuestRowOperation,
   guestIds: readonly string[],
+  presetOptions?: Batch['presetOptions'],
 ): Promise<void> {
   const { model } = context;
   const byCluster = new Map<string, Guest[]>();
@@ -75,7 +79,12 @@ export async function runGuestOperation(
               : []),
           ].join(' '),
     );
-  const batch: Batch = { guestCount: guestIds.length, prompts: new KeyedQueue(), isCanceled: false };
+  const batch: Batch = {
+    guestCount: guestIds.length,
+    presetOptions,
+    prompts: new KeyedQueue(),
+    isCanceled: false,
+  };
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
       runOnCluster(context, operation, clusterId, sortForRun(operation, guests), batch),
@@ -89,7 +98,7 @@ async function promptForSteps(
   operation: GuestRowOperation,
   { clusterId, access }: { readonly clusterId: string; readonly access: ClusterAccess },
   guests: readonly Guest[],
-  { guestCount }: Batch,
+  { guestCount, presetOptions }: Batch,
 ): Promise<RunRequest['steps'] | null> {
   const { model } = context;
   const entry = model.clusterEntry(clusterId);
@@ -105,7 +114,8 @@ async function promptForSteps(
     : createOptionsPrompt(context, operation);
   if (prompt !== undefined) await preflightSteps(access, title, baseSteps);
   const options =
-    prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
+    presetOptions ??
+    (prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name));
   if (options === undefined) return null;
   const isLargeBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
@@ -120,8 +130,12 @@ async function promptForSteps(
     operation,
     guests,
     name,
-    getProtection(context, clusterId),
-    effects,
+    await readProtection(context, clusterId),
+    operation === 'delete_snapshot'
+      ? {
+          sideEffects: [operationCommandMessages.snapshotName({ name: plainText(String(options.name), 40) })],
+        }
+      : effects,
   );
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   if (confirmation === null) return steps;

@@ -11,6 +11,7 @@ import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { isHaOperation } from '../../operations/operationChecks.ts';
 import { chooseGuests } from '../chooseGuests.ts';
+import { argumentText } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { restoreBackup } from '../restore/restoreBackup.ts';
 import { runGuestOperation } from './guestOperations.ts';
@@ -30,7 +31,9 @@ export async function runOperationCommand(
     const placeholder = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
     const ids = await chooseGuests(context, [argument, selection], 'is:guest', placeholder, operation);
     const targets = isGuestOperation(operation) ? await narrowTargets(context, operation, ids) : ids;
-    if (targets.length > 0) await runGuestOperation(context, operation, targets);
+    const name = operation === 'delete_snapshot' ? argumentText(argument, 'snapshot') : undefined;
+    if (targets.length > 0)
+      await runGuestOperation(context, operation, targets, name === undefined ? undefined : { name });
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
   } else if (isKeyOf(nodeOperations, operation)) {

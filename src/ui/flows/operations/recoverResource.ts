@@ -17,7 +17,7 @@ import {
   recoverySteps,
 } from '../../operations/recovery.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { getProtection } from '../protection.ts';
+import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -101,7 +101,7 @@ async function confirmShutdown(
 ): Promise<boolean> {
   const { model } = context;
   const entry = model.clusterEntry(clusterId);
-  const level = getProtection(context, clusterId);
+  const level = await readProtection(context, clusterId);
   const running = resourcesInError.map(({ guest }) => guest).filter(({ status }) => status === 'running');
   if (running.length === 0 || level !== 'protected' || entry === undefined) return true;
   const confirmation = operationConfirmation('shutdown', running, clusterDisplayName(model, entry), level);

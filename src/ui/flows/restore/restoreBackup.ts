@@ -11,7 +11,7 @@ import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess } from '../operations/clusterAccess.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { callWithProgress, pickRow, promptForVmid } from './restorePrompts.ts';
-import { type RestoreScope, reviewRestore } from './reviewRestore.ts';
+import { type RestoreScope, requestOverwrite, reviewRestore } from './reviewRestore.ts';
 
 /** The Restore Backup command. */
 
@@ -45,7 +45,8 @@ export async function restoreBackup(context: FlowContext, argument: unknown): Pr
   const scope = { access, clusterId };
   // A backup row passes `<storage>/<taken_at>`.
   const backup = await pickBackup(context, scope, query, argumentText(argument, 'backup'));
-  if (backup !== undefined) await reviewRestore(context, scope, backup);
+  const restore = argumentText(argument, 'mode') === 'overwrite' ? requestOverwrite : reviewRestore;
+  if (backup !== undefined) await restore(context, scope, backup);
 }
 
 async function pickBackup(

@@ -5,12 +5,11 @@ import type {
 } from '../../../contract/operate/restore.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import { requestGuestLabel } from '../../changes/requestGuestLabel.ts';
-import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { backupTime } from '../../restore/backupItems.ts';
 import { restoreViewMessages as messages } from '../../restore/restoreViewMessages.ts';
 import { defaultRestoreFlags, isBlocking, type RestoreFlags, reviewRows } from '../../restore/reviewItems.ts';
+import { submitRequest } from '../approvals/submitRequest.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { ClusterAccess } from '../operations/clusterAccess.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
@@ -133,8 +132,8 @@ async function runRestore(
   });
 }
 
-/** Creates the approval request and opens its page, which lists what would be lost. */
-async function requestOverwrite(
+/** Overwrites a guest with its backup, or requests that. */
+export async function requestOverwrite(
   context: FlowContext,
   scope: RestoreScope,
   backup: ListedBackup,
@@ -154,29 +153,11 @@ async function requestOverwrite(
   const { model } = context;
   const name = model.guest(model.guestId(scope.clusterId, vmid))?.name ?? null;
   const title = messages.overwriteTitle({ guest: formatGuestLabel({ kind: backup.kind, vmid, name }) });
-  const reason = await context.host.input({
-    title,
-    prompt: messages.reasonPrompt(),
-    validateInput: (text) => (text.trim().length <= 255 ? null : hostMessages.maxLength({ max: 255 })),
-  });
-  if (reason === undefined) return;
-  const request = await callWithProgress(
+  const guest = { cluster: access.cluster, vmid, node, kind: backup.kind };
+  await submitRequest(
     context,
     access,
-    messages.checking(),
-    access.active.intent.requestApproval({
-      ...{ cluster: access.cluster, vmid, node, kind: backup.kind },
-      action: 'restore',
-      backup: backup.volume,
-      ...(storage === null ? {} : { storage }),
-      ...(reason.trim() === '' ? {} : { reason: reason.trim() }),
-    }),
+    { ...guest, action: 'restore', backup: backup.volume, storage: storage ?? undefined },
+    title,
   );
-  // VS Code sets a webview's accessible name only once, so load the request before opening its page.
-  await context.poller.refresh();
-  void context.host.notify('info', messages.overwriteRequested({ guest: requestGuestLabel(request) }));
-  await context.host.runCommand('proxbox.deletion.open', {
-    connectionId: access.connection.id,
-    requestId: request.id,
-  });
 }

@@ -190,6 +190,7 @@ export const submenus: Readonly<
       ...guestOperations('manage'),
       item('guest.restoreBackup', '3_operate@1', rows('cluster|guest'), trusted, writes),
       item('alarm.silence', '4_alarms', guests()),
+      item('guest.delete', '5_delete', guests(), trusted, writes),
       item('rollingUpdate.start', '2_update', rows('cluster'), writes),
       item('cluster.setProtection', '3_operate@1', rows('cluster')),
       item(

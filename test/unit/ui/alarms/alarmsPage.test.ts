@@ -65,7 +65,7 @@ describe('the active alarms on the Alarms page', () => {
     );
     assert.equal(lineText(lines.get(messages.nextStep()) ?? ''), stateMessages.checkPowerAndNetwork());
     await view.click(buttons.buttons.at(-1)?.action);
-    assert.deepEqual(view.commands, [['proxbox.alarm.silence', 'node:c0.prod/pve2']]);
+    assert.deepEqual(view.commands, [['proxbox.alarm.silence', { alarm: 'nodeLost node:c0.prod/pve2' }]]);
   });
 
   it('show the next step without being expanded, until they are acknowledged', () => {

@@ -101,7 +101,7 @@ describe('the confirmation of a plan', () => {
       prompt: [
         changeTextMessages.planSummary({ plan: '3f9c2a', counts }),
         changeTextMessages.planExpiresIn({ duration: '4m 12s' }),
-        changeTextMessages.typeClusterToApply({ cluster: 'prod', expected: 'prod' }),
+        changeTextMessages.typeClusterToApply({ expected: 'prod' }),
       ].join(' '),
       expected: 'prod',
       mismatchMessage: changeTextMessages.clusterNameMismatch(),

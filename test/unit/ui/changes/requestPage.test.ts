@@ -30,7 +30,7 @@ import { meWith, nowMs, ownRequest, requestWith } from './approvalRequestSupport
 
 const guest = vmOnCluster('prod', 105, 'db-01');
 const approveButton = requestPageMessages.approve();
-const compareButton = requestPageMessages.compare();
+
 const destroyButton = `${destroyRequestMessages.command({ guest })}…`;
 const disks = changeTextMessages.disksWithSize({ count: 2, size: '40 GiB' });
 
@@ -63,7 +63,9 @@ const page = (fields: Partial<RequestPageInput> = {}) =>
 const decisions = (content: PageContent) =>
   Object.fromEntries(
     content.blocks
-      .flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
+      .flatMap((block) =>
+        block.kind === 'buttons' ? block.buttons : block.kind === 'banner' ? block.banner.buttons : [],
+      )
       .map(({ label, disabledReason }) => [label, disabledReason]),
   );
 
@@ -123,14 +125,12 @@ describe('the page of an approval request', () => {
     assert.deepEqual(decisions(content), {
       [approveButton]: null,
       [requestPageMessages.reject()]: null,
-      [compareButton]: null,
-      [destroyButton]: 'This request is pending.',
     });
   });
 
   it("labels the execute button with the request's action, even an unknown one", () => {
     const labelOf = (action: string) =>
-      Object.keys(decisions(page({ request: requestWith({ action }) }))).at(-1);
+      Object.keys(decisions(page({ request: requestWith({ action, state: 'approved' }) })))[0];
     assert.equal(labelOf('rollback'), `${rollbackRequestMessages.command({ guest })}…`);
     assert.equal(labelOf('move'), `${unknownRequestMessages.command({ guest })}…`);
     const confirmation = executeConfirmation(requestWith({ action: 'move' }), nowMs);
@@ -184,7 +184,9 @@ describe('the page of an approval request', () => {
       backupDisabledReason: string | null = null,
     ) =>
       page({ comparison, guest: { id, haComment: null, backupDisabledReason } })
-        .blocks.flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
+        .blocks.flatMap((block) =>
+          block.kind === 'buttons' ? block.buttons : block.kind === 'banner' ? block.banner.buttons : [],
+        )
         .flatMap((button) => ('action' in button && button.isPrimary === true ? [button.action] : []));
     const read = (state: string) =>
       ({ kind: 'read', comparison: compared({ liveState: 'same', last_backup: { state } }) }) as const;
@@ -260,10 +262,8 @@ describe('the page of an approval request', () => {
   });
 
   it('disables every decision if the server reports no permissions', () => {
-    const { [compareButton]: _compare, ...rest } = decisions(
-      page({ request: requestWith({ allowedActions: null }) }),
-    );
-    assert.equal(Object.keys(rest).length, 3);
+    const rest = decisions(page({ request: requestWith({ allowedActions: null }) }));
+    assert.equal(Object.keys(rest).length, 2);
     for (const reason of Object.values(rest))
       assert.equal(reason, requestPageMessages.permissionNotReported());
   });
@@ -271,7 +271,7 @@ describe('the page of an approval request', () => {
   it('offers no decisions once the request is executing or closed', () => {
     for (const state of ['executing', 'succeeded', 'failed', 'rejected']) {
       const content = page({ request: requestWith({ state }) });
-      assert.deepEqual(Object.keys(decisions(content)), [compareButton], state);
+      assert.deepEqual(Object.keys(decisions(content)), [], state);
       for (const deadline of [requestPageMessages.approvalDeadline, requestPageMessages.executionDeadline])
         assert.doesNotMatch(pageText(content), messagePattern(deadline));
     }
@@ -310,16 +310,25 @@ describe('the page of an approval request', () => {
     assert.equal(page({ request: requestWith({ state: 'approved' }) }).banners.length, 0);
   });
 
-  it('counts unchanged settings only while the same guest exists', () => {
-    const text = (liveState: string) =>
-      pageText(page({ comparison: { kind: 'read', comparison: compared({ liveState, message: '' }) } }));
-    assertLines(
-      text('same'),
-      requestPageMessages.unchanged(),
-      requestPageMessages.unchangedSettings({ count: 4 }),
+  it('offers self-approval on a direct connection, and then executes an own request in one step', () => {
+    assert.equal(
+      decisions(
+        page({
+          request: requestWith({
+            allowedActions: {
+              ...ownRequest().allowedActions,
+              approve: { allowed: false, code: 'self_approval_not_allowed' },
+            },
+          }),
+          isDirect: true,
+        }),
+      )[requestPageMessages.allowSelfApproval()],
+      null,
     );
-    for (const liveState of ['deleted', 'replaced', 'word of tomorrow'])
-      assert.doesNotMatch(text(liveState), messagePattern(requestPageMessages.unchangedSettings), liveState);
+    const buttonsOf = (actor: string) =>
+      Object.keys(decisions(page({ me: meWith({ actor, self_approval_allowed: true }) })));
+    assert.deepEqual(buttonsOf('mira'), [destroyButton, requestPageMessages.reject()]);
+    assert.deepEqual(buttonsOf('tom'), [approveButton, requestPageMessages.reject()]);
   });
 
   it('totals the disk sizes, and marks the total as a minimum if a size is missing', () => {
@@ -345,11 +354,7 @@ describe('the page of an approval request', () => {
       changed.banners[0]?.reason,
       requestPageMessages.keyChanged({ key: 'name', before: 'db-01', after: 'db-01-new' }),
     );
-    assertLines(
-      pageText(changed),
-      '- name · db-01 · db-01-new',
-      requestPageMessages.unchangedSettings({ count: 3 }),
-    );
+    assertLines(pageText(changed), '- name · db-01 · db-01-new');
     const replaced = page({ comparison: { kind: 'read', comparison: compared({ liveState: 'replaced' }) } });
     assert.equal(replaced.banners[0]?.tone, 'fail');
   });

@@ -1,0 +1,35 @@
+import type { RequestPreview } from '../../../contract/intent/approvalRequest.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { toWireTarget } from './approvalRequestView.ts';
+import { checkNewRequest } from './createRequest.ts';
+import { readLastBackup } from './deletionSideEffects.ts';
+import { guestUnreadable } from './liveGuests.ts';
+
+/** Runs the checks of a new request and lists what it would destroy. It stores nothing and does not tag the guest. */
+export async function previewRequest(
+  ...[options, cluster, actor, request]: Parameters<typeof checkNewRequest>
+): Promise<RequestPreview> {
+  const { action, live, target } = await checkNewRequest(options, cluster, actor, request);
+  const guest = { cluster: cluster.key, vmid: request.vmid, kind: request.kind };
+  const subject = { ...guest, node: live.node, target };
+  const [sideEffects, lastBackup, blocker] = await Promise.all([
+    action.sideEffects(subject, live, cluster),
+    readLastBackup(cluster.api, guest.vmid, live.facts),
+    live.lock === null
+      ? action.blocker(subject, live, cluster)
+      : { code: 'guest_locked', message: approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }) },
+  ]).catch((error: unknown) => {
+    throw error instanceof HttpFailure ? guestUnreadable(cluster, guest.vmid, error) : error;
+  });
+  return {
+    ...guest,
+    ...toWireTarget(target),
+    action: action.name,
+    name: live.snapshot.name,
+    metadata_snapshot: live.snapshot,
+    side_effects: sideEffects,
+    last_backup: lastBackup,
+    blocker,
+  };
+}

@@ -1,0 +1,99 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
+import type {
+  ApprovalRequest,
+  ApprovalRequestInput,
+  RequestPreview,
+  RequestSubject,
+} from '../../../contract/intent/approvalRequest.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { executeConfirmation, lossDetails } from '../../approvals/requestConfirmations.ts';
+import { isOpen } from '../../approvals/requestContent.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
+import { isRunSuccessful } from '../../changes/runStates.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import type { FlowContext } from '../flowContext.ts';
+import type { Server } from '../flowServices.ts';
+import type { ClusterAccess } from '../operations/clusterAccess.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
+import { callServer } from '../pickServer.ts';
+import { approvalCommandMessages as messages } from './approvalCommandMessages.ts';
+import { startExecution, trackExecution } from './requestExecution.ts';
+
+/**
+ * Shows what will be lost and takes one typed confirmation. Only then does it create the request, which it approves and
+ * executes. Resolves to `false` if the user cancels.
+ */
+export async function confirmAndExecute(
+  context: FlowContext,
+  access: ClusterAccess,
+  input: ApprovalRequestInput,
+  preview: RequestPreview,
+): Promise<boolean> {
+  const { model, clock, host } = context;
+  const { active } = access;
+  const { blocker } = preview;
+  const needsShutdown =
+    blocker?.code === 'guest_not_stopped' && preview.metadata_snapshot?.status === 'running';
+  if (blocker !== null && !needsShutdown) throw new UserFacingError(blocker.message);
+  const nowMs = clock.now() - model.clockOffsetMs(active.id);
+  const details = [...(needsShutdown ? [messages.willShutDown()] : []), ...lossDetails(preview, nowMs)];
+  if (
+    !(await host.confirm(
+      executeConfirmation(withClusterDisplayName(model, active.id, preview), nowMs, details),
+    ))
+  )
+    return false;
+
+  const created = await callServer(active, (intent) => intent.requestApproval(input));
+  const request = withClusterDisplayName(model, active.id, created);
+  const chosen = { request, reference: { connectionId: active.id, requestId: request.id } };
+  try {
+    if (!deepEqual(confirmedFacts(preview), confirmedFacts(request)))
+      throw new UserFacingError(messages.changedSinceConfirmation({ guest: requestGuestLabel(request) }));
+    if (needsShutdown) await shutDown(context, access, request);
+    await startExecution(context, chosen);
+  } catch (error) {
+    await withdraw(context, active, request.id);
+    throw error;
+  }
+  await trackExecution(context, chosen);
+  return true;
+}
+
+/** The server compares the guest with the request, so the request must record the guest that the user saw. */
+function confirmedFacts({ metadata_snapshot: guest, snapshot, backup }: RequestSubject): unknown {
+  return { guest: { ...guest, taken_at: null }, snapshot, backup: backup?.fingerprint ?? null };
+}
+
+async function shutDown(
+  context: FlowContext,
+  { connection, cluster }: ClusterAccess,
+  guest: ApprovalRequest,
+): Promise<void> {
+  const result = { isStopped: false, reason: '' };
+  await startAndTrackRun(context, {
+    connection,
+    cluster,
+    steps: [{ operation: 'shutdown', vmid: guest.vmid, name: guest.name }],
+    progressTitle: operationLabels.shutdown.progressTitle,
+    targetLabel: formatGuestLabel(guest),
+    isCancellable: false,
+    async report(run, summary) {
+      result.isStopped = isRunSuccessful(run);
+      result.reason = summary;
+      return true;
+    },
+  });
+  if (!result.isStopped) throw new UserFacingError(messages.notShutDown(result).trim());
+}
+
+/** Closes a request that has not started executing, which also removes the guest's tag. */
+async function withdraw({ logger, poller }: FlowContext, { intent }: Server, id: number): Promise<void> {
+  try {
+    if (isOpen(await intent.approvalRequest(id))) await intent.rejectRequest(id, messages.withdrawn());
+  } catch (error) {
+    logger.warn('Failed to withdraw a request', { id, error });
+  }
+  await poller.refresh();
+}

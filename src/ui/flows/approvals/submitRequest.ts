@@ -1,0 +1,96 @@
+import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
+import type {
+  ApprovalRequest,
+  ApprovalRequestInput,
+  RequestPreview,
+} from '../../../contract/intent/approvalRequest.ts';
+import { isOpen } from '../../approvals/requestContent.ts';
+import { requestPageKey } from '../../approvals/requestPage.ts';
+import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
+import { hostMessages } from '../../host/hostMessages.ts';
+import type { FlowContext } from '../flowContext.ts';
+import type { Server } from '../flowServices.ts';
+import { offerSelfApproval } from '../intent/changeApprovalRules.ts';
+import type { ClusterAccess } from '../operations/clusterAccess.ts';
+import { callServer } from '../pickServer.ts';
+import { approvalCommandMessages as messages } from './approvalCommandMessages.ts';
+import { confirmAndExecute } from './confirmAndExecute.ts';
+
+const maxReasonLength = 255;
+
+/**
+ * Starts a deletion, rollback or overwrite. A user who may approve their own requests confirms and executes it at once.
+ * For other users, it creates a request and opens its page. Resolves to `false` if the user cancels.
+ *
+ * @param title the title of the prompt for a reason.
+ */
+export async function submitRequest(
+  context: FlowContext,
+  access: ClusterAccess,
+  input: ApprovalRequestInput,
+  title: string,
+): Promise<boolean> {
+  const { active, cluster } = access;
+  const [me] = await Promise.all([callServer(active, (intent) => intent.me()), context.poller.refresh()]);
+  const open = context.poller
+    .snapshot(active.id)
+    ?.requests.find(
+      (request) =>
+        request.cluster === cluster &&
+        request.vmid === input.vmid &&
+        (isOpen(request) || request.state === 'executing'),
+    );
+  if (open !== undefined) {
+    await showRequest(context, active, open, messages.alreadyRequested);
+    return true;
+  }
+  const isDirect = context.model.connection(active.id)?.kind === 'proxmox';
+  const canSelfApprove =
+    me.self_approval_allowed === true && me.permissions.includes('authorize_deletion_request');
+  if (isDirect && !canSelfApprove && !(await offerSelfApproval(context, active))) return false;
+  const preview = isDirect || canSelfApprove ? await readPreview(context, active, input) : null;
+  if (preview !== null) return confirmAndExecute(context, access, input, preview);
+
+  const text = await context.host.input({
+    title,
+    prompt: messages.reasonPrompt(),
+    validateInput: (value) =>
+      value.trim().length <= maxReasonLength ? null : hostMessages.maxLength({ max: maxReasonLength }),
+  });
+  if (text === undefined) return false;
+  const reason = text.trim() || undefined;
+  const request = await callServer(active, (intent) => intent.requestApproval({ ...input, reason }));
+  // The page takes its title from the polled request.
+  await context.poller.refresh();
+  await showRequest(context, active, request, messages.requested);
+  return true;
+}
+
+/** Resolves to `null` for an aggregator before 0.4.0, which has no previews. */
+function readPreview(
+  { host }: FlowContext,
+  server: Server,
+  input: ApprovalRequestInput,
+): Promise<RequestPreview | null> {
+  return host.progress(messages.checking(), () =>
+    callServer(server, (intent) =>
+      intent.previewRequest(input).catch((error: unknown) => {
+        if (isUnsupportedRoute(error)) return null;
+        throw error;
+      }),
+    ),
+  );
+}
+
+async function showRequest(
+  { host, model }: FlowContext,
+  { id: connectionId }: Server,
+  request: ApprovalRequest,
+  describe: (params: { guest: string }) => string,
+): Promise<void> {
+  void host.notify(
+    'info',
+    describe({ guest: requestGuestLabel(withClusterDisplayName(model, connectionId, request)) }),
+  );
+  await host.openPage('proxbox.deletion', requestPageKey({ connectionId, requestId: request.id }));
+}

@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { alarmKind, isAlarmKind } from '../../src/domain/alarms/alarmKinds.ts';
+import { draftText } from '../../src/ui/drafts/draftDocument.ts';
+import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
+import { UserFacingError } from '../../src/ui/host/userFacingError.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { eventually } from './harness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+
+const guest = (vmid: number): string => `guest:main.lab/${vmid}`;
+const cluster = 'cluster:main.lab';
+
+describe('the flows of a shared aggregator', function () {
+  this.timeout(60_000);
+  let service: IntentService;
+  let mira: FlowHarness;
+  let tom: FlowHarness;
+  beforeEach(async () => {
+    service = await startIntentService();
+    await enableWrites(service);
+    [mira, tom] = await Promise.all([
+      openFlows(service, 'aggregator'),
+      openFlows(service, 'aggregator', 'tom'),
+    ]);
+  });
+  afterEach(async () => {
+    mira.dispose();
+    tom.dispose();
+    await service.stop();
+  });
+
+  it('delete a guest only after another user has approved the request', async () => {
+    await mira.run('guest.delete', guest(150), 'no longer needed');
+    await mira.run('guest.delete', guest(150));
+    assert.deepEqual(mira.shown.pages, ['proxbox.deletion', 'proxbox.deletion']);
+    const request = { connectionId: 'main', requestId: 1 };
+    for (const step of ['approve', 'execute'])
+      await assert.rejects(mira.run(`deletion.${step}`, request), UserFacingError);
+    await tom.run('deletion.approve', request, '150');
+    assert.ok(service.guest(150));
+    await mira.run('deletion.execute', request, 'scratch');
+    assert.equal(service.guest(150), undefined);
+  });
+
+  it('start no run if their confirmation is canceled', async () => {
+    await mira.run('guest.stop', guest(110), null);
+    await mira.run('node.drain', 'node:main.lab/pve2', null);
+    await mira.run('guest.editNotes', guest(150), 'a note', null);
+    await mira.run('ha.remove', guest(101), null);
+    assert.deepEqual([(await mira.server.intent.runs({ limit: 5 })).rows, mira.context.plans.all], [[], []]);
+  });
+
+  it('show an SSH command as text on a host without terminals', async () => {
+    await mira.run('node.enterMaintenance', 'node:main.lab/pve2');
+    assert.match(JSON.stringify(mira.shown.texts), /node-maintenance enable pve2/);
+  });
+
+  it('offer only guests with snapshots for a rollback, including one that was just snapshotted', async () => {
+    const offered = async () => (await mira.run('guest.rollBack', undefined, null))[0]?.choices ?? [];
+    assert.deepEqual(await eventually(offered, (ids) => ids.length < 2), [guest(103)]);
+    await mira.run('guest.snapshot', guest(150), 'first');
+    assert.ok((await offered()).includes(guest(150)));
+  });
+
+  describe('confirm by protection level:', () => {
+    const applyPrompt = async ({ context, run }: FlowHarness) => {
+      const { key, session } =
+        context.plans.find('shop') ??
+        context.plans.open({ key: 'shop', fileName: 'shop' }, { language: 'yaml' });
+      session.setText(draftText('lab', [{ op: 'update', kind: 'qemu', vmid: 150, cores: 3 }]));
+      await session.createPlan();
+      return (await run('intent.apply', key, null))[0]?.kind;
+    };
+    const setForAll = (level: string) =>
+      tom.run('cluster.setProtection', cluster, level, intentCommandMessages.protectionForAll());
+
+    it('by default, a plan needs typing but a tag edit does not', async () => {
+      assert.equal(await applyPrompt(mira), 'typed');
+      await mira.run('guest.editTags', guest(110), 'ci new', 'apply');
+      assert.deepEqual(service.guest(110)?.tags, ['ci', 'new']);
+    });
+
+    it("a user's own level applies only to them", async () => {
+      await mira.run('cluster.setProtection', cluster, 'guarded', intentCommandMessages.protectionForMe());
+      assert.deepEqual([await applyPrompt(mira), await applyPrompt(tom)], ['modal', 'typed']);
+    });
+
+    it("the stricter of the user's and the server's level applies", async () => {
+      const { settings } = mira.context.host;
+      await settings.setProtection(cluster, 'open');
+      await setForAll('protected');
+      assert.equal(await applyPrompt(mira), 'typed');
+      assert.equal((await mira.run('guest.stop', guest(110), null))[0]?.kind, 'typed');
+      await setForAll(intentCommandMessages.protectionDefaultLabel());
+      assert.equal(await applyPrompt(mira), 'modal');
+      await setForAll('open');
+      await settings.setProtection(cluster, 'protected');
+      assert.equal(await applyPrompt(mira), 'typed');
+    });
+  });
+
+  describe('while a node is offline', () => {
+    const alarm = () => mira.context.model.alarms.all().find(({ kind }) => kind === 'nodeLost');
+    const silences = async () => {
+      await mira.until(() => alarm()?.acknowledged?.silenceId !== undefined);
+      return mira.context.model
+        .cluster(cluster)
+        ?.silences.map(({ kind, node, comment }) => [kind, node, comment]);
+    };
+    beforeEach(async () => {
+      await service.admin('/nodes/pve3/power', { on: false });
+      await mira.until(() => alarm() !== undefined);
+    });
+
+    it('silence its alarm with a duration and a comment', async () => {
+      await mira.run('alarm.silence', { alarm: alarm()?.id }, '4', 'new PSU');
+      assert.deepEqual(await silences(), [['nodeLost', 'pve3', 'new PSU']]);
+    });
+
+    it('silence its alarm from the palette with two answers', async () => {
+      await mira.run('alarm.silence', undefined, 'pve3', '4');
+      assert.deepEqual(await silences(), [['nodeLost', 'pve3', null]]);
+    });
+
+    it('list alarm kinds by name', async () => {
+      const [kinds] = await mira.run('alarm.silence', 'node:main.lab/pve3', null);
+      assert.ok(kinds?.choices.includes(alarmKind('nodeLost').name) && !kinds.choices.some(isAlarmKind));
+    });
+
+    it('do not offer consoles on that node', async () => {
+      const [picker] = await mira.run('row.openConsole', undefined, null);
+      assert.deepEqual(
+        [guest(110), guest(111), 'node:main.lab/pve3'].map((id) => picker?.choices.includes(id)),
+        [true, false, false],
+      );
+    });
+  });
+});

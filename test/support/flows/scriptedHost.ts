@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict';
+import { Emitter } from '../../../src/base/event.ts';
+import { joinSentences } from '../../../src/base/text.ts';
+import type { ProtectionLevel } from '../../../src/contract/intent/protection.ts';
+import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import type { Host } from '../../../src/ui/host/host.ts';
+import type { PageType } from '../../../src/ui/host/pageTypes.ts';
+import type { PickItem, PickOptions } from '../../../src/ui/host/prompts.ts';
+import { visibleButtons } from '../../../src/ui/host/prompts.ts';
+import type { TextSource } from '../../../src/ui/host/textSource.ts';
+import { searchFleet } from '../../../src/ui/search/search.ts';
+
+/** A prompt that a flow showed. */
+export interface Prompt {
+  readonly kind: 'pick' | 'search' | 'input' | 'modal' | 'typed' | 'ask';
+  readonly text: string;
+  /** The labels of a picker, the record IDs of a search, or the button IDs of a dialog. */
+  readonly choices: readonly string[];
+}
+
+/**
+ * A part of a label, a record ID, a button ID or a text to type. `yes` accepts a modal confirmation, and `null` cancels.
+ * A function runs while the prompt is open.
+ */
+export type Answer = string | null | ((prompt: Prompt) => Promise<string | null> | string | null);
+
+/** Creates a host that answers prompts from a list, and records what it shows. A prompt without an answer fails. */
+export function createScriptedHost(model: FleetModel, runCommand: Host['runCommand']) {
+  const answers: Answer[] = [];
+  const shown = {
+    prompts: [] as Prompt[],
+    notifications: [] as string[],
+    pages: [] as PageType[],
+    texts: [] as TextSource[],
+    clipboard: '',
+  };
+  const levels = new Map<string, ProtectionLevel | null>();
+  const answer = async (
+    kind: Prompt['kind'],
+    text: string,
+    choices: readonly string[] = [],
+  ): Promise<string | undefined> => {
+    const prompt = { kind, text, choices };
+    shown.prompts.push(prompt);
+    const next = answers.shift();
+    assert.ok(next !== undefined, `unexpected prompt ${JSON.stringify(prompt)}`);
+    return (typeof next === 'function' ? await next(prompt) : next) ?? undefined;
+  };
+  const choose = async <Item>(
+    kind: Prompt['kind'],
+    text: string,
+    items: readonly Item[],
+    nameOf: (item: Item) => string,
+  ): Promise<Item[] | undefined> => {
+    const names = items.map(nameOf);
+    return (await answer(kind, text, names))
+      ?.split('|')
+      .map(
+        (part) =>
+          items[names.findIndex((name) => name.includes(part))] ?? assert.fail(`no ${part} in ${names}`),
+      );
+  };
+  const pickMany = <Item extends PickItem>(items: readonly Item[], { title, placeHolder }: PickOptions) =>
+    choose('pick', joinSentences(title, placeHolder), items, ({ label }) => label);
+  const input: Host['input'] = async ({ title, prompt, validateInput }) => {
+    const text = await answer('input', joinSentences(title, prompt));
+    if (text !== undefined) assert.equal(validateInput?.(text) ?? null, null);
+    return text;
+  };
+  const unsupported = (): never => assert.fail('the scripted host does not support this call');
+  const host: Host = {
+    pickMany,
+    input,
+    runCommand,
+    pick: async (items, options) => (await pickMany(items, options))?.[0],
+    async search({ queryPrefix, placeHolder, rejectionFor }) {
+      const { hits } = searchFleet(model, queryPrefix, Date.now(), new Map(), rejectionFor);
+      return (
+        await choose(
+          'search',
+          placeHolder,
+          hits.filter(({ isDisabled }) => !isDisabled),
+          ({ id }) => id,
+        )
+      )?.[0];
+    },
+    async inputWithButton(options) {
+      const text = await input({ ...options, validateInput: options.validate });
+      return text === undefined ? undefined : { text, wasButtonClicked: false };
+    },
+    confirm: async (confirmation) =>
+      confirmation.kind === 'modal'
+        ? (await answer('modal', `${confirmation.title} ${confirmation.detail}`)) === 'yes'
+        : (await answer('typed', `${confirmation.title} ${confirmation.prompt}`)) === confirmation.expected,
+    ask: async (question, detail, buttons) =>
+      (await choose('ask', `${question} ${detail}`, visibleButtons(buttons), ({ id }) => id))?.[0]?.id,
+    notify: async (_severity, text) => void shown.notifications.push(text),
+    progress: (_title, task) => task(() => undefined, new Emitter<void>().event),
+    async openPage(type) {
+      shown.pages.push(type);
+      return { handle: () => undefined };
+    },
+    activePageKey: () => undefined,
+    isPageVisible: () => false,
+    showText: async (source) => void shown.texts.push(source),
+    compareText: async (left, right) => void shown.texts.push(left, right),
+    async copy(text) {
+      shown.clipboard = text;
+    },
+    async editText(_key, load) {
+      const editable = await load();
+      const text = editable && (await answer('input', editable.text));
+      if (text != null) await editable?.apply(text, unsupported);
+    },
+    showConsole: unsupported,
+    saveFile: unsupported,
+    openExternal: unsupported,
+    settings: {
+      protection: (id) => levels.get(id) ?? null,
+      setProtection: async (id, level) => void levels.set(id, level),
+      isTrusted: () => true,
+    },
+    intentDocuments: { pick: async (key) => String(key), create: unsupported },
+  };
+  return { host, answers, shown };
+}
