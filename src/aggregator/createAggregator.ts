@@ -7,6 +7,7 @@ import Fastify, {
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
+import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { RouteScope } from '../contract/routes.ts';
 import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import type { AlarmRecorder } from './alarms/alarmRecorder.ts';
@@ -98,7 +99,7 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   /** Without it, there is no route for the history of alarms. */
   readonly alarmRecorder?: AlarmRecorder;
   /** The notification channels, whose state appears in the metrics. */
-  readonly notifications?: Pick<NotificationService, 'statuses'>;
+  readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest'>;
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
@@ -258,6 +259,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerAlarmRoutes(registrar, { alarms, recorder: options.alarmRecorder, collector });
     registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock });
   }
+  if (notifications !== undefined)
+    registrar.route(notificationRoutes.test, async () => ({ channels: await notifications.sendTest() }));
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
   if (alarms !== undefined)

@@ -49,6 +49,7 @@ import type {
   SharedAcknowledgement,
   Silence,
 } from '../contract/model/acknowledgement.ts';
+import { type ChannelTestResult, notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import {
@@ -97,6 +98,8 @@ export interface IntentClient {
   me(): Promise<Me>;
   /** Acknowledges an alarm for all users of this server. `cluster` is `null` for an alarm about the aggregator. */
   acknowledge(cluster: string | null, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
+  /** Sends a test message through each of the server's channels. */
+  testChannels(): Promise<ChannelTestResult[]>;
   /** Removes the acknowledgment made at `atMs`. */
   removeAcknowledgement(
     cluster: string | null,
@@ -195,6 +198,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       cluster === null
         ? call(acknowledgementRoutes.acknowledgeAggregatorAlarm, { body })
         : call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
+    testChannels: async () => (await call(notificationRoutes.test, { timeoutMs: longTimeoutMs })).channels,
     async removeAcknowledgement(cluster, body) {
       if (cluster === null) await call(acknowledgementRoutes.removeAggregatorAcknowledgement, { body });
       else await call(acknowledgementRoutes.removeAcknowledgement, { params: { cluster }, body });

@@ -153,7 +153,7 @@ const emailChannelSchema = z.strictObject({
   }),
 });
 
-const channelSchema = z.discriminatedUnion('type', [
+export const channelSchema = z.discriminatedUnion('type', [
   httpChannelSchema,
   telegramChannelSchema,
   pushoverChannelSchema,

@@ -1,8 +1,6 @@
 import { systemClock } from '../../base/clock.ts';
-import { toDeliveryError } from '../notifications/channels/channel.ts';
-import { openChannel } from '../notifications/channels/openChannel.ts';
 import type { ResolvedChannel } from '../notifications/resolveNotifications.ts';
-import { testNotification } from '../notifications/testNotification.ts';
+import { sendTestMessage } from '../notifications/testNotification.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, collect, createCommand, parseOptions, print, UsageError } from './commandLine.ts';
@@ -43,13 +41,7 @@ function loadChannels(file: string, names: readonly string[] = []): readonly Res
 
 async function sendTest(config: ResolvedChannel): Promise<boolean> {
   const { name, type } = config;
-  const channel = openChannel(config, systemClock);
-  const error = await channel
-    .send(testNotification(name, systemClock.now()))
-    .then(() => null, toDeliveryError);
-  channel.dispose();
-  print(
-    error === null ? messages.sent({ name, type }) : messages.failed({ name, type, reason: error.message }),
-  );
+  const error = await sendTestMessage(config, systemClock);
+  print(error === null ? messages.sent({ name, type }) : messages.failed({ name, type, reason: error }));
   return error === null;
 }

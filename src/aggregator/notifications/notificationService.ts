@@ -5,6 +5,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { ChannelTestResult } from '../../contract/notificationRoutes.ts';
 import type { AlarmFeed } from '../alarms/alarmFeed.ts';
 import type { Channel } from './channels/channel.ts';
 import { HttpReceiver } from './channels/httpReceiver.ts';
@@ -18,6 +19,7 @@ import { isNoticeKind, type Notice } from './noticeKinds.ts';
 import { NoticePoller } from './noticePoller.ts';
 import type { OutboxStore } from './outboxStore.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
+import { sendTestMessage } from './testNotification.ts';
 
 /** Sends the aggregator's alarms through the configured notification channels. */
 
@@ -63,6 +65,7 @@ export class NotificationService {
   /** Everything that runs only while a channel or a heartbeat is configured. */
   #running: { readonly noticePoller: NoticePoller; readonly disposables: DisposableStore } | null = null;
   #pendingUpdate: Promise<void> = Promise.resolve();
+  #channels: readonly ResolvedChannel[] = [];
   #isDisposed = false;
 
   constructor(options: NotificationServiceOptions) {
@@ -86,6 +89,17 @@ export class NotificationService {
     return [...this.#workers.values()].map(({ status }) => status);
   }
 
+  /** Sends a test message through each channel. */
+  async sendTest(): Promise<ChannelTestResult[]> {
+    await this.#pendingUpdate;
+    return Promise.all(
+      this.#channels.map(async (config) => ({
+        name: config.name,
+        error: await sendTestMessage(config, this.#options.clock),
+      })),
+    );
+  }
+
   /** Starts, changes and stops channels to match a configuration. A channel keeps its state unless it is renamed. */
   update(config: ResolvedNotifications): Promise<void> {
     this.#pendingUpdate = this.#pendingUpdate.then(() =>
@@ -104,6 +118,7 @@ export class NotificationService {
   async #apply({ channels, heartbeat }: ResolvedNotifications): Promise<void> {
     const { store, onStoreError, clock, logger, random } = this.#options;
     const names = channels.map(({ name }) => name);
+    this.#channels = channels;
     const removed = [...this.#workers].filter(([name]) => !names.includes(name));
     for (const [name] of removed) this.#workers.delete(name);
     this.#setRunning(channels.length > 0 || heartbeat !== null);

@@ -1,8 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { toDeliveryError } from './channels/channel.ts';
+import { openChannel } from './channels/openChannel.ts';
 import type { Notification } from './incident.ts';
 import { testKind } from './notificationRules.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+import type { ResolvedChannel } from './resolveNotifications.ts';
 
 /** Returns a message that shows whether a channel works. It belongs to no stored incident. */
 export function testNotification(channel: string, nowMs: number): Notification {
@@ -27,4 +31,14 @@ export function testNotification(channel: string, nowMs: number): Notification {
     status: 'firing',
     events: [{ change: 'started', atMs: nowMs, incident, replaces: null, remaining: [] }],
   };
+}
+
+/** Sends a test message through a channel. Resolves to the reason if that failed. */
+export async function sendTestMessage(config: ResolvedChannel, clock: Clock): Promise<string | null> {
+  const channel = openChannel(config, clock);
+  const error = await channel
+    .send(testNotification(config.name, clock.now()))
+    .then(() => null, toDeliveryError);
+  channel.dispose();
+  return error?.message ?? null;
 }

@@ -17,6 +17,7 @@ import type { Services } from '../services.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { CommandHandler } from './commandRegistry.ts';
 import { addConnection } from './connection/addConnection.ts';
+import { editChannels } from './connection/editChannels.ts';
 import { editConnection } from './connection/editConnection.ts';
 import { removeConnection } from './connection/removeConnection.ts';
 import { reviewCertificate } from './connection/reviewCertificate.ts';
@@ -81,6 +82,7 @@ export function editorCommands(
     'proxbox.connection.updateKey': (argument) => updateKey(services, argument),
     'proxbox.connection.reviewCertificate': (argument) => reviewCertificate(services, argument),
     'proxbox.connection.select': () => selectConnections(services),
+    'proxbox.notifications.setUp': (argument) => editChannels(services, context.host, argument),
     'proxbox.netbox.connect': () => connectNetBox(services),
     'proxbox.netbox.disconnect': () => disconnectNetBox(services),
 

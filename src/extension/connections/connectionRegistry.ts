@@ -8,6 +8,7 @@ import type { NetBoxClient } from '../../client/netboxClient.ts';
 import type { ConnectionSetting, ParsedConnections, SettingProblem } from '../settings/connectionSettings.ts';
 import { getUserSetting, setUserSetting } from '../settings/userSettings.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
+import { channelsSecretId } from '../storage/connectionSecrets.ts';
 import type { OpenedConnection } from './openConnection.ts';
 
 /** Keeps the open connections in sync with the `proxbox.connections` setting. */
@@ -129,6 +130,7 @@ export class ConnectionRegistry implements Disposable {
   /** Removes the entry and its secret. */
   async remove(connectionId: string): Promise<void> {
     // Delete the secret first: if that fails, the entry must stay too.
+    await this.#secrets.delete(channelsSecretId(connectionId));
     await this.#secrets.delete(connectionId);
     await writeList(rawList().filter((entry) => !hasId(entry, connectionId)));
   }

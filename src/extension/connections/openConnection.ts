@@ -4,6 +4,7 @@ import path from 'node:path';
 import { systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import { ClientError, fleetError } from '../../client/clientError.ts';
 import type { FleetConnection } from '../../client/connection.ts';
 import { connectionUrl } from '../../client/connectionUrl.ts';
@@ -14,7 +15,9 @@ import { createHttpTransport } from '../../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../../client/intentClient.ts';
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
 import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
+import { type NewChannel, withInlineSecrets } from '../../contract/channelSetup.ts';
 import { toActorName } from '../../contract/intent/actorName.ts';
+import type { ChannelTestResult } from '../../contract/notificationRoutes.ts';
 import type { ThresholdsConfig } from '../../contract/thresholdsConfig.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
@@ -24,6 +27,7 @@ import { joinDemo, stopDemo } from '../demo/sharedDemo.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReadResult } from '../storage/connectionSecrets.ts';
+import { channelsSecretId } from '../storage/connectionSecrets.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 
 /** Creates the clients for a connection setting, for a remote aggregator, an embedded one or the demo. */
@@ -88,6 +92,19 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     random: Math.random,
     pollIntervalMs: options.pollIntervalMs,
   });
+  // The built-in aggregator runs only while it is watched, and its channels must work without a visible view.
+  const channelWatch = new ToggledSubscription(() => connection.watch());
+  let isDisposed = false;
+  const watchForChannels = async (): Promise<void> => {
+    const hasChannels =
+      setting.kind === 'proxmox' &&
+      (await savedChannels(setting, options).then(
+        ({ length }) => length > 0,
+        () => false,
+      ));
+    if (!isDisposed) channelWatch.set(hasChannels);
+  };
+  void watchForChannels();
   return {
     connection,
     intent: createIntentClient(() => client.get()),
@@ -98,6 +115,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     reloadCredentials() {
       client.reloadCredentials();
       connection.reconnect();
+      void watchForChannels();
     },
     stopDetachedProcesses() {
       if (setting.kind !== 'demo') return;
@@ -106,6 +124,8 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
       );
     },
     dispose() {
+      isDisposed = true;
+      channelWatch.dispose();
       connection.dispose();
       client.dispose();
     },
@@ -159,6 +179,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         ...(await proxmoxConfig(setting, options.secrets)),
         ...storeConfigSection(setting, options),
         ...(await netboxConfigSection(setting, options)),
+        notifications: { channels: (await savedChannels(setting, options)).map(withInlineSecrets) },
         history: { retentionDays: options.timelineRetentionDays() },
         thresholds: options.thresholds?.() ?? {},
       },
@@ -209,6 +230,37 @@ async function netboxConfigSection(
 ) {
   const netbox = storeFolder === null ? null : await netboxConfigFor(setting);
   return netbox === null ? {} : { netbox };
+}
+
+/** Returns the notification channels of a direct connection. One that is only being tested has none. */
+export async function savedChannels(
+  { id }: ProxmoxSetting,
+  { storeFolder, secrets }: OpenConnectionOptions,
+): Promise<NewChannel[]> {
+  const result = storeFolder === null ? null : await secrets.read(channelsSecretId(id));
+  if (result?.state === 'unreadable') throw secretError(result.reason);
+  return result?.state === 'found' && result.secret.kind === 'channels' ? result.secret.channels : [];
+}
+
+/** Sends a test message through a temporary aggregator, which has no clusters and therefore no alarms to send. */
+export async function testChannel(
+  channel: NewChannel,
+  { programFolder, logger, proxy }: OpenConnectionOptions,
+): Promise<ChannelTestResult[]> {
+  const config = { clusters: [], notifications: { channels: [withInlineSecrets(channel)] } };
+  const client = new EmbeddedClient(
+    () =>
+      startEmbeddedAggregator(config, ['test'], {
+        programFolder,
+        logger,
+        proxy: proxy(),
+        shouldFinishRuns: false,
+      }),
+    ({ url, identities }) => connectEmbedded(url, () => identities[0].apiKey, logger),
+  );
+  return createIntentClient(async () => client)
+    .testChannels()
+    .finally(() => client.dispose());
 }
 
 /** A connection that is only being tested has no store. */

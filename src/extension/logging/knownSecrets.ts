@@ -34,6 +34,8 @@ function valuesOf(secret: ConnectionSecret): string[] {
     case 'netbox':
       // In a v2 token, the secret is the part after the dot.
       return [secret.token, secret.token.slice(secret.token.indexOf('.') + 1)];
+    case 'channels':
+      return secret.channels.flatMap(({ secrets }) => Object.values(secrets));
     case 'proxmox':
       return Object.values(secret.tokens).flatMap((token) => [token, parsePveToken(token)?.secret ?? token]);
   }

@@ -1,12 +1,17 @@
 import * as z from 'zod';
+import { channelSchema } from '../../contract/notificationConfig.ts';
 
-/** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, or the NetBox token. */
+/** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, the NetBox token, or channels. */
 const connectionSecretSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('aggregator'), apiKey: z.string().min(1) }),
   z.strictObject({ kind: z.literal('netbox'), token: z.string().min(1) }),
   z.strictObject({ kind: z.literal('proxmox'), tokens: z.record(z.string(), z.string().min(1)) }),
+  z.strictObject({
+    kind: z.literal('channels'),
+    channels: z.array(z.strictObject({ config: channelSchema, secrets: z.record(z.string(), z.string()) })),
+  }),
 ]);
-export type ConnectionSecret = z.infer<typeof connectionSecretSchema>;
+export type ConnectionSecret = z.input<typeof connectionSecretSchema>;
 
 /** Parses a stored secret. Returns `null` if this version does not support its format. */
 export function parseConnectionSecret(text: string): ConnectionSecret | null {

@@ -2,6 +2,7 @@ import { lstatSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AggregatorConfigInput } from '../../../contract/aggregatorConfig.ts';
+import type { NewChannel } from '../../../contract/channelSetup.ts';
 import { actorSchema } from '../../../contract/intent/permissions.ts';
 import { ensureDirectory } from '../../store/ensureDirectory.ts';
 import { cliMessages } from '../cliMessages.ts';
@@ -12,7 +13,7 @@ import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
 import { defaultConfigFile, type InitOptions, initVariables, readInitArguments } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { openTerminalPrompter, type Prompter, printInfo } from './prompter.ts';
-import { type NewChannel, setUpChannel } from './setUpChannel.ts';
+import { setUpChannel } from './setUpChannel.ts';
 import { type NewCluster, setUpCluster } from './setUpCluster.ts';
 
 /** The `init` command, which creates a configuration, its secrets file, the store and the first key. */

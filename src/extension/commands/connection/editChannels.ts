@@ -1,0 +1,47 @@
+import { randomBytes } from 'node:crypto';
+import { channelMessages } from '../../../ui/flows/notifications/channelMessages.ts';
+import { setUpNotifications } from '../../../ui/flows/notifications/setUpNotifications.ts';
+import type { Host } from '../../../ui/host/host.ts';
+import { proxmoxConfig, savedChannels, testChannel } from '../../connections/openConnection.ts';
+import type { Services } from '../../services.ts';
+import { channelsSecretId } from '../../storage/connectionSecrets.ts';
+import { pickConnection } from './pickConnection.ts';
+
+/** Runs Set Up Notifications for a connection. The channels of a direct connection are kept in SecretStorage. */
+export async function editChannels(
+  { registry, secrets, openOptions }: Services,
+  host: Host,
+  argument: unknown,
+): Promise<void> {
+  const picked = await pickConnection(
+    registry,
+    argument,
+    channelMessages.selectConnection(),
+    ({ kind, enabled }) => enabled && kind !== 'demo',
+  );
+  const active = picked && registry.active.get(picked.id);
+  if (active === undefined) return;
+  const { setting, intent } = active;
+  const options = { ...openOptions, secrets };
+  if (setting.kind === 'proxmox') secrets.assertWritable();
+  await setUpNotifications(host, {
+    name: setting.name,
+    suggestedTopic: `proxbox-${randomBytes(8).toString('hex')}`,
+    testChannels: () => intent.testChannels(),
+    testDraft(channel) {
+      secrets.registerForRedaction({ kind: 'channels', channels: [channel] });
+      return testChannel(channel, options);
+    },
+    ...(setting.kind === 'proxmox' && {
+      direct: {
+        channels: await savedChannels(setting, options),
+        save: (channels) =>
+          secrets.store(channelsSecretId(setting.id), { kind: 'channels', channels: [...channels] }),
+        readConfig: async () => ({
+          ...(await proxmoxConfig(setting, secrets)),
+          thresholds: options.thresholds?.() ?? {},
+        }),
+      },
+    }),
+  });
+}
