@@ -130,7 +130,7 @@ export const cephSchema = z.object({
   }),
   /** Proxmox's message for a failed request. */
   error: lenientText,
-  /** Set once the status has kept timing out for 45s, which usually means that the monitors have no quorum. */
+  /** Set once the status has kept timing out for 25s, which usually means that the monitors have no quorum. */
   isUnresponsive: z.boolean().optional().catch(undefined),
   /** When an OSD or a copy was first seen missing, in epoch milliseconds. Omitted while none is. */
   degradedSinceMs: z.number().optional().catch(undefined),

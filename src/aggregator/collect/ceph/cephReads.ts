@@ -17,6 +17,8 @@ import type { CephRequests } from './cephRequests.ts';
 
 const minuteMs = 60_000;
 const statusMaxAgeMs = 45_000;
+/** Timeouts this far apart outlast an election. A poll that tries several nodes fails only about every 30s. */
+const unresponsiveAfterMs = 25_000;
 
 /** How each part is read, and how often. An idle cluster gets about seven requests a minute. */
 const parts: {
@@ -60,7 +62,7 @@ export class CephReads {
   /** The parts whose last request could not reach Proxmox. */
   readonly #interrupted = new Set<CephPart>();
   #statusReadAtMs = Number.NEGATIVE_INFINITY;
-  #firstTimeoutMs: number | null = null;
+  #timeouts: { readonly firstMs: number; readonly lastMs: number } | null = null;
   #degradedSinceMs: number | null = null;
   #statusSignature = '';
   /** The signature of the status that was current when the OSD list was requested. */
@@ -82,9 +84,9 @@ export class CephReads {
 
   /** The fields of the record that depend on earlier responses. */
   get history(): Pick<Ceph, 'isUnresponsive' | 'degradedSinceMs'> {
-    const nowMs = this.#clock.monotonicMs();
+    const { firstMs = 0, lastMs = 0 } = this.#timeouts ?? {};
     return {
-      ...(nowMs - (this.#firstTimeoutMs ?? nowMs) >= statusMaxAgeMs && { isUnresponsive: true }),
+      ...(lastMs - firstMs >= unresponsiveAfterMs && { isUnresponsive: true }),
       ...(this.#degradedSinceMs !== null && { degradedSinceMs: this.#degradedSinceMs }),
     };
   }
@@ -131,7 +133,7 @@ export class CephReads {
     const { status, pools, crush } = this.values;
     if (name === 'status' && status !== undefined) {
       this.#statusReadAtMs = this.#clock.monotonicMs();
-      this.#firstTimeoutMs = null;
+      this.#timeouts = null;
       const isDegraded =
         status.osdsUp !== status.osdCount ||
         status.pgs?.some(({ state }) => /degraded|undersized/.test(state));
@@ -150,7 +152,9 @@ export class CephReads {
 
   #recordFailure(name: CephPart, failure: CephFailure): void {
     const { kind } = failure;
-    if (name === 'status' && kind === 'timeout') this.#firstTimeoutMs ??= this.#clock.monotonicMs();
+    const nowMs = this.#clock.monotonicMs();
+    if (name === 'status' && kind === 'timeout')
+      this.#timeouts = { firstMs: this.#timeouts?.firstMs ?? nowMs, lastMs: nowMs };
     const hasValue = this.values[name] !== undefined;
     // Tolerate one lost connection, which may be a node failure rather than a Ceph failure.
     const isFailureTolerated = kind === 'connection' && hasValue && !this.#interrupted.has(name);

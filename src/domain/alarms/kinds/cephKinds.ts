@@ -114,7 +114,7 @@ export const cephKinds = {
     name: 'Ceph health unknown',
     shortLabel: 'Ceph unknown',
     description:
-      'Ceph does not respond, or has no manager and so reports outdated placement groups. It is critical once requests have timed out for 45s. Earlier Ceph alarms stay active.',
+      'Ceph does not respond, or has no manager and so reports outdated placement groups. It is critical once requests have kept timing out for 25s. Earlier Ceph alarms stay active.',
     severities: ['warning', 'critical'],
     area: 'ceph',
     order: 220,
