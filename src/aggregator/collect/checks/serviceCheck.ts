@@ -20,6 +20,8 @@ const essentialServices: ReadonlySet<string> = new Set([
 /** Proxmox runs `systemctl` for each of about 20 services. */
 const intervalsMs = { healthy: 10 * 60_000, stopped: 60_000 };
 const timeoutMs = 15_000;
+/** At boot, `pvescheduler` waits until all guests have started. */
+const bootGraceSeconds = 15 * 60;
 
 /** Finds essential services that are enabled but not running. */
 export class ServiceCheck implements BackgroundCheck {
@@ -33,20 +35,30 @@ export class ServiceCheck implements BackgroundCheck {
     });
   }
 
-  update({ onlineNodes }: CheckInput): Promise<void> {
-    return this.#poller.readDue(onlineNodes);
+  update(input: CheckInput): Promise<void> {
+    return this.#poller.readDue(bootedNodes(input));
   }
 
   /** Returns the stopped services of the online nodes. */
-  stopped({ onlineNodes }: CheckInput): HealthChecks['stoppedServices'] {
-    return onlineNodes.flatMap((node) =>
+  stopped(input: CheckInput): HealthChecks['stoppedServices'] {
+    return bootedNodes(input).flatMap((node) =>
       (this.#poller.value(node) ?? []).map((service) => ({ node, service })),
     );
   }
 
-  gaps({ onlineNodes }: CheckInput): CheckGap[] {
-    return onlineNodes.flatMap((node) => readGaps('services', this.#poller.resultOf(node)?.error, { node }));
+  gaps(input: CheckInput): CheckGap[] {
+    const booted = bootedNodes(input);
+    return input.onlineNodes.flatMap((node) =>
+      readGaps('services', booted.includes(node) ? this.#poller.resultOf(node)?.error : undefined, { node }),
+    );
   }
+}
+
+function bootedNodes({ onlineNodes, records }: CheckInput): string[] {
+  const booting = records.nodes.filter(
+    ({ uptimeSeconds }) => (uptimeSeconds ?? bootGraceSeconds) < bootGraceSeconds,
+  );
+  return onlineNodes.filter((node) => !booting.some(({ name }) => name === node));
 }
 
 function toStoppedServices(data: unknown): string[] | null {

@@ -202,6 +202,13 @@ describe('everyday failures', () => {
     assert.equal(cluster.alarms('clockDrift')[0]?.id, 'clockDrift cluster:sim');
   });
 
+  it('give the services of a booting node time to start', async () => {
+    const { node } = await start();
+    Object.assign(node, { bootedAtMs: cluster.clock.now() - minuteMs, stoppedServices: ['pvescheduler'] });
+    await expectAfter(12);
+    await expectAfter(6, 'serviceStopped warning');
+  });
+
   it('warn before the token expires', async () => {
     const { world } = await start();
     world.tokenExpirySeconds = cluster.clock.now() / 1000 + 86_400;
