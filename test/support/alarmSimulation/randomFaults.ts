@@ -215,9 +215,16 @@ export async function runRandomFaults(seed: number, steps = 8): Promise<string |
     if (violations.length === 0) {
       note('repair');
       await repair(cluster, check);
+      // A restart is reported for 30 minutes, and must have happened.
+      const restarted = [...cluster.actualState.nodes.values()].flatMap(({ name, bootedAtMs }) =>
+        cluster.clock.now() - bootedAtMs < 3_600_000 ? `nodeRestarted node:sim/${name}` : [],
+      );
       const remainingAlarms = cluster
         .alarms()
-        .filter(({ severity, kind }) => severity !== 'info' && kind !== 'nodeFlapping');
+        .filter(
+          ({ severity, kind, id }) =>
+            severity !== 'info' && kind !== 'nodeFlapping' && !restarted.includes(id),
+        );
       if (remainingAlarms.length > 0) fail('alarm after the repair');
     }
     if (cluster.errors.length > 0) fail(`logged ${JSON.stringify(cluster.errors)}`);
