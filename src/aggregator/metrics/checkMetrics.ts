@@ -10,12 +10,14 @@ export const checkMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_guests_locked',
     help: 'Number of locked guests, by lock.',
-    samples: onlyIfCurrent(({ list }) =>
-      countBy(
-        'lock',
-        list('guests').flatMap(({ lock }) => lock ?? []),
-        [],
-      ),
+    samples: onlyIfCurrent(({ list, cluster }) =>
+      cluster.sections.resources.state !== 'read'
+        ? []
+        : countBy(
+            'lock',
+            list('guests').flatMap(({ lock }) => lock ?? []),
+            ['backup', 'migrate', 'snapshot'],
+          ),
     ),
   },
   {
