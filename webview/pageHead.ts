@@ -1,4 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
 import { joinSentences } from '../src/base/text.ts';
 import type { PageHead, Span } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
@@ -24,6 +25,8 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const dropdowns = choices.filter(({ control }) => control === 'list').map(renderChoices);
   // Dropdowns share the title's line only if the actions still fit.
   const dropdownPosition = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
+  // Keyed from the end, so that an open More menu keeps its entries when a menu appears before it.
+  const keyedMenus = repeat(menus, (_menu, index) => menus.length - index, renderMenu);
   return html`<header class="page-head">
     ${
       links.length === 0
@@ -36,7 +39,7 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     <span class="spacer"></span>
     ${dropdownPosition === 'beside' ? dropdowns : nothing}
     ${filter === undefined ? nothing : renderFilter(filter)}
-    <span class="head-actions">${renderButtons(buttons)}${menus.map(renderMenu)}</span>
+    <span class="head-actions">${renderButtons(buttons)}${keyedMenus}</span>
     ${dropdownPosition === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
     ${choices.filter(({ control }) => control !== 'list').map(renderChoices)}
   </header>`;

@@ -48,6 +48,14 @@ describe('guest page in a browser', () => {
     assert.deepEqual(await lastAction(), action);
   });
 
+  it('keeps the More menu open when the guest starts', async () => {
+    await show('summary', { guest: { status: 'stopped' } });
+    await shown.page.getByRole('button', { name: messages.more() }).click();
+    await show('summary');
+    await shown.page.getByRole('menuitem', { name: messages.deleteGuest() }).click();
+    assert.deepEqual(await lastAction(), { kind: 'input', name: 'delete', value: '' });
+  });
+
   it("links to the guest's node and rule without changing the scroll position", async () => {
     await show('summary');
     await shown.page.getByRole('link', { name: 'pve1', exact: true }).click();
