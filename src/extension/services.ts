@@ -12,7 +12,6 @@ import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
 import { buildNetBoxConfig, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { proxySetting } from './settings/proxySetting.ts';
-import { thresholdSettings } from './settings/thresholdSettings.ts';
 import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
@@ -57,20 +56,23 @@ export function createServices(context: vscode.ExtensionContext): Services {
     userFolder: context.globalStorageUri.fsPath,
     pollIntervalMs,
     timelineRetentionDays,
-    thresholds: () => thresholdSettings(getUserSetting),
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
     netboxConfigFor: (setting) => buildNetBoxConfig(setting, registry.settings, { secrets, logger }),
   };
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {
-      const { preserveInvalidClusters, openConnection, parseConnectionSettings } = await import(
-        './connections/connectionBackend.ts'
-      );
+      const { preserveInvalidClusters, openConnection, parseConnectionSettings, thresholdSettings } =
+        await import('./connections/connectionBackend.ts');
       return {
         parse: parseConnectionSettings,
         preserveInvalidClusters,
         open: (setting, onRemovedElsewhere) =>
-          openConnection(setting, { ...openOptions, secrets, onRemovedElsewhere }),
+          openConnection(setting, {
+            ...openOptions,
+            secrets,
+            onRemovedElsewhere,
+            thresholds: () => thresholdSettings(getUserSetting),
+          }),
       };
     }),
   );

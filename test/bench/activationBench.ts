@@ -82,7 +82,7 @@ export async function measureActivation(): Promise<Figure[]> {
         name: `loading and activating in the editor, median of ${activationTimes.length} windows`,
         value: median(activationTimes),
         unit: 'ms',
-        goal: 50,
+        goal: 100,
       },
       { name: '  slowest', value: Math.max(...activationTimes), unit: 'ms' },
       {

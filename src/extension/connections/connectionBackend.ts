@@ -2,5 +2,5 @@
 // the schemas of all server responses.
 export { parseConnectionSettings, preserveInvalidClusters } from '../settings/connectionSettings.ts';
 export { parseNetBoxSetting, toNetBoxInput } from '../settings/netboxSetting.ts';
-
+export { thresholdSettings } from '../settings/thresholdSettings.ts';
 export { openConnection } from './openConnection.ts';
