@@ -7,6 +7,9 @@ import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';
 import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { pageText } from '../../src/ui/pages/pageText.ts';
 import { readOnlyState } from '../../src/ui/pages/readOnlyState.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
@@ -120,6 +123,23 @@ describe('the flows of a direct connection', function () {
       const prompts = await flows.run('guest.delete', [guest(110), guest(201)], 'ci-runner-1', 'dns');
       for (const { text } of prompts) assert.ok(text.includes(approvalCommandMessages.willShutDown()));
       assert.deepEqual([service.guest(110), service.guest(201)], [undefined, undefined]);
+    });
+
+    it('show a deleted guest as not found on its open page', async () => {
+      const page = createPage(flows.context, 'proxbox.guest', guest(150)) ?? assert.fail();
+      const text = () => pageText(page.build(Date.now()));
+      try {
+        page.setVisible?.(true);
+        await flows.until(() => !text().includes(guestPageMessages.loading()));
+        page.setVisible?.(false);
+        await flows.run('guest.delete', guest(150), 'scratch');
+        await flows.until(() => flows.context.model.guest(guest(150)) === undefined);
+        assert.doesNotMatch(text(), /scratch/);
+        page.setVisible?.(true);
+        await flows.until(() => text().includes(guestPageMessages.guestNotFound()));
+      } finally {
+        page.dispose();
+      }
     });
 
     it('withdraw the request if the shutdown fails', async () => {

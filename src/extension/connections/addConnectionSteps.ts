@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
 import type { TokenPurpose } from '../../contract/pveumCommands.ts';
 import { createTokenCommands, dedicatedTokenId } from '../../contract/pveumCommands.ts';
@@ -205,7 +206,8 @@ export const keyStep: Step = async (draft, position) =>
 
 /** Offers the commands that create a token. The clipboard is changed only at the user's request. */
 export const tokenSourceStep: Step = async (draft, position) => {
-  const { purpose, newTokenName } = draft;
+  // Proxmox shows a secret only once, so every attempt needs a new name.
+  const newTokenName = `editor-${randomUUID().slice(0, 6)}`;
   const id = dedicatedTokenId(newTokenName);
   const answer = await showPickStep(position, connectionSetupMessages.selectTokenSource(), [
     {
@@ -216,7 +218,7 @@ export const tokenSourceStep: Step = async (draft, position) => {
     { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: false },
   ]);
   if (typeof answer === 'object' && answer.value)
-    await vscode.env.clipboard.writeText(createTokenCommands(purpose, newTokenName));
+    await vscode.env.clipboard.writeText(createTokenCommands(draft.purpose, newTokenName));
   return applyAnswer(answer, (isCopied) => {
     draft.expectedTokenId = isCopied ? id : undefined;
   });

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { formatPveToken, pasteSeparators } from '../../contract/pveToken.ts';
 import type { TokenPurpose } from '../../contract/pveumCommands.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
@@ -32,9 +31,8 @@ export interface ConnectionDraft {
   callDeadlineSeconds: number | undefined;
   /** What the user wants to do with a new direct connection. */
   purpose: TokenPurpose;
-  /** The name of the token that the offered commands create. */
-  newTokenName: string;
-  /** That token's ID, once the user has copied the commands. */
+
+  /** The token that the copied commands create. */
   expectedTokenId?: string;
   tokenId: string;
   /** Whether the secret was entered together with the ID, so that its step is skipped. */
@@ -84,7 +82,6 @@ export function emptyDraft(): ConnectionDraft {
     ca: undefined,
     callDeadlineSeconds: undefined,
     purpose: 'watch',
-    newTokenName: `editor-${randomUUID().slice(0, 6)}`,
     tokenId: '',
     hasFullToken: false,
     secret: '',

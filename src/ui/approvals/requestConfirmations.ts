@@ -10,6 +10,7 @@ import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
+import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { backupLine } from './requestImpact.ts';
@@ -96,7 +97,11 @@ export function executeConfirmation(
   return {
     kind: 'typed',
     title: withSnapshot(actionMessagesOf(request).command({ guest: requestGuestLabel(request) }), request),
-    prompt: joinSentences(dataLossWarning(request, serverNowMs), ...details, instruction),
+    prompt: joinSentences(
+      dataLossWarning(request, serverNowMs, { mentionsStop: details.length === 0 }),
+      ...details,
+      instruction,
+    ),
     expected: name === '' ? String(request.vmid) : name,
     mismatchMessage: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
   };
@@ -116,6 +121,7 @@ export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowM
   const omitted = settings.length - maxListedSettings;
   return [
     ...(backup === undefined ? [] : [backupTargetLine(backup, serverNowMs)]),
+    ...(effects === null && action === 'rollback' ? [requestStateMessages.rollbackStops()] : []),
     ...(effects === null ? [requestPageMessages.sideEffectsNotReported()] : []),
     ...[...others, ...settings.slice(0, maxListedSettings)].map(({ message }) => plainText(message, 400)),
     ...(omitted > 0 ? [approvalViewMessages.moreSettings({ count: omitted })] : []),

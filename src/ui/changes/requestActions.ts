@@ -1,5 +1,5 @@
 import { formatAge } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
@@ -29,7 +29,11 @@ export function actionMessagesOf({ action }: Pick<ApprovalRequest, 'action'>): R
 }
 
 /** Describes the data that is lost when a request is executed. */
-export function dataLossWarning(request: RequestSubject, serverNowMs: number): string {
+export function dataLossWarning(
+  request: RequestSubject,
+  serverNowMs: number,
+  { mentionsStop = true } = {},
+): string {
   switch (request.action) {
     case 'destroy': {
       const guest = request.metadata_snapshot;
@@ -45,9 +49,11 @@ export function dataLossWarning(request: RequestSubject, serverNowMs: number): s
     }
     case 'rollback': {
       const takenAtSeconds = request.snapshot?.taken_at ?? null;
-      return takenAtSeconds === null
-        ? requestStateMessages.rollbackLossUnknownAge()
-        : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtSeconds * 1000) });
+      const loss =
+        takenAtSeconds === null
+          ? requestStateMessages.rollbackLossUnknownAge()
+          : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtSeconds * 1000) });
+      return joinSentences(loss, mentionsStop ? requestStateMessages.rollbackStops() : null);
     }
     case 'restore':
       return overwriteWarning(request.backup, serverNowMs);

@@ -27,11 +27,11 @@ export const requestStateMessages = defineMessages('requestState', {
   alreadyApproved: 'The request was already approved by {approver}.',
   alreadyRejected: 'The request was already rejected.',
 
-  disksDeleted: 'The guest and its disks ({disks}) will be permanently deleted.',
+  disksDeleted: 'The guest, its disks ({disks}) and any snapshots will be permanently deleted.',
   guestDeleted: 'The guest and all of its data will be permanently deleted.',
-  rollbackLoss: 'Data written to the disks in the last {age} will be lost. A running guest will be stopped.',
-  rollbackLossUnknownAge:
-    'Data written to the disks since the snapshot will be lost. A running guest will be stopped.',
+  rollbackLoss: 'Data written to the disks in the last {age} will be lost.',
+  rollbackLossUnknownAge: 'Data written to the disks since the snapshot will be lost.',
   unknownLoss:
     'This version of Proxbox does not recognize the requested action and cannot show what will be lost.',
+  rollbackStops: 'A running guest will be stopped.',
 });

@@ -92,6 +92,7 @@ class GuestPage extends BasePage implements PageController {
     this.disposables.add(
       services.model.onDidChange((change) => {
         if (!this.#view.isAffectedBy(change)) return;
+        if (change.removed.has(guestId)) this.#detail.refreshIfVisible();
         this.changed.fire();
         this.#checkStatus();
       }),

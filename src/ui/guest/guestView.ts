@@ -53,6 +53,7 @@ export class GuestView {
   readonly #model: FleetModel;
   readonly id: string;
   #node: string | null;
+  #wasListed = false;
   readonly #placement: PlacementCache;
   #latestMove: { readonly from: string; readonly to: string; readonly atMs: number } | null = null;
 
@@ -166,9 +167,12 @@ export class GuestView {
     return this.#placement.explain(clusterId, resource.sid);
   }
 
-  /** Ignores a late response that belongs to another guest. */
+  /** Ignores a late response that belongs to another guest, and one from before the guest was deleted. */
   #detailOf(result: GuestDetailResult): GuestDetail | null {
+    const isListed = this.#model.guest(this.id) !== undefined;
+    this.#wasListed ||= isListed;
     if (result.state === 'loading' || result.detail === null) return null;
+    if (this.#wasListed && !isListed && result.detail.guest !== null) return null;
     const { address } = this;
     const { cluster, vmid } = result.detail;
     return address?.vmid === vmid && address.cluster === cluster ? result.detail : null;
