@@ -30,6 +30,8 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
   [/PVEAPIToken=[^\s"',;]+/gi, 'PVEAPIToken=[redacted]'],
   [/PVEAuthCookie=[^\s"',;]+/gi, 'PVEAuthCookie=[redacted]'],
   [/PVE:[^\s:]+:[0-9A-F]{8}::[\w+/=]+/g, '[redacted ticket]'],
+  // The status of a failed download task can start with its link.
+  [/(download failed: )https?:\/\/\S+/g, '$1[redacted]'],
   // A complete Proxmox token as users paste it: user@realm!name=secret.
   [/(?<![^\s@=!"'])([^\s@=!"']+@[^\s@=!"']+![^\s@=!"']+)=[\w-]{8,}/g, '$1=[redacted]'],
   [/(:\/\/)[^\s/?#"']+@/g, '$1[redacted]@'],

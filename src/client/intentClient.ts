@@ -25,8 +25,10 @@ import {
   type CreationSources,
   type GuestSettings,
   guidedChangeRoutes,
+  type NodeResources,
   type PlacementRequest,
   type PlacementSuggestion,
+  type TemplateCatalog,
 } from '../contract/intent/guidedChanges.ts';
 import { identityRoutes, type Me } from '../contract/intent/identity.ts';
 import { intentRoutes } from '../contract/intent/intentRoutes.ts';
@@ -137,6 +139,8 @@ export interface IntentClient {
     chosen?: Readonly<Record<string, string>>,
   ): Promise<OptionChoices>;
   creationSources(cluster: string, kind: GuestKind): Promise<CreationSources>;
+  nodeResources(cluster: string, node: string): Promise<NodeResources>;
+  templateCatalog(cluster: string, node: string): Promise<TemplateCatalog>;
   /** Ranks the nodes for a new guest, and returns the next free VMID. */
   suggestPlacement(cluster: string, request: PlacementRequest): Promise<PlacementSuggestion>;
   /** Reads the editable settings of a guest from its node. */
@@ -244,6 +248,10 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       }),
     suggestPlacement: (cluster, body) =>
       call(guidedChangeRoutes.suggestPlacement, { params: { cluster }, body, timeoutMs: longTimeoutMs }),
+    nodeResources: (cluster, node) =>
+      call(guidedChangeRoutes.nodeResources, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
+    templateCatalog: (cluster, node) =>
+      call(guidedChangeRoutes.templateCatalog, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     guestSettings: (cluster, vmid) =>
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     tokenCheck: (cluster) =>

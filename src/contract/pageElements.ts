@@ -22,7 +22,11 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
   /** Opens the rolling update that this cluster has in progress. */
   z.strictObject({ kind: z.literal('rollingUpdate'), id: z.string().max(400) }),
-  z.strictObject({ kind: z.literal('openInProxmox'), id: z.string().max(400) }),
+  z.strictObject({
+    kind: z.literal('openInProxmox'),
+    id: z.string().max(400),
+    page: z.string().max(40).optional(),
+  }),
   z.strictObject({ kind: z.literal('openInNetBox'), id: z.string().max(400) }),
   /** Opens the log of a Proxmox task. `id` is its cluster. */
   z.strictObject({ kind: z.literal('taskLog'), id: z.string().max(400), upid: z.string().max(255) }),
@@ -32,10 +36,23 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     operation: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
   }),
-  /** Edits a setting of a guest, or the tags of several, through a plan. `disk` names the disk to resize. */
+  /** Edits a setting of a guest, or the tags of several, through a plan. `disk` is the key of the device to edit. */
   z.strictObject({
     kind: z.literal('editGuest'),
-    setting: z.enum(['tags', 'notes', 'name', 'onboot', 'cpu', 'memory', 'disk']),
+    setting: z.enum([
+      'tags',
+      'notes',
+      'name',
+      'onboot',
+      'cpu',
+      'memory',
+      'disk',
+      'iso',
+      'network',
+      'bootOrder',
+      'newDisk',
+      'newNetwork',
+    ]),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
     disk: z.string().max(16).optional(),
   }),
@@ -74,6 +91,9 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('input'), name: z.string().max(40), value: z.string().max(600) }),
 ]);
 export type PageAction = z.infer<typeof pageActionSchema>;
+
+/** A setting that has an edit command. */
+export type EditableSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
 
 /** A button and its action. */
 export interface ActionButton {

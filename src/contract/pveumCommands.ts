@@ -31,6 +31,7 @@ const operatorRoles = {
   ],
   ProxboxNodes: ['Sys.Console', 'Sys.PowerMgmt'],
   ProxboxConsoles: ['VM.Console'],
+  ProxboxDownloads: ['Datastore.AllocateTemplate', 'Sys.AccessNetwork'],
 };
 
 /** The privileges that operating needs in addition to watching. */

@@ -1,11 +1,35 @@
+import type { ClusterNode } from '../contract/model/node.ts';
+import type { Span } from '../contract/page.ts';
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
+import { onlineNodes } from './onlineNodes.ts';
+import { proxmoxPageMessages } from './proxmoxPageMessages.ts';
+
+type ObjectType = 'qemu' | 'lxc' | 'node' | 'root';
+
+/** The tab of the web interface for each task, by the type of the selected object. `root` is the datacenter. */
+const tabs = {
+  hardware: { qemu: 'hardware', lxc: 'resources' },
+  options: { qemu: 'options', lxc: 'options' },
+  firewall: { qemu: 'firewall', lxc: 'firewall', node: 'firewall', root: 'firewall' },
+  backupJobs: { root: 'backup' },
+  replication: { qemu: 'replication', lxc: 'replication', node: 'replication', root: 'replication' },
+  fileRestore: { qemu: 'backup', lxc: 'backup' },
+  template: { qemu: 'summary', lxc: 'summary' },
+  osds: { node: 'ceph-osdtree' },
+} as const;
+
+/** A task that Proxbox leaves to the Proxmox web interface. */
+export type ProxmoxPage = keyof typeof tabs;
+
+/** The order of the tabs in a URL fragment, from `StateProvider.js` of the web interface. */
+const tabSlots = ['node', 'storage', 'sdn', 'pool', 'qemu', 'lxc', 'root'];
 
 /** Returns the URL of an object in the Proxmox web interface, or `null` if its cluster has no known endpoint. */
-export function proxmoxUrl(model: FleetModel, id: string): string | null {
+export function proxmoxUrl(model: FleetModel, id: string, page?: ProxmoxPage): string | null {
   const clusterId = model.clusterIdOf(id);
   const endpoints = clusterId === undefined ? [] : (model.cluster(clusterId)?.endpoints ?? []);
   const endpoint = endpoints.find((candidate) => candidate.state === 'responding') ?? endpoints[0];
-  return endpoint === undefined ? null : `${endpoint.url}/${urlFragment(model, id)}`;
+  return endpoint === undefined ? null : `${endpoint.url}/${urlFragment(model, id, page) ?? ''}`;
 }
 
 /** Whether an object can be opened in the Proxmox web interface. Simulated clusters do not have one. */
@@ -14,10 +38,35 @@ export function hasWebInterface(model: FleetModel, id: string): boolean {
   return entry !== undefined && entry.connection.kind !== 'demo';
 }
 
-/** Returns the URL fragment that selects an object in the web interface. */
-function urlFragment(model: FleetModel, id: string): string {
+/** Returns the pages that apply to an object. */
+export function proxmoxPages(model: FleetModel, id: string): ProxmoxPage[] {
+  return (Object.keys(tabs) as ProxmoxPage[]).filter((page) => urlFragment(model, id, page) !== null);
+}
+
+/** Returns a line of links to pages of the web interface. */
+export function proxmoxLinks(id: string, ...pages: readonly ProxmoxPage[]): Span[] {
+  return pages.flatMap((page, index): Span[] => [
+    index === 0 ? { muted: `${proxmoxPageMessages.inProxmox()} ` } : ' · ',
+    { link: proxmoxPageMessages[page](), action: { kind: 'openInProxmox', id, page } },
+  ]);
+}
+
+/** Returns the URL fragment that selects an object and a tab; `null` if the page does not apply to the object. */
+function urlFragment(model: FleetModel, id: string, page: ProxmoxPage | undefined): string | null {
   const guest = model.guest(id) ?? model.guestOf(id);
-  if (guest !== undefined) return `#v1:0:=${guest.kind === 'lxc' ? 'lxc' : 'qemu'}/${guest.vmid}`;
-  const node = model.node(id);
-  return node === undefined ? '' : `#v1:0:=node/${node.name}`;
+  const node = model.node(id) ?? (page === 'osds' ? cephNode(model, id) : undefined);
+  const type =
+    guest === undefined ? (node === undefined ? 'root' : 'node') : guest.kind === 'lxc' ? 'lxc' : 'qemu';
+  const object = `#v1:0:=${type}/${guest?.vmid ?? node?.name}`;
+  if (page === undefined) return type === 'root' ? '' : object;
+  const tabByType: Partial<Record<ObjectType, string>> = tabs[page];
+  const owner = type in tabByType ? type : 'root';
+  if (!(owner in tabByType)) return null;
+  const slots = tabSlots.map((slot) => (slot === owner ? `=${tabByType[owner]}` : ''));
+  return [owner === 'root' ? '#v1:0:=root' : object, '=tasks', ...slots].join(':');
+}
+
+/** The datacenter has no tab for OSDs, but each node lists those of the whole cluster. */
+function cephNode(model: FleetModel, clusterId: string): ClusterNode | undefined {
+  return model.cluster(clusterId)?.ceph == null ? undefined : onlineNodes(model, clusterId)[0];
 }

@@ -6,7 +6,6 @@ import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
-import { draftMessages } from '../../src/ui/drafts/draftMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
@@ -121,17 +120,18 @@ describe('creating and editing guests in a real extension host', () => {
     assert.ok(reply.ok, await reply.text());
   };
 
+  /** Sends an input to the page of the newest draft. */
+  const click =
+    (name: string, value = '') =>
+    async () => {
+      const { key } = (await parts.host.load()).context.plans.all.at(-1) ?? assert.fail('no draft');
+      await (await parts.pages.open('proxbox.plan', key)).handle({ kind: 'input', name, value });
+    };
+
   it('creates a VM from a template in five steps, including the choice of the cluster', async () => {
-    const { steps, shown } = await perform(
-      command('createVm'),
-      'lab',
-      'debian-12-template',
-      'web-9',
-      creationMessages.vmTitle(),
-    );
-    assert.equal(steps, 5);
+    await perform(command('createVm'), 'lab', 'debian-12-template', 'web-9');
+    const { shown } = await perform(click('apply'));
     assert.equal(named('web-9')?.config.get('ciuser'), 'debian', shown);
-    assert.match(shown, messagePattern(creationMessages.suggested));
     assert.ok(
       openTabs().some(
         ({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('proxbox.plan'),
@@ -140,11 +140,10 @@ describe('creating and editing guests in a real extension host', () => {
   });
 
   it('saves a container as a valid document without its root password, and creates nothing', async () => {
-    await perform(
-      command('createContainer', 'node:guided.lab/pve3'),
-      ...['alpine', 'cache-1', draftMessages.changeSettings(), creationMessages.password(), 'correct horse'],
-      ...[editMessages.memory(), '1 GiB', creationMessages.reviewPlan(), draftMessages.saveAsDocument()],
-    );
+    await perform(command('createContainer', 'node:guided.lab/pve3'), 'alpine', 'cache-1');
+    await perform(click('setting', creationMessages.password()), 'correct horse');
+    await perform(click('setting', editMessages.memory()), '1 GiB');
+    await perform(click('save'));
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
     await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
     const [entry] = parseIntent(text, 'yaml').document?.guests ?? [];
@@ -153,55 +152,29 @@ describe('creating and editing guests in a real extension host', () => {
     assert.equal(named('cache-1'), undefined);
   });
 
-  it('offers the settings when the plan is blocked, and applies the corrected one', async () => {
-    const { shown } = await perform(
-      command('createVm', lab),
-      ...[
-        'ubuntu-24.04.3',
-        'iso-1',
-        draftMessages.changeSettings(),
-        creationMessages.vmid(),
-        '101',
-        creationMessages.reviewPlan(),
-      ],
-      ...[
-        draftMessages.changeSettings(),
-        creationMessages.vmid(),
-        '700',
-        creationMessages.reviewPlan(),
-        creationMessages.vmTitle(),
-      ],
-    );
-    assert.match(shown, messagePattern(planFindingMessages.vmidTaken, { vmid: 101 }));
+  it('applies a blocked plan only once it is corrected', async () => {
+    await perform(command('createVm', lab), 'ubuntu-24.04.3', 'iso-1');
+    for (const vmid of ['101', '700']) {
+      await perform(click('setting', creationMessages.vmid()), vmid);
+      await perform(click('apply'));
+    }
     assert.deepEqual([guest(101).name, guest(700).name], ['web-1', 'iso-1']);
   });
 
-  it('creates nothing if the VMID is taken while the dialog is open', async () => {
-    const settings = [
-      draftMessages.changeSettings(),
-      creationMessages.vmid(),
-      '701',
-      creationMessages.reviewPlan(),
+  it('creates nothing if the VMID is taken while the form is open', async () => {
+    await perform(command('createVm', lab), 'debian-12-template', 'late');
+    await perform(click('setting', creationMessages.vmid()), '701');
+    const { intent } = parts.services.registry.active.get('guided') ?? assert.fail();
+    const diffs = [
+      { op: 'create', kind: 'qemu', payload: { vmid: 701, node: 'pve1', name: 'early' } } as const,
     ];
-    const { shown } = await perform(
-      command('createVm', lab),
-      'debian-12-template',
-      'late',
-      ...settings,
-      async () => {
-        const { intent } = parts.services.registry.active.get('guided') ?? assert.fail();
-        const diffs = [
-          { op: 'create', kind: 'qemu', payload: { vmid: 701, node: 'pve1', name: 'early' } } as const,
-        ];
-        await intent.apply('lab', {
-          runUuid: 'early',
-          diffs,
-          planHash: (await intent.plan('lab', diffs)).plan_hash ?? '',
-        });
-        await eventually('the other guest', () => guestsOf().get(701));
-        return creationMessages.vmTitle();
-      },
-    );
+    await intent.apply('lab', {
+      runUuid: 'early',
+      diffs,
+      planHash: (await intent.plan('lab', diffs)).plan_hash ?? '',
+    });
+    await eventually('the other guest', () => guestsOf().get(701));
+    const { shown } = await perform(click('apply'));
     // Either the editor has already seen the other guest, or the aggregator rejects the plan.
     const rejections = [
       messagePattern(applyBlockerMessages.guestCreated),

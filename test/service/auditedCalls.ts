@@ -128,6 +128,11 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'POST /nodes/{node}/storage/{storage}/download-url': {
+    sends: ['checksum', 'checksum-algorithm', 'content', 'filename', 'url'],
+    omits: ['compression', 'verify-certificates'],
+  },
+  'POST /nodes/{node}/aplinfo': { sends: ['storage', 'template'] },
   'PUT /cluster/ceph/flags/{flag}': { sends: ['value'] },
 
   'POST /cluster/ha/resources': {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
@@ -10,6 +10,7 @@ import type { OperationStep } from '../../src/contract/operate/operationRoutes.t
 import { toWireStep } from '../../src/contract/operate/operationRoutes.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
+import { templateCatalog } from '../../src/simulator/world/templateCatalog.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { writeRoutes } from '../../src/simulator/writes/writeRoutes.ts';
@@ -48,6 +49,7 @@ class WriteExerciser {
     await Promise.all([this.#guests(), this.#haRulesAndArming()]);
     await this.#variants();
     await this.#restores();
+    await this.#downloads();
     await this.#interruptions();
     await this.#haGroups();
     await this.#consoles();
@@ -85,6 +87,15 @@ class WriteExerciser {
       applyRequest(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }),
       'delete',
     );
+  }
+
+  #downloads(): Promise<void> {
+    const [node, storage, url] = ['pve1', 'local', 'https://images.example/a.iso'];
+    const checksum = createHash('sha512').update(url).digest('hex');
+    return this.#operate('lab', [
+      { operation: 'download_iso', node, options: { storage, filename: 'a.iso', url, checksum } },
+      { operation: 'download_template', node, options: { storage, filename: templateCatalog[0]?.template } },
+    ]);
   }
 
   async #restores(): Promise<void> {

@@ -3,7 +3,7 @@ import { operationButton } from '../../src/domain/text/operationButtons.ts';
 import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';
 import { guestTabs } from '../../src/ui/guest/guestContent.ts';
 import { guestPageMessages as messages } from '../../src/ui/guest/guestPageMessages.ts';
-import { hardwareMessages } from '../../src/ui/guest/hardwareMessages.ts';
+import { hardwareMessages } from '../../src/ui/hardware/hardwareMessages.ts';
 import { builtAtMs } from '../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../support/guestPageFixture.ts';
 import { messagePattern } from '../support/messagePattern.ts';

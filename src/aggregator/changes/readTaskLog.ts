@@ -11,6 +11,7 @@ import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './clusterAccess.ts';
 import { clusterProbeMessages } from './probe/clusterProbeMessages.ts';
+import { withoutDownloadLink } from './tasks/taskLog.ts';
 import { taskPath } from './tasks/upid.ts';
 
 /** Reads the log of a Proxmox task for display. */
@@ -59,7 +60,9 @@ async function read(cluster: IntentCluster, upid: string, path: string, clock: C
   const state = await readStatus(cluster, path);
   const { lines, isComplete } = await readLines(cluster, path, clock);
   // A secret such as a private key spans lines, so the whole text is redacted at once.
-  const redactedLines = redactText(lines.join('\n')).split('\n');
+  const redactedLines = redactText(lines.map((line) => withoutDownloadLink(upid, line)).join('\n')).split(
+    '\n',
+  );
   const tail = redactedLines.slice(-maxLines);
   return {
     cluster: cluster.key,

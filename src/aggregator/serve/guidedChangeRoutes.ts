@@ -6,6 +6,7 @@ import { changeServiceMessages } from '../changes/changeServiceMessages.ts';
 import type { ClusterApi } from '../changes/clusterAccess.ts';
 import { checkToken } from '../changes/guided/checkToken.ts';
 import { listCreationSources } from '../changes/guided/creationSources.ts';
+import { readNodeResources, readTemplateCatalog } from '../changes/guided/nodeResources.ts';
 import { readGuestSettings } from '../changes/guided/readGuestSettings.ts';
 import { suggestPlacement } from '../changes/guided/suggestPlacement.ts';
 import type { IntentService } from '../changes/intentService.ts';
@@ -43,6 +44,12 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
     readCluster(params.cluster, request, async (api) =>
       suggestPlacement(api, body, (await intent.readSnapshot?.(params.cluster, new Set())) ?? null),
     ),
+  );
+  registrar.route(guidedChangeRoutes.nodeResources, ({ params }, request) =>
+    readCluster(params.cluster, request, (api) => readNodeResources(new ClusterProbe(api), params.node)),
+  );
+  registrar.route(guidedChangeRoutes.templateCatalog, ({ params }, request) =>
+    readCluster(params.cluster, request, (api) => readTemplateCatalog(api, params.node)),
   );
   registrar.route(guidedChangeRoutes.tokenCheck, ({ params }, request) =>
     readCluster(params.cluster, request, () =>

@@ -64,6 +64,9 @@ export const deviceSchema = z
       .union([z.number().positive().max(maxDiskGib), oneLine])
       .optional()
       .describe('Size in GiB. An existing disk is resized to this size.'),
+    iso: deviceOptionValue
+      .optional()
+      .describe('ISO image for a CD/DVD drive, such as `local:iso/debian-13.iso`. `none` ejects it.'),
     value: oneLine
       .optional()
       .describe('Complete value in Proxmox syntax, such as `local-lvm:32` or `virtio,bridge=vmbr0`.'),
@@ -114,6 +117,9 @@ const tags = z
   .array(z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_+.-]*$/, intentValidationMessages.invalidTag()))
   .max(64);
 
+/** Matches the keys of the devices that a VM can boot from. */
+export const bootDevicePattern = /^(?:ide|sata|scsi|virtio|net|usb|hostpci)\d{1,2}$/;
+
 /** The length of notes that Proxmox allows. */
 export const maxNotesLength = 8192;
 
@@ -125,6 +131,11 @@ const expectedSettingsSchema = z.strictObject({
   cores: z.number().nullable().optional().describe('Current number of cores.'),
   memory_mib: z.number().optional().describe('Current memory in MiB.'),
   disks: z.record(z.string().max(16), z.number()).optional().describe('Current sizes in GiB, by disk.'),
+  devices: z
+    .record(z.string().max(16), z.string().max(4096).nullable())
+    .optional()
+    .describe('Current values in Proxmox syntax, by disk or network device. `null` requires an unused key.'),
+  boot_order: z.array(z.string().max(16)).max(128).optional().describe('Current boot order.'),
 });
 
 /**
@@ -202,7 +213,9 @@ export const guestPayloadSchema = z.strictObject({
     .array(deviceSchema)
     .max(32)
     .optional()
-    .describe('Network interfaces. Interfaces that are not listed stay unchanged.'),
+    .describe(
+      'Network interfaces. Interfaces that are not listed stay unchanged. `tag: none` removes a VLAN tag.',
+    ),
   tags: tags.optional().describe('All tags of the guest; an empty list clears them.'),
   add_tags: tags.optional().describe('Tags to add. The other tags of the guest stay unchanged.'),
   remove_tags: tags.optional().describe('Tags to remove. The other tags of the guest stay unchanged.'),
@@ -230,11 +243,25 @@ export const guestPayloadSchema = z.strictObject({
     .describe(
       'Operating system of a new VM. `l26` is Linux, and `win11` includes Windows Server 2022 and later.',
     ),
+  bios: z
+    .enum(['seabios', 'ovmf'])
+    .optional()
+    .describe('Firmware of a new VM. `ovmf` is UEFI, which stores its settings on the disk `efidisk0`.'),
+  machine: z
+    .enum(['pc', 'q35'])
+    .optional()
+    .describe('Machine type of a new x86 VM. Defaults to `pc` (i440fx).'),
+  boot_order: z
+    .array(z.string().regex(bootDevicePattern, intentValidationMessages.invalidDeviceKey()))
+    .min(1)
+    .max(128)
+    .optional()
+    .describe('Devices that a VM tries to boot from, such as `[scsi0, ide2, net0]`.'),
   allow_pending: z
     .boolean()
     .optional()
     .describe(
-      'Save the cores and memory of a running VM for its next start, instead of blocking the change.',
+      'Save the cores, memory, boot order and new drives of a running VM for its next start, instead of blocking the change.',
     ),
   expect: expectedSettingsSchema
     .optional()

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { optionChoiceSchema } from '../operate/optionChoices.ts';
 import { noQuery, route } from '../routes.ts';
-import { guestKindSchema, guestPayloadSchema, vmidSchema } from './guestPayload.ts';
+import { guestKindSchema, guestPayloadSchema, nodeSchema, vmidSchema } from './guestPayload.ts';
 
 /** Schemas and read-only routes for the wizards that create and edit guests. The wizards submit ordinary plans. */
 
@@ -59,6 +59,12 @@ export const nodeSuggestionSchema = z.object({
   storage: lenientText,
   storages: lenientRows(optionChoiceSchema),
   bridges: lenientRows(z.string()),
+  /** `x86_64` or `aarch64`. */
+  architecture: lenientText,
+  /** The format that gives a VM disk on `storage` snapshots; `null` if there is no choice. */
+  disk_format: lenientText,
+  /** The same for a TPM state. */
+  tpm_format: lenientText,
 });
 export type NodeSuggestion = z.infer<typeof nodeSuggestionSchema>;
 
@@ -69,6 +75,36 @@ export const placementSuggestionSchema = z.object({
   nodes: lenientRows(nodeSuggestionSchema),
 });
 export type PlacementSuggestion = z.infer<typeof placementSuggestionSchema>;
+
+const guestHardwareSchema = z.object({
+  /** The disks, drives, network devices and other bootable devices in Proxmox syntax, by key. */
+  devices: z.record(z.string(), z.string()),
+  /** Empty if the VM has no explicit order. */
+  boot_order: z.array(z.string()),
+  /** The keys for new devices; `null` if the guest cannot have another one. */
+  free_keys: z.object({ disk: lenientText, cd_drive: lenientText, nic: lenientText }),
+  /** Whether a disk at the free key should have an I/O thread. */
+  iothread: z.boolean(),
+  /** The model for a new network device; `null` for a container. */
+  nic_model: lenientText,
+});
+export type GuestHardware = z.infer<typeof guestHardwareSchema>;
+
+/** What a node offers for new devices and downloads. */
+export const nodeResourcesSchema = z.object({
+  /** The available storages, those with the most free space first. */
+  storages: lenientRows(
+    z.object({ ...optionChoiceSchema.shape, content: z.array(z.string()), disk_format: lenientText }),
+  ),
+  bridges: lenientRows(z.string()),
+});
+export type NodeResources = z.infer<typeof nodeResourcesSchema>;
+
+/** The container templates that Proxmox offers for download. */
+export const templateCatalogSchema = z.object({
+  templates: lenientRows(z.object({ filename: z.string(), description: lenientText })),
+});
+export type TemplateCatalog = z.infer<typeof templateCatalogSchema>;
 
 /** The settings that can be edited, including pending changes. Secrets in the notes are redacted. */
 export const guestSettingsSchema = z.object({
@@ -85,6 +121,8 @@ export const guestSettingsSchema = z.object({
   has_cloud_init: lenientFlag,
   /** The disks that can be enlarged. */
   disks: lenientRows(z.object({ key: z.string(), storage: z.string(), size_gib: z.number() })),
+  /** Absent before version 0.4.0. */
+  hardware: guestHardwareSchema.optional().catch(undefined),
 });
 export type GuestSettings = z.infer<typeof guestSettingsSchema>;
 
@@ -122,6 +160,26 @@ export const guidedChangeRoutes = {
     query: noQuery,
     body: placementRequestSchema,
     reply: placementSuggestionSchema,
+  }),
+  nodeResources: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/nodes/{node}/resources',
+    isPublic: false,
+    scope: 'cluster',
+    summary: 'Lists the storages and bridges that a node offers for new devices and downloads',
+    params: z.strictObject({ cluster, node: nodeSchema }),
+    query: noQuery,
+    reply: nodeResourcesSchema,
+  }),
+  templateCatalog: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/nodes/{node}/template-catalog',
+    isPublic: false,
+    scope: 'cluster',
+    summary: 'Lists the container templates that a node can download from the catalog of Proxmox',
+    params: z.strictObject({ cluster, node: nodeSchema }),
+    query: noQuery,
+    reply: templateCatalogSchema,
   }),
   guestSettings: route({
     method: 'GET',

@@ -40,6 +40,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       swap: true,
       disks: true,
       nics: true,
+      boot_order: true,
       tags: true,
       add_tags: true,
       remove_tags: true,

@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import { downloadOperations } from './downloads.ts';
 import {
   type GuestOperation,
   guestOperationNames,
@@ -21,6 +22,7 @@ const otherOperations = {
   ...haGroupOperations,
   ...haRuleOperations,
   ...restoreOperations,
+  ...downloadOperations,
 } as const;
 
 /** Built once, because a run can have a thousand steps. */

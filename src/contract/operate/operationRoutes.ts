@@ -25,6 +25,7 @@ const optionDocs = guestOperationNames
   )
   .concat(
     `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
+    '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
   )
   .join('\n');
 

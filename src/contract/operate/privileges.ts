@@ -24,9 +24,17 @@ export function requiredPrivileges(
     return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
   if (operation === 'restore')
     return [{ privileges: ['VM.Allocate'], path: vmid === null ? '/vms' : `/vms/${vmid}` }];
+  const { storage, url }: { storage?: unknown; url?: unknown } = options ?? {};
+  if (operation === 'download_iso' || operation === 'download_template')
+    return [
+      ...(storage === undefined
+        ? []
+        : [{ privileges: ['Datastore.AllocateTemplate'], path: `/storage/${storage}` }]),
+      ...(url === undefined
+        ? []
+        : [{ privileges: ['Sys.AccessNetwork', 'Sys.Modify'], path: `/nodes/${node}` }]),
+    ];
   if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
-  const storage =
-    typeof options === 'object' && options !== null && 'storage' in options ? options.storage : null;
   return [
     { privileges: declarationOf(operation).privileges, path: vmid === null ? '/vms' : `/vms/${vmid}` },
     ...(typeof storage === 'string'

@@ -47,4 +47,7 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   createProgress: 'Creating',
   changeProgress: 'Changing',
   deleteProgress: 'Deleting',
+  downloadIso: 'Download ISO Image',
+  downloadTemplate: 'Download Container Template',
+  downloadProgress: 'Downloading',
 });

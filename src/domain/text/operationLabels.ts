@@ -36,5 +36,21 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     warning: null,
     isCancellable: true,
   },
+  download_iso: {
+    title: operationLabelMessages.downloadIso(),
+    progressTitle: operationLabelMessages.downloadProgress(),
+    icon: 'cloud-download',
+    command: 'proxbox.node.downloadIso',
+    warning: null,
+    isCancellable: true,
+  },
+  download_template: {
+    title: operationLabelMessages.downloadTemplate(),
+    progressTitle: operationLabelMessages.downloadProgress(),
+    icon: 'cloud-download',
+    command: 'proxbox.node.downloadTemplate',
+    warning: null,
+    isCancellable: true,
+  },
   ...haOperationLabels,
 };

@@ -70,6 +70,7 @@ function nodeRows(context: RouteContext): Row[] {
   return view.nodes.map((node) => {
     const row = nodeStats(view, node, context.hasPrivilege(`/nodes/${node.name}`, 'Sys.Audit'));
     if (row.maxcpu !== undefined) row['cgroup-mode'] = 2;
+    if (node.isArm) row['host-arch'] = 'aarch64';
     const hastate = view.store.managerStatus?.node_status[node.name];
     if (hastate !== undefined) row.hastate = hastate;
     return row;

@@ -1,6 +1,7 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
 import { isOnNode, type SimStorage } from '../world/storage.ts';
+import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
 import { enumParameter, get, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
@@ -61,6 +62,7 @@ export const storageRoutes: readonly Route[] = [
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
     return reply(volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume)));
   }),
+  get('/nodes/{node}/aplinfo', null, () => reply(templateCatalog)),
   get('/nodes/{node}/vzdump/defaults', null, (context) => {
     const storage = context.query.get('storage') ?? 'local';
     const { configuration } = storageFromPath({ ...context, parameters: { storage } });

@@ -36,6 +36,8 @@ export interface NodeSpec {
   readonly votes?: number;
   /** Supports Wake-on-LAN. */
   readonly wakeOnLan?: boolean;
+  /** Has an Arm CPU. */
+  readonly arm?: boolean;
   /** Default: `minor`. */
   readonly updates?: UpdateState;
 }
@@ -142,6 +144,7 @@ function buildNode(
     name: node.name,
     nodeId: spec.standalone === true ? 0 : index + 1,
     ip: node.ip,
+    isArm: node.arm === true,
     wakeOnLanMac: node.wakeOnLan === true ? `BC:24:12:00:00:${String(index + 1).padStart(2, '0')}` : null,
     votes: node.votes ?? 1,
     cores: node.cores ?? 16,

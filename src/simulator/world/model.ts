@@ -91,6 +91,7 @@ export interface SimNode {
   readonly ip: string;
   /** The MAC address for Wake-on-LAN; null if not configured. */
   readonly wakeOnLanMac: string | null;
+  isArm: boolean;
   readonly votes: number;
   readonly cores: number;
   readonly memoryBytes: number;

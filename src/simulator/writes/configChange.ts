@@ -43,7 +43,7 @@ export function applyChange(
     // Any change to a stopped VM applies all its pending changes. A container applies only the settings of this call.
     if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
     for (const key of change.deletions) deleteKey(context, guest, node, key, log);
-    const stored = toStoredSettings(context, guest, node, nowMs, change.settings);
+    const stored = toStoredSettings(context, guest, node, nowMs, withBootOrder(guest, change.settings));
     const rejected = rejectedSetting(context, guest, stored);
     if (rejected !== null && guest.type === 'lxc') throw rejected.error;
     for (const [key, value] of stored) if (key !== rejected?.key) applySetting(guest, key, value);
@@ -59,6 +59,10 @@ function staysPending(guest: SimGuest, key: string, value: string): boolean {
   // CD images can be changed while the guest is running.
   if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
     return false;
+  const hotplug = guest.config.get('hotplug') ?? '1';
+  const feature = /^net\d/.test(key) ? 'network' : isDiskKey(guest.type, key) ? 'disk' : null;
+  if (feature !== null && !guest.config.has(key) && hotplug !== '1' && !hotplug.includes(feature))
+    return true;
   return (
     !hotpluggableKeys[guest.type].test(key) ||
     (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
@@ -115,10 +119,31 @@ function dropPending(guest: SimGuest, key: string): void {
     markUnused(guest.type, guest.config, value);
 }
 
+/** Validates a new boot order, and appends the written CD drives to the active one. */
+function withBootOrder(guest: SimGuest, settings: ConfigChange['settings']): ConfigChange['settings'] {
+  const written = new Map(settings);
+  for (const key of parseBootOrder(written.get('boot')) ?? [])
+    if (!written.has(key) && !guest.config.has(key) && !guest.pending.has(key))
+      throw new PveError(500, `invalid bootorder: device '${key}' does not exist'\n`);
+  const order = parseBootOrder(guest.config.get('boot'));
+  if (order === undefined) return settings;
+  const drives = settings
+    .filter(
+      ([key, value]) =>
+        isDiskKey('qemu', key) && isCdrom(parseDisk('qemu', value)) && !value.includes('cloudinit'),
+    )
+    .map(([key]) => key)
+    .filter((key) => !order.includes(key));
+  return drives.length === 0 ? settings : [...settings, ['boot', `order=${[...order, ...drives].join(';')}`]];
+}
+
+function parseBootOrder(boot = ''): string[] | undefined {
+  return /^order=(.*)$/.exec(boot)?.[1]?.split(';');
+}
+
 /** Removes a deleted device from the boot order. */
 function dropFromBootOrder(guest: SimGuest, key: string): void {
-  const boot = guest.config.get('boot');
-  const bootOrder = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
+  const bootOrder = parseBootOrder(guest.config.get('boot'));
   if (bootOrder?.includes(key) !== true) return;
   const remainingOrder = `order=${bootOrder.filter((device) => device !== key).join(';')}`;
   if (guest.startedAtMs === null) guest.config.set('boot', remainingOrder);

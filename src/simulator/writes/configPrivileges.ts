@@ -26,10 +26,7 @@ const byKey: Readonly<
     [/^(?:boot|vmstatestorage|unused\d+)$/, ['VM.Config.Disk']],
     [/^net\d+$/, ['VM.Config.Network']],
     [/^(?:ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
-    [
-      /^(?:acpi|bios|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|arch)$/,
-      ['VM.Config.HWType'],
-    ],
+    [/^(?:acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|arch)$/, ['VM.Config.HWType']],
     [/^(?:freeze)$/, ['VM.PowerMgmt']],
   ],
   lxc: [

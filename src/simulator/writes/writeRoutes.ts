@@ -7,6 +7,7 @@ import { cloneRoutes } from './cloneGuest.ts';
 import { createLxcRoute } from './createLxc.ts';
 import { createQemuRoute } from './createQemu.ts';
 import { destroyRoutes } from './destroyGuest.ts';
+import { downloadRoutes } from './downloads.ts';
 import { haArmingRoutes } from './haArming.ts';
 import { haGroupRoutes } from './haGroups.ts';
 import { haResourceRoutes } from './haResources.ts';
@@ -41,6 +42,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...templateRoutes,
   ...moveDiskRoutes,
   ...storageFileRoutes,
+  ...downloadRoutes,
   ...nodePowerRoutes,
   cephFlagRoute,
   ...haArmingRoutes,

@@ -92,4 +92,5 @@ export const runStateMessages = defineMessages('runState', {
   keepWaiting: 'Keep Waiting',
   stopWatching: 'Stop Watching',
   openTaskLog: 'Open Task Log',
+  downloadTo: 'Download to',
 });

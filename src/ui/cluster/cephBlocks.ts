@@ -10,6 +10,7 @@ import { cephCards, describePool, markIfStale } from '../haStatus/cephCard.ts';
 import { cephCardMessages } from '../haStatus/cephCardMessages.ts';
 import { cardSection } from '../haStatus/haCards.ts';
 import { columns, lines, section, text } from '../pages/blocks.ts';
+import { hasWebInterface, proxmoxLinks } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import { nodeLink } from './recordLinks.ts';
@@ -32,7 +33,13 @@ export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterE
     columns(
       'ceph',
       summary,
-      section('osds', messages.osds(), note, osdList(model, id, ceph)),
+      section(
+        'osds',
+        messages.osds(),
+        note,
+        osdList(model, id, ceph),
+        hasWebInterface(model, id) ? text(proxmoxLinks(id, 'osds')) : null,
+      ),
       section('pools', messages.cephPools(), poolList(ceph)),
       checks.length === 0 ? null : section('checks', messages.cephChecks(), lines(checks)),
     ),

@@ -1,13 +1,14 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import { maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import type { CreationSource } from '../../contract/intent/guidedChanges.ts';
+import type { LineFact, PageBlock } from '../../contract/page.ts';
 import { optionRows } from '../operations/optionRows.ts';
+import { columns, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { creationMessages as messages } from './creationMessages.ts';
-import { draftMessages } from './draftMessages.ts';
 import { editMessages } from './editMessages.ts';
-import { bridgeOf, type NewGuest, type PlacedGuest } from './newGuest.ts';
+import { bridgeOf, firmwareOf, type NewGuest, type PlacedGuest } from './newGuest.ts';
 import {
   formatGib,
   formatMib,
@@ -21,6 +22,7 @@ import {
   parseSshKey,
   parseTagList,
   parseUser,
+  parseVlan,
   wholeNumber,
 } from './settingInputs.ts';
 
@@ -47,8 +49,6 @@ export type SettingPrompt =
 export interface CreationSetting {
   readonly label: string;
   readonly value: string;
-  /** Whether the summary in the confirmation dialog omits it, for example because it is off or inherited. */
-  readonly isOmittedFromSummary: boolean;
   readonly change: SettingPrompt;
 }
 
@@ -75,17 +75,36 @@ export function describeSource(source: CreationSource): { readonly name: string;
   };
 }
 
-/** Returns the lines that describe a guest in the dialog that confirms its plan. */
-export function creationSummary(placed: PlacedGuest): string[] {
+/** Lays out the form of a new guest. Each value is a link that sends the input `setting` with the setting's label. */
+export function creationForm(placed: PlacedGuest): PageBlock[] {
   const { source, sshKey, password } = placed.guest;
-  const settings = creationSettings(placed).filter(({ isOmittedFromSummary }) => !isOmittedFromSummary);
-  return [
-    ...[{ label: messages.source(), value: describeSource(source).name }, ...settings].map(
-      ({ label, value }) => draftMessages.setting({ label, value }),
+  const facts = [
+    { label: messages.source(), line: describeSource(source).name },
+    ...creationSettings(placed).map(
+      ({ label, value }): LineFact => ({
+        label,
+        line: [
+          { link: value, accessibleLabel: label, action: { kind: 'input', name: 'setting', value: label } },
+        ],
+      }),
     ),
-    '',
+  ];
+  const hasRawTpm =
+    firmwareOf(placed) === 'uefiWithTpm' && placed.node.tpm_format !== placed.node.disk_format;
+  const notes = joinSentences(
+    messages.selectSetting(),
     messages.notStartedNote(),
-    ...(source.type === 'ostemplate' && (sshKey ?? password) === undefined ? [messages.noLogin()] : []),
+    source.type === 'ostemplate' && (sshKey ?? password) === undefined ? messages.noLogin() : null,
+    hasRawTpm ? messages.rawTpm() : null,
+  );
+  const half = Math.ceil(facts.length / 2);
+  return [
+    { id: 'formNotes', ...text(notes) },
+    columns(
+      'form',
+      { kind: 'facts', facts: facts.slice(0, half) },
+      { kind: 'facts', facts: facts.slice(half) },
+    ),
   ];
 }
 
@@ -96,30 +115,27 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
   const onboot = guest.onboot ?? template?.onboot ?? false;
   const tags = (guest.tags ?? template?.tags ?? []).join(' ');
   return [
-    detailSetting(
+    setting(
       editMessages.name(),
       guest.name,
       textInputSetting('name', messages.namePrompt(), guest.name, parseName),
     ),
-    detailSetting(
+    setting(
       messages.vmid(),
       String(placed.vmid),
       textInputSetting('vmid', messages.vmidPrompt(), placed.vmid, wholeNumber(100, 999_999_999)),
     ),
     ...locationSettings(placed),
+    ...(guest.source.type === 'iso' ? [firmwareSetting(placed)] : []),
     ...sizeSettings(guest),
     ...(template === null ? networkSettings(placed) : []),
     ...loginSettings(guest),
-    (onboot ? summarySetting : detailSetting)(
-      editMessages.onboot(),
-      onboot ? commonMessages.yes() : commonMessages.no(),
-      {
-        choices: [
-          { label: commonMessages.yes(), patch: { onboot: true } },
-          { label: commonMessages.no(), patch: { onboot: false } },
-        ],
-      },
-    ),
+    setting(editMessages.onboot(), onboot ? commonMessages.yes() : commonMessages.no(), {
+      choices: [
+        { label: commonMessages.yes(), patch: { onboot: true } },
+        { label: commonMessages.no(), patch: { onboot: false } },
+      ],
+    }),
     optionalSetting(
       messages.tags(),
       tags || undefined,
@@ -142,27 +158,21 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
   ];
   const storage = node.storage ?? (template === null ? messages.none() : messages.sameAsTemplate());
   return [
-    summarySetting(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
+    setting(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
       choices: optionRows(nodes).map((row) => ({ ...row, patch: { node: row.value } })),
     }),
     ...(template === null
       ? []
       : [
-          summarySetting(
-            messages.cloneMode(),
-            isLinkedClone ? messages.linkedClone() : messages.fullClone(),
-            {
-              choices: modes,
-            },
-          ),
+          setting(messages.cloneMode(), isLinkedClone ? messages.linkedClone() : messages.fullClone(), {
+            choices: modes,
+          }),
         ]),
-    ...(isLinkedClone
-      ? []
-      : [summarySetting(messages.storage(), plainText(storage, 60), { choices: storages })]),
+    ...(isLinkedClone ? [] : [setting(messages.storage(), plainText(storage, 60), { choices: storages })]),
     ...(system === undefined
       ? []
       : [
-          summarySetting(messages.system(), systems[system], {
+          setting(messages.system(), systems[system], {
             choices: (['linux', 'windows', 'other'] as const).map((id) => ({
               label: systems[id],
               patch: { system: id },
@@ -170,6 +180,14 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
           }),
         ]),
   ];
+}
+
+function firmwareSetting(placed: PlacedGuest): CreationSetting {
+  return setting(messages.firmware(), messages[firmwareOf(placed)](), {
+    choices: (['bios', 'uefi', 'uefiWithTpm'] as const)
+      .filter((firmware) => firmware !== 'bios' || placed.node.architecture !== 'aarch64')
+      .map((firmware) => ({ label: messages[firmware](), patch: { firmware } })),
+  });
 }
 
 function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): CreationSetting[] {
@@ -184,12 +202,12 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
   };
   const minDiskGib = Math.ceil(onlyDisk?.size_gib ?? 1);
   return [
-    summarySetting(
+    setting(
       (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
       formatSetting(cores, template?.cores, String),
       textInputSetting('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
     ),
-    summarySetting(
+    setting(
       editMessages.memory(),
       formatSetting(memoryMib, template?.memory_mib, formatMib),
       textInputSetting(
@@ -199,7 +217,7 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
         parseMemory,
       ),
     ),
-    summarySetting(
+    setting(
       messages.diskSize(),
       formatSetting(diskGib, onlyDisk?.size_gib, formatGib),
       textInputSetting(
@@ -215,13 +233,13 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
 function networkSettings(placed: PlacedGuest): CreationSetting[] {
   const { vlan } = placed.guest;
   return [
-    summarySetting(messages.bridge(), plainText(bridgeOf(placed), 60), {
+    setting(messages.bridge(), plainText(bridgeOf(placed), 60), {
       choices: placed.node.bridges.map((bridge) => ({ label: plainText(bridge, 60), patch: { bridge } })),
     }),
     optionalSetting(
       messages.vlan(),
       vlan?.toString(),
-      textInputSetting('vlan', messages.vlanPrompt(), vlan, optional(wholeNumber(1, 4094))),
+      textInputSetting('vlan', messages.vlanPrompt(), vlan, parseVlan),
     ),
   ];
 }
@@ -271,12 +289,8 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
   ];
 }
 
-function summarySetting(label: string, value: string, change: SettingPrompt): CreationSetting {
-  return { label, value, change, isOmittedFromSummary: false };
-}
-
-function detailSetting(label: string, value: string, change: SettingPrompt): CreationSetting {
-  return { label, value, change, isOmittedFromSummary: true };
+function setting(label: string, value: string, change: SettingPrompt): CreationSetting {
+  return { label, value, change };
 }
 
 function optionalSetting(
@@ -285,9 +299,7 @@ function optionalSetting(
   change: SettingPrompt,
   unset = messages.none(),
 ): CreationSetting {
-  return value === undefined
-    ? detailSetting(label, unset, change)
-    : summarySetting(label, plainText(value, 200), change);
+  return setting(label, plainText(value ?? unset, 200), change);
 }
 
 function textInputSetting<Key extends keyof NewGuest>(
@@ -296,8 +308,8 @@ function textInputSetting<Key extends keyof NewGuest>(
   initial: string | number | null | undefined,
   parseValue: InputParser<NewGuest[Key]>,
 ) {
-  const parse: InputParser<Patch> = (text) => {
-    const parsed = parseValue(text);
+  const parse: InputParser<Patch> = (input) => {
+    const parsed = parseValue(input);
     return 'error' in parsed ? parsed : { value: { [key]: parsed.value } };
   };
   return { prompt, initial: String(initial ?? ''), parse };

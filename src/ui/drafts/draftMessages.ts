@@ -4,7 +4,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const draftMessages = defineMessages('draft', {
   showPlan: 'Show Plan',
   saveAsDocument: 'Save as Intent Document',
-  changeSettings: 'Change Settings…',
   applyQuestionForClusters: 'Apply {count} {count:change|changes} to {clusters} clusters?',
   guestOnCluster: '{guest} on {cluster}',
   setting: '{label}: {value}',

@@ -1,11 +1,8 @@
 import type { Span } from '../../contract/page.ts';
-import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
+import type { ActionButton, EditableSetting } from '../../contract/pageElements.ts';
 import { editMessages as messages } from './editMessages.ts';
 
 /** Links and buttons for editing a guest's settings. */
-
-/** A setting that has an edit command. */
-export type EditableSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
 
 /** The command and the title of each edit, in menu order. */
 export const guestEdits = {
@@ -16,6 +13,11 @@ export const guestEdits = {
   cpu: { command: 'proxbox.guest.editCpu', title: messages.cpuTitle() },
   memory: { command: 'proxbox.guest.editMemory', title: messages.memoryTitle() },
   disk: { command: 'proxbox.guest.resizeDisk', title: messages.diskTitle() },
+  iso: { command: 'proxbox.guest.changeIso', title: messages.isoTitle() },
+  network: { command: 'proxbox.guest.editNetworkDevice', title: messages.networkTitle() },
+  bootOrder: { command: 'proxbox.guest.editBootOrder', title: messages.bootOrderTitle() },
+  newDisk: { command: 'proxbox.guest.addDisk', title: messages.newDiskTitle() },
+  newNetwork: { command: 'proxbox.guest.addNetworkDevice', title: messages.newNetworkTitle() },
 } as const satisfies Record<EditableSetting, { readonly command: string; readonly title: string }>;
 
 /** Returns the button that edits a setting of guests. Only tags can be edited on several guests at once. */

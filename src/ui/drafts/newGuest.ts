@@ -1,4 +1,4 @@
-import type { GuestKind } from '../../contract/intent/guestPayload.ts';
+import type { DevicePayload, GuestKind } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSource,
   GuestSettings,
@@ -10,6 +10,8 @@ import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
 import type { Address } from './settingInputs.ts';
 
 /** The settings that Create VM and Create Container collect, their defaults, and their conversion to a change. */
+
+export type Firmware = 'bios' | 'uefi' | 'uefiWithTpm';
 
 /** A guest to create. An unset value is suggested by the server, inherited from the template, or off. */
 export interface NewGuest {
@@ -23,6 +25,8 @@ export interface NewGuest {
   readonly storage?: string | undefined;
   readonly isLinkedClone?: boolean;
   readonly system?: 'linux' | 'windows' | 'other';
+  /** Defaults to the choice of Proxmox's wizard for the system and the node. */
+  readonly firmware?: Firmware;
   readonly cores?: number;
   readonly memoryMib?: number;
   readonly diskGib?: number;
@@ -46,16 +50,18 @@ export interface PlacedGuest {
   readonly nodes: readonly NodeSuggestion[];
 }
 
-const vmDiskGib = 32;
+/** The sizes that Proxmox suggests for a new disk. */
+export const defaultDiskGib = { qemu: 32, lxc: 8 } as const;
 
 /** Returns the defaults for a source. A clone keeps the settings of its template. */
 export function defaultsFor(source: CreationSource): Partial<NewGuest> {
   if (source.type === 'template') return {};
-  if (source.type === 'ostemplate') return { cores: 1, memoryMib: 512, diskGib: 8, address: { ip: 'dhcp' } };
+  if (source.type === 'ostemplate')
+    return { cores: 1, memoryMib: 512, diskGib: defaultDiskGib.lxc, address: { ip: 'dhcp' } };
   return /\/(?:[a-z_-]*[_-])?(?:windows|win[_-]?\d|server_eval)/i.test(source.volume) &&
     !/virtio/i.test(source.volume)
     ? { system: 'windows', cores: 2, memoryMib: 4096, diskGib: 64 }
-    : { system: 'linux', cores: 2, memoryMib: 2048, diskGib: vmDiskGib };
+    : { system: 'linux', cores: 1, memoryMib: 2048, diskGib: defaultDiskGib.qemu };
 }
 
 /** Returns what the server needs to suggest a node. */
@@ -95,7 +101,7 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
     onboot: guest.onboot,
     tags: guest.tags === undefined ? undefined : [...guest.tags],
   };
-  const { address, user, sshKey, vlan, system } = guest;
+  const { address, user, sshKey, vlan } = guest;
   const keys = sshKey === undefined ? undefined : [sshKey];
   if (guest.source.type === 'template') {
     const ipconfig0 = Object.entries(address ?? {})
@@ -117,14 +123,51 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
       nesting: true,
       cloud_init: keys === undefined ? undefined : { ssh_keys: keys },
     };
-  const vm = { ...entry, cpu_type: 'x86-64-v2-AES' };
-  if (system === 'linux') return { ...vm, os_type: 'l26', nics: [nic] };
-  // Other installers have no VirtIO drivers.
+  return { ...entry, ...vmHardware(placed, nic), disk_gb: undefined };
+}
+
+/** Returns the firmware of a VM that is installed from an ISO image. */
+export function firmwareOf({ guest, node: { architecture } }: PlacedGuest): Firmware {
+  // A server that reports no architecture is too old to create a VM with UEFI.
+  const firmware =
+    guest.firmware ?? (guest.system === 'windows' && architecture !== null ? 'uefiWithTpm' : 'bios');
+  return firmware === 'bios' && architecture === 'aarch64' ? 'uefi' : firmware;
+}
+
+/** Returns the option that selects a disk's format, if there is a choice. */
+export function formatOption(format: string | null): DevicePayload {
+  return format === null ? {} : { format };
+}
+
+function vmHardware(
+  placed: PlacedGuest,
+  nic: DevicePayload,
+): Partial<Extract<DocumentGuest, { op: 'create' }>> {
+  const {
+    guest: { system, diskGib = defaultDiskGib.qemu },
+    node,
+  } = placed;
+  const [isArm, isLinux, firmware] = [
+    node.architecture === 'aarch64',
+    system === 'linux',
+    firmwareOf(placed),
+  ];
+  const isWindows = system === 'windows' && !isArm;
+  const format = formatOption(node.disk_format);
+  // Only Linux installers have VirtIO drivers, but Arm VMs can boot from no other bus.
+  const disk: DevicePayload = isLinux || isArm ? { key: 'scsi0', iothread: true } : { key: 'ide0' };
+  const efiDisk = { key: 'efidisk0', size_gib: 1, efitype: '4m', 'pre-enrolled-keys': true, ...format };
+  const tpmState = { key: 'tpmstate0', size_gib: 1, version: 'v2.0', ...formatOption(node.tpm_format) };
   return {
-    ...vm,
-    os_type: system === 'windows' ? 'win11' : 'other',
-    disk_gb: undefined,
-    disks: [{ key: 'sata0', size_gib: guest.diskGib ?? vmDiskGib }],
-    nics: [{ model: 'e1000', ...nic }],
+    cpu_type: isArm ? 'host' : 'x86-64-v2-AES',
+    os_type: isLinux ? 'l26' : isWindows ? 'win11' : 'other',
+    bios: firmware === 'bios' ? undefined : 'ovmf',
+    machine: isWindows && firmware !== 'bios' ? 'q35' : undefined,
+    disks: [
+      { ...disk, size_gib: diskGib, ...format },
+      ...(firmware === 'bios' ? [] : [efiDisk]),
+      ...(firmware === 'uefiWithTpm' ? [tpmState] : []),
+    ],
+    nics: [isLinux ? nic : { model: 'e1000', ...nic }],
   };
 }

@@ -30,6 +30,7 @@ export function wholeNumber(min: number, max: number): InputParser<number> {
 }
 
 export const parseCores = wholeNumber(1, 8192);
+export const parseVlan = optional(wholeNumber(1, 4094));
 
 /** Parses a guest's name, which must be a DNS name. */
 export function parseName(text: string): ParseResult<string> {

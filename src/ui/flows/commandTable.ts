@@ -46,7 +46,7 @@ import { compareSnapshots } from './row/compareSnapshots.ts';
 import type { CopyFormat } from './row/copyRow.ts';
 import { copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { openInNetBox } from './row/openInNetBox.ts';
-import { openInProxmox } from './row/openInProxmox.ts';
+import { manageInProxmox, openInProxmox } from './row/openInProxmox.ts';
 import { openNode } from './row/openNode.ts';
 import { exportTimeline } from './timeline/exportTimeline.ts';
 import { openTimeline } from './timeline/openTimeline.ts';
@@ -103,6 +103,7 @@ export const commandTable: Readonly<Record<string, Flow>> = {
 
   'proxbox.row.openConsole': chooseConsole,
   'proxbox.row.openInProxmox': openInProxmox,
+  'proxbox.row.manageInProxmox': manageInProxmox,
   'proxbox.row.openInNetBox': openInNetBox,
   'proxbox.row.copyId': copy('id'),
   'proxbox.row.copyName': copy('name'),
@@ -153,6 +154,11 @@ export const commandTable: Readonly<Record<string, Flow>> = {
   'proxbox.guest.editCpu': edit('cpu'),
   'proxbox.guest.editMemory': edit('memory'),
   'proxbox.guest.resizeDisk': edit('disk'),
+  'proxbox.guest.changeIso': edit('iso'),
+  'proxbox.guest.editNetworkDevice': edit('network'),
+  'proxbox.guest.editBootOrder': edit('bootOrder'),
+  'proxbox.guest.addDisk': edit('newDisk'),
+  'proxbox.guest.addNetworkDevice': edit('newNetwork'),
 
   'proxbox.node.maintenanceReadiness': checkMaintenance,
   'proxbox.node.drain': drainNode,

@@ -30,6 +30,9 @@ export async function runPageAction(
     case 'editGuest':
       await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
       return;
+    case 'openInProxmox':
+      await run('proxbox.row.openInProxmox', { id: action.id, page: action.page });
+      return;
     case 'recover':
       await run('proxbox.ha.recover', action.ids[0], action.ids);
       return;
@@ -54,7 +57,6 @@ const commands = {
   alarms: 'proxbox.showAlarms',
   whatIf: 'proxbox.cluster.whatIf',
   rollingUpdate: 'proxbox.rollingUpdate.open',
-  openInProxmox: 'proxbox.row.openInProxmox',
   openInNetBox: 'proxbox.row.openInNetBox',
   drain: 'proxbox.node.drain',
   refresh: 'proxbox.view.refresh',

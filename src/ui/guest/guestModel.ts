@@ -4,10 +4,10 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { ListBlock, PageHead, Span } from '../../contract/page.ts';
 import type { Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { HardwareRow } from '../hardware/guestHardware.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 import type { PlacementView } from '../prediction/placementViewTypes.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
-import type { HardwareRow } from './guestHardware.ts';
 
 /** The view model of the guest page. */
 

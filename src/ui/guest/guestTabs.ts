@@ -5,15 +5,16 @@ import type { Block, Line, ListBlock, PageBlock, Span } from '../../contract/pag
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { editButton, editLink } from '../drafts/editActions.ts';
+import { hardwareMessages } from '../hardware/hardwareMessages.ts';
 import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
+import { type ProxmoxPage, proxmoxLinks } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
 import { buttonsFor, type GuestActions, haOperationOrder, writeActionButton } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
-import { hardwareMessages } from './hardwareMessages.ts';
 
 /** Lays out the tabs of the guest page other than Summary, such as Hardware, Snapshots and Backups. */
 
@@ -45,12 +46,20 @@ function rowLinks(labels: Readonly<Record<string, string>>, value: string, acces
     .slice(1);
 }
 
+function proxmoxLinkBlocks(
+  { id, openInProxmox }: GuestPageModel,
+  ...pages: readonly ProxmoxPage[]
+): PageBlock[] {
+  return openInProxmox === null ? [] : [{ id: 'inProxmox', ...text(proxmoxLinks(id, ...pages)) }];
+}
+
 function timeCell(timeSeconds: number | null): Line {
   return timeSeconds === null ? commonMessages.notReported() : [{ atMs: timeSeconds * 1000 }];
 }
 
 /** Lays out the pending changes, the devices, the options and the raw settings. */
-export function hardwareTab({ id, config }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+export function hardwareTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  const { id, config } = page;
   const { hardware, options, sections, pending, notice } = config;
   const settings = (entries: typeof pending): Block => ({
     kind: 'facts',
@@ -73,9 +82,15 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
       actions === null
         ? []
         : [
-            ...(['name', 'onboot', 'notes'] as const).map((setting) =>
-              editButton(setting, [id], actions.readOnlyReason),
-            ),
+            ...(
+              [
+                ...(actions.guest.template === true ? [] : (['newDisk'] as const)),
+                'newNetwork',
+                'name',
+                'onboot',
+                'notes',
+              ] as const
+            ).map((setting) => editButton(setting, [id], actions.readOnlyReason)),
             ...buttonsFor(actions, 'move_disk'),
           ],
     ),
@@ -98,6 +113,7 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
         ],
       })),
     }),
+    ...proxmoxLinkBlocks(page, 'hardware', 'firewall', 'template'),
     ...(sections.length === 0
       ? []
       : [
@@ -160,6 +176,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
       ...(rows.length === 0 ? [] : [writeActionButton(actions, 'restore', messages.restoreBackup())]),
     ]),
     columns('facts', { kind: 'facts', facts: page.dataProtection }),
+    ...proxmoxLinkBlocks(page, 'backupJobs', 'replication', 'fileRestore'),
     ...noticeBlocks('notice', notice),
     ...listBlocks('backups', {
       caption: messages.backupsTitle(),

@@ -18,8 +18,11 @@ import { type GuestOperationState, inapplicableReason } from './operationChecks.
 const pageMenus = new GuestMenuCache();
 const treeMenus = new GuestMenuCache();
 
-function hiddenGuestOperations(guest: GuestOperationState): OperationName[] {
-  return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
+function hiddenGuestOperations(guest: GuestOperationState): string[] {
+  return [
+    ...guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),
+    ...(guest.kind === 'lxc' ? ['vmHardware'] : []),
+  ];
 }
 
 /** Returns the operations that do not apply to a node. */
@@ -62,7 +65,7 @@ export function menuTags(model: FleetModel, id: string): string {
 
 /** Returns the tags of the hidden and disabled items in the tree's context menu for a guest or HA resource. */
 export function guestTreeTags(model: FleetModel, id: string): string {
-  const withDisabled = (hidden: readonly OperationName[]): string =>
+  const withDisabled = (hidden: readonly string[]): string =>
     hiddenTreeTags([...hidden, ...disabledTags(model, id)]);
   const target = guestTargetOf(model, id);
   return target === null

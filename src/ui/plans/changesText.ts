@@ -2,6 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
+import { describeSetting } from '../hardware/guestHardware.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
 /** Formats a short summary of the settings that a plan changes on one guest. */
@@ -42,11 +43,33 @@ function tagTexts({ before, after }: PlanChange): string[] {
   ];
 }
 
+/** Describes a change to the hardware in words, followed by the options that change. */
+function hardwareText({ key, before, after }: PlanChange): string | null {
+  const next = after === null ? null : describeSetting(key, after);
+  if (next === null) return null;
+  const old = before === null ? null : describeSetting(key, before);
+  const side = (row: typeof next, other: typeof next): string => {
+    const shared = [...other.details.split(', '), ''];
+    const options = row.details
+      .split(', ')
+      .filter((option) => !shared.includes(option) && !option.startsWith('size='));
+    return [row.value, ...options, ...(row.warning === undefined ? [] : [row.warning])].join(', ');
+  };
+  const [from, to] = [old && side(old, next), side(next, old ?? next)];
+  // Rounding can hide a change, and a pending value comes with an explanation that cannot be parsed.
+  return from === to || before?.includes(' (') === true
+    ? null
+    : changeText({ key: next.device, before: from, after: to });
+}
+
 function settingText(change: PlanChange): string {
   const { key, after } = change;
   if (key === 'onboot' && after !== null)
     return after === '1' ? messages.startAtBoot() : messages.noStartAtBoot();
-  return (key === 'tags' && tagTexts(change).join(', ')) || changeText(withMemoryUnits(change));
+  return (
+    (key === 'tags' && tagTexts(change).join(', ')) ||
+    (hardwareText(change) ?? changeText(withMemoryUnits(change)))
+  );
 }
 
 /** Summarizes the settings that a planned change sets. The diff view shows the raw Proxmox parameters. */

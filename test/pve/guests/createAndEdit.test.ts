@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type { IntentDiff } from '../../../src/contract/intent/diff.ts';
 import {
   type CreationSource,
-  creationSourcesSchema,
-  guestSettingsSchema,
   placementSuggestionSchema,
 } from '../../../src/contract/intent/guidedChanges.ts';
 import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts';
-import { planReplySchema } from '../../../src/contract/intent/plan.ts';
 import {
   creationEntry,
   defaultsFor,
@@ -21,6 +17,7 @@ import { publicKey } from '../../support/publicKey.ts';
 import { assertSucceeded } from '../support/aggregatorApi.ts';
 import { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
+import { planFixture } from '../support/planFixture.ts';
 
 export default {
   runningGuests: 1,
@@ -30,44 +27,7 @@ export default {
 function defineTests(lab: Lab): void {
   const { aggregator, layout, settings, pve } = lab;
   const { cluster } = aggregator;
-  const base = `/intent/clusters/${cluster}`;
-  let guests: Guest[] = [];
-  afterEach(async () => {
-    await lab.destroy(...guests);
-    guests = [];
-  });
-
-  function track(guest: Guest): Guest {
-    guests.push(guest);
-    return guest;
-  }
-
-  const plan = async (...diffs: IntentDiff[]) =>
-    parseResponse(planReplySchema, await aggregator.ok('POST', '/intent/plan', { cluster, diffs }));
-  const settingsOf = async ({ vmid }: Guest) =>
-    parseResponse(guestSettingsSchema, await aggregator.ok('GET', `${base}/guests/${vmid}/settings`));
-  const update = ({ kind, vmid }: Guest, fields: object): IntentDiff => ({
-    op: 'update',
-    kind,
-    payload: { vmid, ...fields },
-  });
-
-  async function apply(...diffs: IntentDiff[]) {
-    const { permitted, plan_hash, verdicts, blockers } = await plan(...diffs);
-    assert.ok(permitted, JSON.stringify({ blockers, verdicts }));
-    const run_uuid = randomUUID();
-    await aggregator.ok('POST', `/intent/apply?cluster=${cluster}&wait=false`, {
-      run_uuid,
-      plan_hash,
-      diffs,
-    });
-    return (await aggregator.waitForRun(run_uuid)).results;
-  }
-
-  async function findSource({ kind }: Guest, matches: (source: CreationSource) => boolean) {
-    const reply = await aggregator.ok('GET', `${base}/creation-sources?kind=${kind}`);
-    return parseResponse(creationSourcesSchema, reply).sources.find(matches);
-  }
+  const { base, track, plan, settingsOf, update, apply, findSource } = planFixture(lab);
 
   /** Returns the change that the editor makes from these answers, and the node that was suggested. */
   async function guidedChange({ kind, vmid }: Guest, source: CreationSource, answers: Partial<NewGuest>) {
@@ -127,20 +87,37 @@ function defineTests(lab: Lab): void {
 
   for (const [system, ostype, disk] of [
     ['linux', 'l26', 'scsi0'],
-    ['windows', 'win11', 'sata0'],
+    ['windows', 'win11', 'ide0'],
   ] as const)
     it(`creates a ${system} VM from an ISO image on the suggested node`, async function () {
       const vm = track(lab.reserve('qemu'));
       const source =
         (await findSource(vm, ({ type }) => type === 'iso')) ??
         lab.skip(this, 'the cluster has no ISO image');
-      const { diff, node } = await guidedChange(vm, source, { system, diskGib: 1, memoryMib: 64 });
+      const { diff, node } = await guidedChange(vm, source, {
+        system,
+        diskGib: 1,
+        memoryMib: 128,
+        storage: settings.sharedStorage,
+      });
       assertSucceeded(await apply(diff));
       const config = await vm.config();
       assert.deepEqual([await vm.node(), config.ostype, config.cpu], [node.value, ostype, 'x86-64-v2-AES']);
       assert.match(String(config.ide2), /\.iso,media=cdrom/);
       assert.match(String(config.boot), new RegExp(`${disk};ide2`));
       assert.equal(await vm.status(), 'stopped');
+      const snapshot = await aggregator.attempt({
+        operation: 'snapshot',
+        vmid: vm.vmid,
+        options: { name: 'fresh' },
+      });
+      if (system === 'linux' || node.tpm_format === node.disk_format) assertSucceeded([snapshot]);
+      else assert.match(snapshot.message ?? '', /tpmstate0 \(raw\)/);
+      if (system === 'linux') return;
+      assert.match(
+        `${config.bios} ${config.machine} ${config.efidisk0} ${config.tpmstate0}`,
+        /^ovmf .*q35.*efitype=4m.*pre-enrolled-keys=1.*version=v2\.0/,
+      );
     });
 
   it('creates an unprivileged container with nesting and DHCP', async () => {

@@ -29,6 +29,8 @@ const variables = z.object({
   CA_FILE: z.string().optional(),
   AGGREGATOR_TOKEN: token.optional(),
   VM_OPTIONS: z.string().default(''),
+  DOWNLOAD_URL: z.url({ protocol: /^https?$/ }).optional(),
+  CATALOG_TEMPLATE: z.string().optional(),
   BOOT_SECONDS: z.coerce.number().int().min(0).max(300).default(30),
   MAX_RUNNING: z.coerce.number().int().min(3).max(50).default(8),
   DRAIN_NODE: z.string().optional(),
@@ -49,6 +51,8 @@ export interface Settings {
   readonly localStorage: string;
   readonly backupStorage: string;
   readonly ctTemplate: string;
+  readonly downloadUrl: string | undefined;
+  readonly catalogTemplate: string | undefined;
   readonly vmOptions: Readonly<Record<string, string>>;
   readonly bootSeconds: number;
   readonly maxRunning: number;
@@ -96,6 +100,8 @@ export function readSettings(env: Readonly<Record<string, string | undefined>>):
     localStorage: data.LOCAL_STORAGE,
     backupStorage: data.BACKUP_STORAGE,
     ctTemplate: data.CT_TEMPLATE,
+    downloadUrl: data.DOWNLOAD_URL,
+    catalogTemplate: data.CATALOG_TEMPLATE,
     vmOptions: Object.fromEntries(new URLSearchParams(data.VM_OPTIONS)),
     bootSeconds: data.BOOT_SECONDS,
     maxRunning: data.MAX_RUNNING,

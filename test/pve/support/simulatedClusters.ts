@@ -2,6 +2,7 @@ import { type SimulatedCluster, type Simulator, startSimulator } from '../../../
 import type { ClusterSpec } from '../../../src/simulator/world/clusterSpec.ts';
 import { local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { ReleaseName } from '../../../src/simulator/world/release.ts';
+import { templateCatalog } from '../../../src/simulator/world/templateCatalog.ts';
 import { missingBridge } from './lab.ts';
 import type { Settings } from './settings.ts';
 
@@ -42,6 +43,8 @@ export function simulatedSettings({ name, url, token, authority }: SimulatedClus
     localStorage: localZfs.storage,
     backupStorage: nfs.storage,
     ctTemplate: 'local:vztmpl/alpine-3.22-default_20250617_amd64.tar.xz',
+    downloadUrl: 'https://images.example/small',
+    catalogTemplate: templateCatalog[0]?.template,
     vmOptions: {},
     bootSeconds: 0,
     maxRunning: 8,

@@ -32,6 +32,7 @@ export function createScriptedHost(model: FleetModel, runCommand: Host['runComma
     notifications: [] as string[],
     pages: [] as PageType[],
     texts: [] as TextSource[],
+    urls: [] as string[],
     clipboard: '',
   };
   const levels = new Map<string, ProtectionLevel | null>();
@@ -114,7 +115,7 @@ export function createScriptedHost(model: FleetModel, runCommand: Host['runComma
     },
     showConsole: unsupported,
     saveFile: unsupported,
-    openExternal: unsupported,
+    openExternal: async (url) => void shown.urls.push(url),
     settings: {
       protection: (id) => levels.get(id) ?? null,
       setProtection: async (id, level) => void levels.set(id, level),

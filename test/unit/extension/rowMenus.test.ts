@@ -195,6 +195,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
       const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
         // A restore creates a guest, so it stays available for one that is locked or on an offline node.
         if (operation === 'restore') return [];
+        // Like Create VM beside them, downloads explain an obstacle when they are run.
+        if (operation.startsWith('download_')) return [];
         const { enablement = '' } =
           manifest.contributes.commands.find((one) => one.command === command) ?? {};
         const source = [...enablement.matchAll(/=~ \/(.*?)\/\)/g)][side]?.[1];

@@ -40,11 +40,14 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   if (desired === undefined || (diff.op === 'update' && matchesTotal(desired, 1)))
     return { ...diff, payload };
   if (diff.kind === 'lxc') return withDiskSize(diff, payload, 'rootfs', desired);
-  const order = parsePropertyString(live.boot ?? '')
-    .pairs.get('order')
-    ?.split(';') ?? [live.bootdisk ?? ''];
+  const order = bootOrderOf(live) ?? [live.bootdisk ?? ''];
   const key = order.find((name) => disks.includes(name)) ?? onlyDisk;
   return key === undefined ? null : withDiskSize(diff, payload, key, desired);
+}
+
+/** Returns a VM's boot devices; `null` if it has no order or one in the legacy syntax. */
+export function bootOrderOf({ boot = '' }: Readonly<Record<string, string>>): string[] | null {
+  return parsePropertyString(boot).pairs.get('order')?.split(';') ?? null;
 }
 
 function withDiskSize(

@@ -1,5 +1,5 @@
 import { deviceOptionMessages } from './deviceOptionMessages.ts';
-import { nicModels } from './mergeDevice.ts';
+import { nicModels, noVlan } from './mergeDevice.ts';
 
 /*
  * The valid options of disks and network interfaces, from Proxmox's API schema (`scsi[n]`, `net[n]`, `mp[n]`, …).
@@ -107,7 +107,8 @@ const rootfs: OptionFormats = {
 
 const mac = pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMessages.macAddress());
 const bridge = pattern(/^[-.\w]+$/, deviceOptionMessages.bridge());
-const tag = integer(1, 4094);
+const vlanId = integer(1, 4094);
+const tag: OptionFormat = { ...vlanId, accepts: (value) => value === noVlan || vlanId.accepts(value) };
 
 const diskOptionsByBus: Readonly<Record<string, OptionFormats>> = {
   scsi: {

@@ -56,7 +56,11 @@ export function desiredDevices(
       nonEmptyString(entry.slot) ??
       deviceName(nonEmptyString(entry.name)) ??
       `${prefix}${index}`;
-    const explicitValue = nonEmptyString(entry.value) ?? nonEmptyString(entry.config);
+    const valueField = (prefix === 'scsi' ? ['value', 'config', 'iso'] : ['value', 'config']).find(
+      (name) => nonEmptyString(entry[name]) !== null,
+    );
+    const explicitValue =
+      valueField === undefined ? null : `${entry[valueField]}${valueField === 'iso' ? ',media=cdrom' : ''}`;
     const isNamed =
       deviceName(nonEmptyString(entry.name)) !== null && entry.key === undefined && entry.slot === undefined;
     const isOption = (name: string): boolean =>
@@ -70,8 +74,6 @@ export function desiredDevices(
       (name) => name === 'key' || name === 'slot' || (name === 'name' && !isOption(name)),
     );
     if (explicitValue !== null || prefix === 'net') {
-      const valueField =
-        explicitValue === null ? null : nonEmptyString(entry.value) === null ? 'config' : 'value';
       const value = explicitValue ?? pairs.join(',');
       return {
         key,

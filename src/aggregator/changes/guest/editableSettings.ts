@@ -1,7 +1,8 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import { redactFreeText } from '../../../base/redactFreeText.ts';
+import { redactFreeText, redactSettings } from '../../../base/redactFreeText.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { bootDevicePattern } from '../../../contract/intent/guestPayload.ts';
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import { isDiskKey } from './deviceRules.ts';
 import { parseGib } from './devices.ts';
@@ -38,4 +39,17 @@ export function editableSettings(
         : [{ key, storage, size_gib: sizeGib }];
     }),
   };
+}
+
+/** Returns the disks, drives, network devices and other bootable devices of a configuration, sorted by key. */
+export function editableDevices(
+  kind: GuestKind,
+  config: Readonly<Record<string, string>>,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(config)
+      .filter(([key]) => isDiskKey(kind, key) || bootDevicePattern.test(key))
+      .sort(([a], [b]) => compareNatural(a, b))
+      .map(([key, value]) => [key, redactSettings(value)]),
+  );
 }

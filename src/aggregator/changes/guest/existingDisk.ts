@@ -1,3 +1,4 @@
+import { cdMedium } from '../../../base/cdDrive.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
@@ -45,6 +46,11 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
     return finding(
       reasonCodes.diskFormatUnsupported,
       guestSettingMessages.formatNotChangeable({ disk: disk.key, format: currentFormat }),
+    );
+  const media = parsePropertyString(disk.options).pairs.get('media');
+  if (media !== undefined && media !== (pairs.get('media') ?? 'disk'))
+    return replacementBlocked(
+      media === 'cdrom' ? guestSettingMessages.cdDrive() : guestSettingMessages.hardDisk(),
     );
   const { source } = disk;
   if (source === null) return unchanged;
@@ -100,6 +106,28 @@ export function changeableOptions(options: string): string {
   return options
     .split(',')
     .filter((part) => !/^(?:format|file|volume)=/.test(part))
+    .join(',');
+}
+
+/** Returns a CD/DVD drive with the requested medium and its other options. Any other device is returned unchanged. */
+export function withMedium(live: string, { source }: DesiredDevice): string {
+  const current = cdMedium(live);
+  const medium = source?.kind === 'image' ? source.volid : source?.kind === 'empty' ? 'none' : current;
+  return current === null || medium === current ? live : `${medium},${driveOptions(live)}`;
+}
+
+/** Returns whether two values of a CD/DVD drive differ at most in their medium. */
+export function isMediumChange(before: string, after: string): boolean {
+  return (
+    cdMedium(before) !== null && cdMedium(after) !== null && driveOptions(before) === driveOptions(after)
+  );
+}
+
+/** Omits `size`, which Proxmox derives from the medium. */
+function driveOptions(drive: string): string {
+  return drive
+    .split(',')
+    .filter((part) => part.includes('=') && !/^(?:file|volume|size)=/.test(part))
     .join(',');
 }
 

@@ -4,7 +4,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { duplicateDeviceFindings } from './duplicateDevices.ts';
-import { changeableOptions, planDiskChange } from './existingDisk.ts';
+import { changeableOptions, planDiskChange, withMedium } from './existingDisk.ts';
 import { desiredDisks, desiredName, desiredNics, settingParams } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
@@ -66,9 +66,10 @@ export function guestChanges(
     const before = live[disk.key];
     if (before === undefined) set(disk.key, disk.value);
     else {
-      const { findings: diskFindings, newSizeGib } = planDiskChange(disk, before);
+      const drive = withMedium(before, disk);
+      const { findings: diskFindings, newSizeGib } = planDiskChange(disk, drive);
       findings.push(...diskFindings);
-      const mergedValue = mergeDisk(before, changeableOptions(disk.options));
+      const mergedValue = mergeDisk(drive, changeableOptions(disk.options));
       if (newSizeGib === null) set(disk.key, mergedValue);
       else {
         resized.set(disk.key, newSizeGib);

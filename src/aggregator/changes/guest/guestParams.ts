@@ -3,7 +3,7 @@ import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams } from './cloudInit.ts';
 import { type DesiredDevice, desiredDevices, sourceOf } from './devices.ts';
-import { nicModels } from './mergeDevice.ts';
+import { nicModels, noVlan } from './mergeDevice.ts';
 
 /** Converts a payload to the parameters of Proxmox's create, clone and configuration calls. */
 
@@ -29,6 +29,11 @@ export function desiredNics(payload: GuestPayload): DesiredDevice[] {
   return desiredDevices(payload.nics ?? [], 'net', null);
 }
 
+/** Returns the key of a VM's first CD/DVD drive, as in Proxmox's wizard. */
+export function isoDriveKey(isArm: boolean): string {
+  return isArm ? 'scsi2' : 'ide2';
+}
+
 /** Returns the guest's name, which is the hostname for a container. */
 export function desiredName({
   kind,
@@ -50,24 +55,31 @@ export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Reco
   if (payload.description !== undefined) params.description = payload.description;
   if (payload.tags !== undefined) params.tags = payload.tags.join(';');
   if (payload.onboot !== undefined) params.onboot = payload.onboot ? 1 : 0;
-  for (const nic of desiredNics(payload))
-    params[nic.key] = kind === 'qemu' ? withModel(nic.value) : withName(nic.key, nic.value);
+  for (const { key, value } of desiredNics(payload))
+    params[key] = (kind === 'qemu' ? withModel(value) : withName(key, value))
+      .split(',')
+      .filter((option) => option !== `tag=${noVlan}`)
+      .join(',');
+  if (kind === 'qemu' && payload.boot_order !== undefined)
+    params.boot = `order=${payload.boot_order.join(';')}`;
   if (kind === 'qemu' && payload.cloud_init !== undefined)
     Object.assign(params, cloudInitParams(payload.cloud_init));
   return params;
 }
 
-/** Returns the parameters of `POST /nodes/{node}/qemu`. */
-export function createQemuParams(payload: GuestPayload): PveParams {
+/** Returns the parameters of `POST /nodes/{node}/qemu`. A VM on an Arm node has neither SeaBIOS nor IDE. */
+export function createQemuParams(payload: GuestPayload, isArm = false): PveParams {
   const params: Record<string, string | number> = { vmid: payload.vmid, ...settingParams('qemu', payload) };
   const name = desiredName({ kind: 'qemu', payload });
   if (name !== null) params.name = name;
   const disks = desiredDisks('qemu', payload);
   for (const disk of disks) params[disk.key] = disk.value;
-  if (disks.some(({ key }) => key.startsWith('scsi'))) params.scsihw = 'virtio-scsi-single';
+  if (isArm || disks.some(({ key }) => key.startsWith('scsi'))) params.scsihw = 'virtio-scsi-single';
+  if (isArm || payload.bios !== undefined) params.bios = payload.bios ?? 'ovmf';
+  if (payload.machine !== undefined) params.machine = payload.machine;
   if (payload.cpu_type !== undefined) params.cpu = payload.cpu_type;
   if (payload.os_type !== undefined) params.ostype = payload.os_type;
-  if (payload.iso !== undefined) params.ide2 = `${payload.iso},media=cdrom`;
+  if (payload.iso !== undefined) params[isoDriveKey(isArm)] = `${payload.iso},media=cdrom`;
   return params;
 }
 

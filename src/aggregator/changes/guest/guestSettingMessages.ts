@@ -53,4 +53,6 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   gatewayWithoutAddress: 'Gateway {gateway} requires a static address in {option}.',
   gatewayWithDynamicAddress: 'Gateway {gateway} requires a static address in {option}, not {address}.',
   forbiddenCall: 'The aggregator blocked an unsupported call to Proxmox: {call}',
+  cdDrive: 'a CD/DVD drive',
+  hardDisk: 'a hard disk',
 });

@@ -24,6 +24,9 @@ export const nicModels: readonly string[] = [
   'ne2k_isa',
 ];
 
+/** The value of `tag` that removes a VLAN tag. It is never sent to Proxmox. */
+export const noVlan = 'none';
+
 /** Normalizes a VM's interface to explicit `model` and `macaddr` options, so that equivalent notations compare equal. */
 export function normalizeNic(nic: PropertyString): PropertyString {
   const pairs = new Map(nic.pairs);
@@ -47,8 +50,10 @@ export function normalizeNic(nic: PropertyString): PropertyString {
 export function mergeNic(live: string, desired: string): string {
   const actual = normalizeNic(parsePropertyString(live));
   const desiredOptions = normalizeNic(parsePropertyString(desired));
-  if (!differs(actual, desiredOptions)) return live;
-  const { model, macaddr, ...others } = Object.fromEntries([...actual.pairs, ...desiredOptions.pairs]);
+  const pairs = new Map([...actual.pairs, ...desiredOptions.pairs]);
+  if (pairs.get('tag') === noVlan) pairs.delete('tag');
+  if (pairs.size === actual.pairs.size && !differs(actual, { head: null, pairs })) return live;
+  const { model, macaddr, ...others } = Object.fromEntries(pairs);
   // Proxmox writes a VM's interface with `model=MAC` first.
   const first = model === undefined ? {} : macaddr === undefined ? { model } : { [model]: macaddr };
   const last = model === undefined && macaddr !== undefined ? { macaddr } : {};

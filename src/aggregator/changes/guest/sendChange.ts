@@ -11,13 +11,13 @@ type Kind = 'qemu' | 'lxc';
 /** Allowed configuration settings other than devices. */
 const settings: Readonly<Record<Kind, readonly string[]>> = {
   qemu: [
-    ...['name', 'cores', 'memory', 'description', 'tags', 'onboot'],
+    ...['name', 'cores', 'memory', 'description', 'tags', 'onboot', 'boot'],
     ...['ciuser', 'sshkeys', 'cicustom', 'ipconfig0', 'searchdomain', 'nameserver'],
   ],
   lxc: ['hostname', 'cores', 'memory', 'swap', 'description', 'tags', 'onboot'],
 };
 const createParameters: Readonly<Record<Kind, readonly string[]>> = {
-  qemu: ['vmid', 'scsihw', 'cpu', 'ostype'],
+  qemu: ['vmid', 'scsihw', 'cpu', 'ostype', 'bios', 'machine'],
   lxc: ['vmid', 'unprivileged', 'features', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
 };
 const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {

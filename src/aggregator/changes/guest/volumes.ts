@@ -22,6 +22,11 @@ export function volumesOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string, 
   });
 }
 
+/** Returns the format that a VM disk needs for snapshots on a storage; `null` if the storage type has no such choice. */
+export function snapshotFormat(storageType: string | null | undefined): 'qcow2' | null {
+  return ['dir', 'nfs', 'cifs', 'glusterfs'].includes(storageType ?? '') ? 'qcow2' : null;
+}
+
 /** Returns the storage of a volume. */
 export function storageOf({ volid }: GuestVolume): string {
   return volid.slice(0, volid.indexOf(':'));

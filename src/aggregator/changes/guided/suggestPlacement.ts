@@ -5,6 +5,7 @@ import type {
   PlacementRequest,
   PlacementSuggestion,
 } from '../../../contract/intent/guidedChanges.ts';
+import type { OptionChoice } from '../../../contract/operate/optionChoices.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { summarize } from '../../../ha/localResources/checkPlacement.ts';
 import { finding } from '../../../ha/localResources/placementQuery.ts';
@@ -12,6 +13,7 @@ import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts'
 import type { ClusterApi } from '../clusterAccess.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
+import { snapshotFormat } from '../guest/volumes.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
 import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/targetRanking.ts';
 import { createBudgets } from '../plan/budgets.ts';
@@ -19,6 +21,7 @@ import { failoverCapacityFindings } from '../plan/failoverCapacity.ts';
 import { prepareChange } from '../plan/makePlan.ts';
 import { plannedPlacementQuery } from '../plan/planPlacement.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
+import { hasArmCpu } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { guidedChangeMessages } from './guidedChangeMessages.ts';
@@ -28,7 +31,7 @@ import { guidedChangeMessages } from './guidedChangeMessages.ts';
 /** A node with the results of its checks. */
 interface Candidate extends CheckedTarget {
   readonly size: GuestSize | undefined;
-  readonly resources: Pick<NodeSuggestion, 'storage' | 'storages' | 'bridges'>;
+  readonly resources: Omit<NodeSuggestion, keyof OptionChoice>;
 }
 
 /** The maximum number of nodes to check for failover capacity. Each check simulates every node failure twice. */
@@ -106,6 +109,8 @@ async function checkNode(
   const [cacheBytes, networks] = isOnline
     ? await Promise.all([probe.zfsCacheBytes(node), probe.bridges(node)])
     : [null, null];
+  const format =
+    kind === 'qemu' ? snapshotFormat(storages.find((row) => row.storage === storage)?.type) : null;
   const memoryBytes = prepared?.size?.memoryBytes ?? null;
   const freeMemoryBytes = freeMemoryAfter(
     plannedPlacementQuery(toPlacementNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),
@@ -123,6 +128,9 @@ async function checkNode(
       storage: storage ?? null,
       storages: storageChoices(storages, request.disk_gb === undefined ? null : request.disk_gb * 1024 ** 3),
       bridges: networks?.bridges ?? [],
+      architecture: hasArmCpu(facts, node) ? 'aarch64' : 'x86_64',
+      disk_format: format,
+      tpm_format: format !== null && isOnline && (await probe.supportsQcow2Tpm(node)) ? format : null,
     },
   };
 }

@@ -59,4 +59,8 @@ export const guestStepMessages = defineMessages('guestStep', {
   snapshotTimeUnknown: 'time unknown',
   snapshotAge: '{age} ago',
   snapshotWithMemory: 'includes RAM',
+  formatWithoutSnapshots:
+    'VM {vmid} cannot have snapshots because of the format of {disks}. In Proxmox, use Move Storage to convert to qcow2, or create a backup instead.',
+  tpmFormatWithoutSnapshots:
+    'VM {vmid} cannot have snapshots because of the format of {disks}. A TPM state in qcow2 needs Proxmox VE 9.1. Move it to ZFS, LVM-thin or Ceph, or create a backup instead.',
 });

@@ -60,6 +60,8 @@ export interface Operation<Target extends Subject, Options> {
   noOpMessage?(options: Options): string;
   /** Types of the tasks that the call starts; none if Proxmox does the work before it replies. */
   readonly taskTypes: readonly string[];
+  /** Returns the ID of those tasks. Required if the subject is not a guest. */
+  taskId?(options: Options): string;
   /** Whether the subject is in the intended state. `sent` is `null` before the call. */
   isInDesiredState(
     subject: Target,
@@ -82,6 +84,8 @@ export interface Operation<Target extends Subject, Options> {
   outage?(subject: Target, options: Options): OutageRequest;
   /** Returns the side effects that a user should know before confirming the operation, as sentences. */
   notes?(subject: Target, api: ClusterApi): Promise<string[]>;
+  /** Returns the options without their secrets, for the store and the journal. Default: all options. */
+  redactOptions?(options: Options): Options;
   /** Builds the call. */
   call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
   /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */

@@ -61,7 +61,8 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
   constructor(jobOptions: OperationJobOptions<Target, Options>) {
     this.#options = jobOptions;
     const { operation, subject, context } = jobOptions;
-    const { node, vmid } = subject;
+    const { node } = subject;
+    const vmid = operation.taskId?.(jobOptions.options) ?? subject.vmid;
     const types = operation.taskTypes;
     this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
     this.timeoutMs = operation.timeoutMs;

@@ -21,6 +21,7 @@ import type { OperationName } from '../../../contract/operate/operationNames.ts'
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
 import { backup } from './definitions/backup.ts';
 import { clone } from './definitions/clone.ts';
+import { downloadOperation } from './definitions/download.ts';
 import {
   addToHa,
   changeHaResource,
@@ -115,6 +116,8 @@ const otherOperations = {
   ...haGroupTable,
   ...haRuleTable,
   restore,
+  download_iso: downloadOperation('download_iso'),
+  download_template: downloadOperation('download_template'),
 };
 
 /**

@@ -119,7 +119,10 @@ export class OperationService {
           queuedItem({
             ...{ run_uuid: runUuid, item_index: index, op: operation, vmid, node },
             name: name == null ? null : plainText(name, 255),
-            options_json: options === undefined ? null : JSON.stringify(options),
+            options_json:
+              options === undefined
+                ? null
+                : JSON.stringify(operationByName(operation).redactOptions?.(options) ?? options),
           }),
         ),
         action: 'operate',

@@ -64,7 +64,12 @@ export async function executeOperationStep(
   const auditFields = {
     action: `operate_${step.name}`,
     target: subject.target,
-    details: { node, name, options: step.options, ...(risks && { risks }) },
+    details: {
+      node,
+      name,
+      options: step.operation.redactOptions?.(step.options) ?? step.options,
+      ...(risks && { risks }),
+    },
   };
   return runAudited(item, auditFields, options, (onTask, update) => {
     const { cluster, isStopped, isCancelled } = options;

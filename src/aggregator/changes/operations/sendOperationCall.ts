@@ -43,6 +43,11 @@ const allowedCalls: readonly AllowedCall[] = [
   [/^\/nodes\/[^/]+\/lxc$/, ['ostemplate', 'restore', 'unprivileged', ...restoreSettings]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
+  [
+    /^\/nodes\/[^/]+\/storage\/[^/]+\/download-url$/,
+    ['url', 'content', 'filename', 'checksum', 'checksum-algorithm'],
+  ],
+  [/^\/nodes\/[^/]+\/aplinfo$/, ['storage', 'template']],
   [/^\/cluster\/ceph\/flags\/noout$/, ['value']],
   [/^\/cluster\/ha\/status\/arm-ha$/, []],
   [/^\/cluster\/ha\/status\/disarm-ha$/, ['resource-mode']],

@@ -1,6 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
-import { editableSettings } from '../guest/editableSettings.ts';
+import { bootOrderOf } from '../guest/bootDisk.ts';
+import { editableDevices, editableSettings } from '../guest/editableSettings.ts';
 import { blocked } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
@@ -18,7 +19,8 @@ export function expectationFindings(
 ): PlanFinding[] {
   if (expect === undefined || changes.length === 0) return [];
   const actual = editableSettings(kind, config);
-  const { disks = {}, description, ...others } = expect;
+  const { disks = {}, devices = {}, boot_order: bootOrder, description, ...others } = expect;
+  const actualDevices = editableDevices(kind, config);
   const expected = { ...others, description: description?.trimEnd() };
   const changedFields = [
     ...(['name', 'description', 'onboot', 'cores', 'memory_mib'] as const).filter(
@@ -27,6 +29,10 @@ export function expectationFindings(
     ...Object.keys(disks).filter(
       (disk) => actual.disks.find(({ key }) => key === disk)?.size_gib !== disks[disk],
     ),
+    ...Object.keys(devices).filter((key) => (actualDevices[key] ?? null) !== devices[key]),
+    ...(bootOrder === undefined || bootOrder.join() === (bootOrderOf(config) ?? []).join()
+      ? []
+      : ['boot_order']),
   ];
   return changedFields.length === 0
     ? []

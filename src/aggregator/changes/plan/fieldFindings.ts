@@ -25,7 +25,17 @@ const editFields: readonly Field[] = ['add_tags', 'remove_tags', 'expect'];
 const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
   {
     qemu: {
-      create: ['storage', 'disk_gb', 'iso', 'cpu_type', 'os_type', 'cloud_init'],
+      create: [
+        'storage',
+        'disk_gb',
+        'iso',
+        'cpu_type',
+        'os_type',
+        'bios',
+        'machine',
+        'boot_order',
+        'cloud_init',
+      ],
       clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
       update: [
         'storage',
@@ -34,6 +44,7 @@ const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<Chang
         ...netBoxFields,
         ...editFields,
         'allow_pending',
+        'boot_order',
         'cloud_init',
       ],
     },

@@ -175,4 +175,20 @@ export const planFindingMessages = defineMessages('planFinding', {
   lockedBeforeDeletion: 'Guest {vmid} is locked ({lock}) and cannot be deleted until the lock is released.',
   haEffectUnknown: 'The effect on HA is unknown. Try again when the HA configuration can be read.',
   guestOnNode: '{name} on {node}',
+
+  bootDeviceMissing: 'The VM has no device {key} to boot from. Remove it from boot_order.',
+  bootDeviceRepeated: '{key} is in boot_order twice. Remove one of them.',
+  driveBecomesBootable:
+    'Proxmox will also add {keys} to the end of the boot order. For a running VM, that change stays pending until its next start.',
+  bootOrderOverwritten:
+    'Proxmox adds {keys} to the active boot order, which would overwrite the new or pending order. Change the drive and the boot order separately, and restart the VM or revert the pending order in between.',
+  removalPending:
+    '{key} is still attached, and its removal is pending. Use another key, or revert the pending change.',
+  efiDiskMissing:
+    'Without an EFI disk, the VM will lose its UEFI settings whenever it stops. Add efidisk0 under disks.',
+  notOnArm:
+    '{node} has an Arm CPU and cannot run a VM with {settings}. Use UEFI, SCSI drives and the CPU type host, or choose another node.',
+  isoDriveTaken: 'On an Arm node, iso uses {key}. Choose another key for the disk.',
+  otherArchitecture:
+    'The name of {volume} suggests another CPU architecture than that of {node}. The guest may not start.',
 });

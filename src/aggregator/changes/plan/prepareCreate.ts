@@ -13,11 +13,13 @@ import {
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
+import { hasArmCpu } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
+import { newHardwareFindings } from './hardwareFindings.ts';
 import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
@@ -106,10 +108,12 @@ export async function prepareCreate(
         warning('plaintext_password_warning', planFindingMessages.plainTextRootPassword(), 'password'),
       );
   }
-  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload);
+  const isArm = hasArmCpu(facts, node);
+  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload, isArm);
   findings.push(
     ...duplicateDeviceFindings(kind, params),
     ...driveFindings(diff, params),
+    ...newHardwareFindings(diff, params, isArm),
     ...(kind === 'qemu' ? cpuFindings(facts, node, params) : []),
     ...(await tagFindings('', params.tags, probe)),
   );

@@ -28,6 +28,7 @@ import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFi
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
+import { changedHardwareFindings } from './hardwareFindings.ts';
 import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
@@ -138,6 +139,7 @@ export async function prepareUpdate(
   const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
   for (const disk of added) findings.push(...(await newDiskFindings(resolvedDiff, disk, context)));
   findings.push(
+    ...(await changedHardwareFindings(resolvedDiff, state, params, probe)),
     ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),
     ...(await tagFindings(state.live.tags, cleared.includes('tags') ? '' : params.tags, probe)),
   );
@@ -154,7 +156,7 @@ export async function prepareUpdate(
       blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
     );
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
-    requiresStop(kind, key, state.live),
+    requiresStop(kind, key, state.live, String(params[key] ?? '')),
   );
   // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');

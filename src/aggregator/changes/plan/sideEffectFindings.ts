@@ -6,6 +6,7 @@ import { pendingKeys } from '../../../pve/guestPending.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { normalizeNic } from '../guest/mergeDevice.ts';
+import { hasHotplug } from '../guest/requiresStop.ts';
 import { warning } from '../preflight/findings.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -88,11 +89,16 @@ async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promi
 
 async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
   const { kind, params, state, readStatus } = update;
-  const { hotplug = '1' } = state.live;
-  // Without network hotplug, the change waits for the VM's next start.
-  if (kind === 'qemu' && hotplug !== '1' && !hotplug.includes('network')) return [];
-  const keys = Object.keys(params).filter((key) => differs(update, key, repluggedOptions[kind]));
+  const isPending = kind === 'qemu' && !hasHotplug(state.live, 'network');
+  const keys = Object.keys(params).filter(
+    (key) =>
+      differs(update, key, repluggedOptions[kind]) || (isPending && isNicKey(key) && !(key in state.live)),
+  );
   if (keys.length === 0 || (await readStatus())?.status === 'stopped') return [];
+  if (isPending)
+    return keys.map((key) =>
+      warning('saved_as_pending', planFindingMessages.savedAsPending({ key }), 'nics'),
+    );
   return [
     warning(
       'network_device_replaced',

@@ -7,7 +7,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
  * Checks the settings that do not take effect in a running guest. They block the update, except that `allow_pending`
- * lets Proxmox save the cores and memory of a VM for its next start.
+ * lets Proxmox save the cores, memory, boot order and new drives of a VM for its next start.
  *
  * @param keys the changed settings that require a stop
  * @param status the guest's status; `null` if it could not be read
@@ -21,7 +21,9 @@ export function stopFindings(
 ): PlanFinding[] {
   if (status === 'stopped') return [];
   const canBePending = (key: string): boolean =>
-    payload.allow_pending === true && status !== null && (key === 'cores' || key === 'memory');
+    payload.allow_pending === true &&
+    status !== null &&
+    (['cores', 'memory', 'boot'].includes(key) || config[key] === undefined);
   const blockedKeys = keys.filter((key) => !canBePending(key));
   if (blockedKeys.length > 0)
     return [

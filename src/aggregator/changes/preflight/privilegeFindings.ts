@@ -29,7 +29,8 @@ const privilegesBySetting: Readonly<Record<Kind, readonly (readonly [RegExp, rea
   qemu: [
     [/^(?:cores|cpu)$/, ['VM.Config.CPU']],
     [/^memory$/, ['VM.Config.Memory']],
-    [/^scsihw$/, ['VM.Config.HWType']],
+    [/^boot$/, ['VM.Config.Disk']],
+    [/^(?:scsihw|machine)$/, ['VM.Config.HWType']],
     [/^(?:ci\w+|ipconfig\d+|nameserver|searchdomain|sshkeys)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
   ],
   lxc: [

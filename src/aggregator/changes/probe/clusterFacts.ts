@@ -10,7 +10,7 @@ import {
   pveHaRule,
 } from '../../../pve/haConfig.ts';
 import { pveManagerStatus } from '../../../pve/managerStatus.ts';
-import { parsePveRows, pveFlag, pveNumber, pveText } from '../../../pve/values.ts';
+import { isJsonObject, parsePveRows, pveFlag, pveNumber, pveText, type RawRow } from '../../../pve/values.ts';
 import { toMembership } from './membership.ts';
 
 /** Parses the live cluster state that plans and operations are checked against. */
@@ -27,6 +27,7 @@ export interface NodeFacts {
   /** Number of logical CPUs. */
   readonly cpus: number | null;
   readonly uptimeSeconds: number | null;
+  readonly isArm: boolean;
 }
 
 export interface GuestFacts {
@@ -96,6 +97,9 @@ const storageRow = z.object({
   plugintype: pveText,
 });
 
+/** Proxmox reports the architecture only of nodes that are not x86. */
+const isArmNode = (row: unknown): row is RawRow => isJsonObject(row) && row['host-arch'] === 'aarch64';
+
 const storageConfigRow = z.object({ storage: z.string().min(1), sparse: pveFlag, pool: pveText });
 
 /** Raw API responses; `undefined` for a list that could not be read. */
@@ -122,6 +126,7 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
   const rows = asArray(raw.resources) ?? [];
   const resources = parseResources(rows);
   const nodeRows = new Map(resources.nodes.rows.map((row) => [row.node, row]));
+  const armNodes = new Set(rows.filter(isArmNode).map(({ node }) => node));
   const members = status.filter((row) => row.type === 'node' && row.name !== null);
   const manager = raw.managerStatus === undefined ? null : pveManagerStatus.safeParse(raw.managerStatus);
   const nodeStates = manager?.success === true ? manager.data.manager_status.node_status : null;
@@ -144,6 +149,7 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
         memoryUsedBytes: load?.mem ?? null,
         cpus: load?.maxcpu ?? null,
         uptimeSeconds: load?.uptime ?? null,
+        isArm: armNodes.has(name),
       };
     }),
     guests: new Map(
@@ -182,6 +188,11 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
       rules: rules === null ? null : parsePveRows(pveHaRule, rules).rows,
     },
   };
+}
+
+/** Returns whether a node has an Arm CPU. */
+export function hasArmCpu({ nodes }: ClusterFacts, node: string): boolean {
+  return nodes.some(({ name, isArm }) => name === node && isArm);
 }
 
 function asArray(value: unknown): readonly unknown[] | null {

@@ -189,6 +189,14 @@ export class ClusterProbe {
     return Number.isNaN(major) ? null : major;
   }
 
+  /** Returns whether a node is known to support a TPM state in the qcow2 format, as Proxmox VE 9.1 does. */
+  async supportsQcow2Tpm(node: string): Promise<boolean> {
+    const path = `/nodes/${encodeURIComponent(node)}/version`;
+    const version = versionResponse.safeParse(await this.#memoize(path, () => this.#getOptional(path))).data
+      ?.version;
+    return version != null && !isOlder(version, '9.1.0');
+  }
+
   /** Returns the tag restrictions that apply to the token. Rejects with `HttpFailure`. */
   tagRules(): Promise<TagRules> {
     return this.#memoize('tags', () => readTagRules(this.#api));

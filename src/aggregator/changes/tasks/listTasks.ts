@@ -6,12 +6,13 @@ import type { ClusterApi } from '../clusterAccess.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { parseUpid } from './upid.ts';
 
-/** Lists the Proxmox tasks of a guest. */
+/** Lists the Proxmox tasks of a guest or a download. */
 
-/** Selects tasks of one guest on one node. */
+/** Selects tasks of one guest or file on one node. */
 export interface TaskQuery {
   readonly node: string;
-  readonly vmid: number;
+  /** The ID of the tasks: a VMID, or the file name of a download. */
+  readonly vmid: number | string;
   readonly types: readonly string[];
 }
 
@@ -38,11 +39,14 @@ async function list(
   { node, vmid, types }: TaskQuery,
   filter: string,
 ): Promise<ListedTask[]> {
-  const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&${filter}`);
+  const isGuest = typeof vmid === 'number';
+  const data = await api.get(
+    `/nodes/${encodeURIComponent(node)}/tasks?${isGuest ? `vmid=${vmid}&` : ''}${filter}`,
+  );
   if (!Array.isArray(data))
     throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidTaskList());
   return parsePveRows(pveTaskRow, data)
-    .rows.filter(({ type }) => types.includes(type))
+    .rows.filter(({ type, upid }) => types.includes(type) && (isGuest || parseUpid(upid).id === vmid))
     .map(({ upid, starttime, endtime }) => ({ upid, startSeconds: starttime, endSeconds: endtime }))
     .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0));
 }

@@ -1,3 +1,4 @@
+import { redactUrls } from '../../../base/redactUrls.ts';
 import { plainText } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import {
@@ -25,7 +26,14 @@ export async function readLogLines(
   start = 0,
 ): Promise<string[]> {
   const data = await api.get(`${taskPath(upid)}/log?start=${start}&limit=${limit}`);
-  return parsePveRows(pveTaskLogLine, Array.isArray(data) ? data : []).rows.map(({ t }) => t ?? '');
+  return parsePveRows(pveTaskLogLine, Array.isArray(data) ? data : []).rows.map(({ t }) =>
+    withoutDownloadLink(upid, t ?? ''),
+  );
+}
+
+/** Removes the link from a line in the log of a download. Proxmox logs it in full. */
+export function withoutDownloadLink(upid: string, line: string): string {
+  return upid.includes(':download:') ? redactUrls(line) : line;
 }
 
 /** Returns the end of a task's log, or no lines if it cannot be read. Proxmox can only page from the beginning. */

@@ -1,19 +1,13 @@
-import { joinSentences, plainText } from '../../../base/text.ts';
+import { plainText } from '../../../base/text.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import type { CreationSource } from '../../../contract/intent/guidedChanges.ts';
+import type { PageBlock } from '../../../contract/page.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { asFleetConnection } from '../../asFleetConnection.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
-import {
-  creationSettings,
-  creationSummary,
-  describeSource,
-  type SettingPrompt,
-} from '../../drafts/creationSettings.ts';
-import { draftMessages } from '../../drafts/draftMessages.ts';
+import { creationForm, creationSettings, type SettingPrompt } from '../../drafts/creationSettings.ts';
 import {
   creationEntry,
   defaultsFor,
@@ -24,14 +18,15 @@ import {
 } from '../../drafts/newGuest.ts';
 import { parseName } from '../../drafts/settingInputs.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { escapeIcons } from '../../text/markdown.ts';
+import type { PlanForm } from '../../plans/planPage.ts';
 import { knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { Draft, withDrafts } from './draft.ts';
+import { pickSource } from './pickSource.ts';
 import { fetchWithProgress, promptForValue } from './prompts.ts';
-import { reviewDrafts } from './reviewDrafts.ts';
+import { applyReviewedDraft } from './reviewDrafts.ts';
 
 /** The Create VM and Create Container commands. They prompt for a source and a name, then show an editable plan. */
 
@@ -66,11 +61,12 @@ export async function createGuest(context: FlowContext, kind: GuestKind, argumen
     cluster,
     title: messages.titleOnCluster({ title: commandTitle, cluster }),
   };
-  const source = await pickSource(context, target, kind);
+  const prompt = kind === 'qemu' ? messages.selectVmSource() : messages.selectContainerSource();
+  const source = await pickSource(context, target, { kind, prompt });
   const name =
     source &&
     (await promptForValue(context, { title: target.title, prompt: messages.namePrompt() }, parseName));
-  if (source === undefined || name == null) return;
+  if (source == null || name == null) return;
   const template =
     source.type === 'template'
       ? await fetchWithProgress(context, access, messages.choosingNode({ cluster }), (client, key) =>
@@ -79,78 +75,65 @@ export async function createGuest(context: FlowContext, kind: GuestKind, argumen
       : null;
   const node = model.node(knownRecordId(model, argument) ?? '')?.name;
   const guest = { ...defaultsFor(source), kind, source, template, name: name.value, node };
-  await new CreationFlow(context, target, commandTitle, guest).run(false);
+  await new CreationForm(context, target, commandTitle, guest).open();
 }
 
-async function pickSource(
-  context: FlowContext,
-  { access, cluster, title }: Target,
-  kind: GuestKind,
-): Promise<CreationSource | undefined> {
-  const { sources, problems } = await fetchWithProgress(
-    context,
-    access,
-    messages.listingSources({ cluster }),
-    (client, key) => client.creationSources(key, kind),
-  );
-  const incompleteNote =
-    problems.length === 0 ? null : messages.listIncomplete({ reason: plainText(problems[0] ?? '') });
-  if (sources.length === 0)
-    throw new UserFacingError(
-      joinSentences(
-        (kind === 'qemu' ? messages.noVmSources : messages.noContainerSources)({ cluster }),
-        incompleteNote,
-      ),
-    );
-  const items = sources.map((source) => {
-    const { name, location } = describeSource(source);
-    return { label: escapeIcons(name), description: escapeIcons(location), source };
-  });
-  const prompt = kind === 'qemu' ? messages.selectVmSource() : messages.selectContainerSource();
-  const placeHolder = incompleteNote === null ? prompt : `${prompt}. ${incompleteNote}`;
-  return (await context.host.pick(items, { title, placeHolder, matchOnDescription: true }))?.source;
-}
-
-/**
- * Alternates between the plan and the settings until the user applies, saves or cancels. The plan page can resume the
- * flow.
- */
-class CreationFlow {
+/** The settings of a new guest on its plan page. Every change creates a new plan. */
+class CreationForm implements PlanForm {
+  readonly applyLabel: string;
   readonly #context: FlowContext;
   readonly #target: Target;
   readonly #draft: Draft;
   #guest: NewGuest;
+  /** The guest that the draft describes. */
+  #placed: PlacedGuest | null = null;
 
   constructor(context: FlowContext, target: Target, commandTitle: string, guest: NewGuest) {
+    this.applyLabel = commandTitle;
     this.#context = context;
     this.#target = target;
     this.#guest = guest;
-    this.#draft = new Draft(context, target.entry, commandTitle, [
-      { name: 'revise', label: draftMessages.changeSettings(), run: () => this.run(true) },
-    ]);
+    this.#draft = new Draft(context, target.entry, commandTitle, this);
   }
 
-  run(startsWithSettings: boolean): Promise<void> {
+  open(): Promise<void> {
     return withDrafts([this.#draft], async () => {
-      for (let shouldShowSettings = startsWithSettings; ; shouldShowSettings = true) {
-        if (shouldShowSettings && !(await this.#changeSettings())) return;
-        // Request the placement again just before planning, so that the suggested VMID is most likely still free.
-        const placed = await this.#place();
-        await Promise.all([
-          this.#draft.plan([creationEntry(placed)], placed.guest.password),
-          this.#draft.showPlan(),
-        ]);
-        const guest = formatGuestLabel({ ...placed.guest, vmid: placed.vmid });
-        const result = await reviewDrafts(this.#context, [this.#draft], {
-          question: messages.question({ guest, cluster: this.#target.cluster }),
-          summary: creationSummary(placed),
-          applyButton: this.#draft.title,
-          reviseButton: draftMessages.changeSettings(),
-          reportSuccess: () => this.#promptToStart(guest, placed),
-        });
-        if (result !== 'revise') return;
-      }
+      await this.plan();
+      await this.#draft.showPlan();
     });
+  }
+
+  blocks(): PageBlock[] {
+    return this.#placed === null ? [] : creationForm(this.#placed);
+  }
+
+  async change(label: string): Promise<void> {
+    const setting = this.#placed && creationSettings(this.#placed).find((item) => item.label === label);
+    const patch = setting && (await promptForPatch(this.#context, this.#target.title, label, setting.change));
+    if (patch == null) return;
+    this.#guest = { ...this.#guest, ...patch };
+    await this.plan();
+  }
+
+  plan(): Promise<void> {
+    return withDrafts([this.#draft], async () => {
+      const guest = this.#guest;
+      // The placement is requested for every plan, so that the suggested VMID is most likely still free.
+      const placed = await this.#place();
+      if (guest !== this.#guest) return;
+      this.#placed = placed;
+      await this.#draft.plan([creationEntry(placed)], guest.password);
+    });
+  }
+
+  async apply(): Promise<void> {
+    const placed = this.#placed;
+    // The plan does not contain the user's last change yet.
+    if (placed?.guest !== this.#guest) return this.plan();
+    const guest = formatGuestLabel({ ...placed.guest, vmid: placed.vmid });
+    await withDrafts([this.#draft], () =>
+      applyReviewedDraft(this.#draft, () => this.#promptToStart(guest, placed)),
+    );
   }
 
   async #place(): Promise<PlacedGuest> {
@@ -164,26 +147,6 @@ class CreationFlow {
     const placed = placeGuest(this.#guest, suggestion);
     if (placed === null) throw new UserFacingError(messages.noNodes({ cluster }));
     return placed;
-  }
-
-  /** Shows the list of settings until the user continues. Resolves to `false` if the user cancels. */
-  async #changeSettings(): Promise<boolean> {
-    const { title } = this.#target;
-    for (;;) {
-      const settings = creationSettings(await this.#place());
-      const chosen = await this.#context.host.pick(
-        [
-          { label: `$(check) ${messages.reviewPlan()}`, change: null },
-          ...settings.map(({ label, value, change }) => ({ label, description: escapeIcons(value), change })),
-        ],
-        { title, placeHolder: messages.selectSetting() },
-      );
-      if (chosen === undefined || chosen.change === null) return chosen !== undefined;
-      this.#guest = {
-        ...this.#guest,
-        ...(await promptForPatch(this.#context, title, chosen.label, chosen.change)),
-      };
-    }
   }
 
   async #promptToStart(guest: string, { vmid, node }: PlacedGuest): Promise<void> {

@@ -3,7 +3,7 @@ import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { draftText, draftTextForSaving } from '../../drafts/draftDocument.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
-import type { PlanAction } from '../../plans/planPage.ts';
+import type { PlanForm } from '../../plans/planPage.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { openNewDocument } from '../intent/newDocument.ts';
 import type { PlanDocument } from '../planRegistry.ts';
@@ -18,14 +18,15 @@ export class Draft {
 
   /**
    * @param title the command's title, such as "Edit Tags"
-   * @param actions additional buttons for the plan page
+   * @param form the settings to show on the plan page
    */
-  constructor(context: FlowContext, entry: ClusterEntry, title: string, actions: readonly PlanAction[] = []) {
+  constructor(context: FlowContext, entry: ClusterEntry, title: string, form?: PlanForm) {
     this.context = context;
     this.title = title;
     this.#entry = entry;
     this.document = context.plans.openDraft(title, entry.connection.id, {
-      actions: [...actions, { name: 'save', label: draftMessages.saveAsDocument(), run: () => this.save() }],
+      form,
+      actions: [{ name: 'save', label: draftMessages.saveAsDocument(), run: () => this.save() }],
       addSecrets: (diff) =>
         this.#password === undefined
           ? diff

@@ -1,6 +1,5 @@
 import { plainText } from '../../../base/text.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import { draftMessages } from '../../drafts/draftMessages.ts';
 import { guestEdits } from '../../drafts/editActions.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import {
@@ -14,15 +13,18 @@ import {
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { commonMessages } from '../../text/commonMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { beginEdit, type EditedFields, type EditedGuest, finishEdit } from './editedGuest.ts';
+import {
+  beginEdit,
+  describeEdit,
+  type Edit,
+  type EditedGuest,
+  finishEdit,
+  pendingFields,
+} from './editedGuest.ts';
+import { hardwarePrompts } from './hardwarePrompts.ts';
 import { promptForValue } from './prompts.ts';
 
 /** Commands that edit one setting of a guest. Each also sends the old value, so that concurrent edits are detected. */
-
-interface Edit {
-  readonly fields: EditedFields;
-  readonly summary: readonly string[];
-}
 
 const prompts = {
   name: promptForName,
@@ -30,9 +32,10 @@ const prompts = {
   cpu: promptForCores,
   memory: promptForMemory,
   disk: promptForDiskSize,
+  ...hardwarePrompts,
 };
 
-/** @param disk the disk to resize, such as `scsi0`. The user picks one if it is omitted. */
+/** @param disk the device to edit, such as `scsi0`. The user picks one if it is omitted. */
 export async function editSetting(
   context: FlowContext,
   setting: keyof typeof prompts,
@@ -49,15 +52,6 @@ export async function editSetting(
   }));
 }
 
-function describe(label: string, before: string | null, after: string): string {
-  return draftMessages.settingChange({ label, before: plainText(before ?? messages.notSet(), 100), after });
-}
-
-/** Sets `allow_pending` unless the guest is a container or stopped, so that a change can wait for the next restart. */
-function pendingFields({ settings: { kind, status } }: EditedGuest): EditedFields {
-  return kind === 'qemu' && status !== 'stopped' ? { allow_pending: true } : {};
-}
-
 async function promptForName(
   context: FlowContext,
   { promptTitle: title, settings: { kind, name } }: EditedGuest,
@@ -67,7 +61,7 @@ async function promptForName(
   return (
     answer && {
       fields: { name: answer.value, expect: { name } },
-      summary: [describe(messages.name(), name, answer.value)],
+      summary: [describeEdit(messages.name(), name, answer.value)],
     }
   );
 }
@@ -89,7 +83,7 @@ async function promptForOnboot(
   return {
     fields: { onboot: chosen.value, expect: { onboot } },
     summary: [
-      describe(messages.onboot(), labelOf(onboot), chosen.label),
+      describeEdit(messages.onboot(), labelOf(onboot), chosen.label),
       ...(guest.haManaged === 'managed' ? [messages.onbootIgnored()] : []),
     ],
   };
@@ -109,7 +103,7 @@ async function promptForCores(context: FlowContext, edited: EditedGuest): Promis
   return (
     answer && {
       fields: { cores: answer.value, ...pendingFields(edited), expect: { cores } },
-      summary: [describe(label, cores?.toString() ?? null, String(answer.value))],
+      summary: [describeEdit(label, cores?.toString() ?? null, String(answer.value))],
     }
   );
 }
@@ -121,7 +115,7 @@ async function promptForMemory(context: FlowContext, edited: EditedGuest): Promi
   return (
     answer && {
       fields: { memory_mib: answer.value, ...pendingFields(edited), expect: { memory_mib: current } },
-      summary: [describe(messages.memory(), formatMib(current), formatMib(answer.value))],
+      summary: [describeEdit(messages.memory(), formatMib(current), formatMib(answer.value))],
     }
   );
 }
@@ -155,7 +149,7 @@ async function promptForDiskSize(
     answer && {
       fields: { disks: [{ key, size_gib: answer.value }], expect: { disks: { [key]: current } } },
       summary: [
-        describe(messages.disk({ key }), formatGib(current), formatGib(answer.value)),
+        describeEdit(messages.disk({ key }), formatGib(current), formatGib(answer.value)),
         messages.cannotShrinkLater(),
         ...(kind === 'qemu' ? [messages.growPartition()] : []),
       ],

@@ -1,8 +1,10 @@
+import { plainText } from '../../../base/text.ts';
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
+import { draftMessages } from '../../drafts/draftMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
@@ -88,4 +90,24 @@ export function finishEdit(
     const findings = draft.document.session.verdict(0)?.findings ?? [];
     return reviewDrafts(context, [draft], optionsFor(findings.map(({ code }) => code)));
   });
+}
+
+/** The fields that a prompt has collected, and their description for the dialog. */
+export interface Edit {
+  readonly fields: EditedFields;
+  readonly summary: readonly string[];
+}
+
+/** Returns the dialog's line for a changed setting. */
+export function describeEdit(label: string, before: string | null, after: string): string {
+  return draftMessages.settingChange({
+    label,
+    before: plainText(before ?? editMessages.notSet(), 100),
+    after,
+  });
+}
+
+/** Sets `allow_pending` unless the guest is a container or stopped, so that a change can wait for the next restart. */
+export function pendingFields({ settings: { kind, status } }: EditedGuest): EditedFields {
+  return kind === 'qemu' && status !== 'stopped' ? { allow_pending: true } : {};
 }

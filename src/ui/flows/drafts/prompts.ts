@@ -4,7 +4,7 @@ import type { IntentClient } from '../../../client/intentClient.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
 import type { InputParser } from '../../drafts/settingInputs.ts';
-import type { InputOptions } from '../../host/prompts.ts';
+import type { InputOptions, PickItem, PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { ClusterAccess } from '../operations/clusterAccess.ts';
@@ -45,4 +45,13 @@ export async function fetchWithProgress<T>(
         : formatIntentError(error, connection.name),
     );
   }
+}
+
+/** Prompts for an item, unless there is only one. */
+export async function pickUnlessSingle<Item extends PickItem>(
+  context: FlowContext,
+  items: readonly Item[],
+  options: PickOptions,
+): Promise<Item | undefined> {
+  return items.length === 1 ? items[0] : context.host.pick(items, options);
 }

@@ -17,12 +17,9 @@ export interface ReviewOptions {
   readonly summary: readonly string[];
   /** Guests that were left out, with their reasons. */
   readonly skipped?: readonly string[];
-  readonly question?: string;
   readonly applyButton?: string;
   /** The label of a button that lets the user revise the input. It is also shown if the plan is blocked. */
   readonly reviseButton?: string;
-  /** Replaces the notification of a successful run. */
-  readonly reportSuccess?: () => Promise<void>;
 }
 
 /** `applied` means that every change was made. */
@@ -57,7 +54,7 @@ export async function reviewDrafts(
   const count = ready.flatMap(({ plan }) => effectiveChanges(plan)).length;
   const apply = options.applyButton ?? changeTextMessages.applyButton({ count });
   const choice = await context.host.ask(
-    options.question ?? reviewQuestion(ready),
+    reviewQuestion(ready),
     reviewDetail(ready, options.summary, skipped),
     {
       apply,
@@ -70,10 +67,20 @@ export async function reviewDrafts(
   if (choice === 'showPlan') for (const { draft } of ready) await draft.showPlan();
   if (choice === 'revise') return 'revise';
   if (choice !== 'apply' || !(await confirmProtectedClusters(context, ready))) return 'notApplied';
-  const hasSucceeded = await (ready.length === 1
-    ? applyToCluster(first, options)
-    : applyToClusters(context, ready));
+  const hasSucceeded = await (ready.length === 1 ? applyToCluster(first) : applyToClusters(context, ready));
   return hasSucceeded ? 'applied' : 'notApplied';
+}
+
+/**
+ * Applies a draft that the user has reviewed on its page. Only a protected cluster takes another confirmation.
+ *
+ * @param reportSuccess replaces the notification of a successful run
+ */
+export async function applyReviewedDraft(draft: Draft, reportSuccess: () => Promise<void>): Promise<void> {
+  const { session } = draft.document;
+  if (session.plan === null) return;
+  const planned = { draft, cluster: session.plannedClusterName() ?? '', plan: session.plan };
+  if (await confirmProtectedClusters(draft.context, [planned])) await applyToCluster(planned, reportSuccess);
 }
 
 async function reportBlocked(
@@ -112,7 +119,7 @@ async function confirmProtectedClusters(
 
 async function applyToCluster(
   { draft, plan }: PlannedDraft,
-  { reportSuccess }: ReviewOptions,
+  reportSuccess?: () => Promise<void>,
 ): Promise<boolean> {
   const { context, document } = draft;
   const run = await applyConfirmedPlan(context, document, plan);

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../../base/format.ts';
+import { downloadOperations } from '../../../contract/operate/downloads.ts';
 import {
   declarationOf,
   type GuestOperation,
@@ -12,6 +13,7 @@ import { formatGuestLabel } from '../../changes/planText.ts';
 import { isHaOperation } from '../../operations/operationChecks.ts';
 import { chooseGuests } from '../chooseGuests.ts';
 import { argumentText } from '../commandArguments.ts';
+import { downloadFile } from '../downloads/downloadFile.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { restoreBackup } from '../restore/restoreBackup.ts';
 import { runGuestOperation } from './guestOperations.ts';
@@ -36,6 +38,8 @@ export async function runOperationCommand(
       await runGuestOperation(context, operation, targets, name === undefined ? undefined : { name });
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
+  } else if (isKeyOf(downloadOperations, operation)) {
+    await downloadFile(context, operation, argument);
   } else if (isKeyOf(nodeOperations, operation)) {
     await runNodeOperation(context, operation, argument, selection);
   } else if (isKeyOf(haStackOperations, operation)) {

@@ -36,6 +36,7 @@ const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
 const linkableKinds = 'cluster|node|guest|ha';
 const notTemplate = guests(without('template'), 'snapshot');
+const vms = guests(without('vmHardware'), 'vmHardware');
 const onlineNode = rows('node', without('lost'), 'reboot_node');
 const managed: Rows = {
   tree: { pattern: '^(ha\\b|guest\\+managed)' },
@@ -174,6 +175,11 @@ export const submenus: Readonly<
       item('guest.editCpu', '2_hardware@1', guests()),
       item('guest.editMemory', '2_hardware@2', guests()),
       item('guest.resizeDisk', '2_hardware@3', notTemplate),
+      item('guest.changeIso', '2_hardware@4', vms),
+      item('guest.editNetworkDevice', '2_hardware@5', guests()),
+      item('guest.editBootOrder', '2_hardware@6', vms),
+      item('guest.addDisk', '2_new@1', notTemplate),
+      item('guest.addNetworkDevice', '2_new@2', guests()),
       item('guest.change', '3_document', notTemplate),
     ],
   },
@@ -182,6 +188,8 @@ export const submenus: Readonly<
     items: [
       item('guest.createVm', '1_create@1', rows('cluster|node', without('lost'))),
       item('guest.createContainer', '1_create@2', rows('cluster|node', without('lost'))),
+      item('node.downloadIso', '2_download@1', rows('cluster|node', without('lost'))),
+      item('node.downloadTemplate', '2_download@2', rows('cluster|node', without('lost'))),
     ],
   },
   manage: {
@@ -244,7 +252,8 @@ export const submenus: Readonly<
         page: { ...rows('guest|ha').page, needsNode: true },
       }),
       item('row.openInProxmox', '3_external@1', real(rows(linkableKinds))),
-      item('row.openInNetBox', '3_external@2', rows(linkableKinds), 'proxbox.hasNetBox'),
+      item('row.manageInProxmox', '3_external@2', real(rows(linkableKinds))),
+      item('row.openInNetBox', '3_external@3', rows(linkableKinds), 'proxbox.hasNetBox'),
     ],
   },
   copy: {

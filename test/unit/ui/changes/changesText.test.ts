@@ -28,6 +28,18 @@ describe('the summary of a planned change', () => {
     assert.equal(retagged('old', null), messages.removeTag({ tag: 'old' }));
   });
 
+  it('describes new devices in words', () => {
+    const text = created({ net0: 'virtio,bridge=vmbr0,tag=7', scsi0: 'nas:32,format=qcow2' });
+    assert.match(text, /vmbr0.*7.*32 GiB.*nas/);
+    assert.doesNotMatch(text, /=/);
+  });
+
+  it('names only the options of a device that change', () => {
+    const before = 'virtio=BC:24:11:00:00:01,bridge=vmbr0';
+    const text = changesText({ op: 'update', changes: [{ key: 'net0', before, after: `${before},rate=5` }] });
+    assert.ok(text.includes('rate=5') && !text.includes('BC:24'), text);
+  });
+
   it('does not hide a change that only reorders tags', () => {
     assert.notEqual(retagged('b;a', 'a;b'), '');
   });

@@ -66,6 +66,7 @@ describe('completion in an intent document', () => {
     assert.deepEqual(labelsAt(`${head}  - op: create\n    disks:\n      - |\n`), [
       'key',
       'size_gib',
+      'iso',
       'value',
     ]);
   });

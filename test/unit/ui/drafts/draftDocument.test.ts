@@ -51,6 +51,9 @@ describe('the document of a guided flow', () => {
       storage: 'nas',
       storages: [],
       bridges: ['lan'],
+      architecture: null,
+      disk_format: null,
+      tpm_format: null,
     };
     const text = save(creationEntry({ guest, vmid: 140, node, nodes: [node] }));
     assert.ok(parse(text) !== null && !text?.includes('hunter22'));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { hardwareRows } from '../../../../src/ui/guest/guestHardware.ts';
-import { hardwareMessages as messages } from '../../../../src/ui/guest/hardwareMessages.ts';
+import { hardwareRows } from '../../../../src/ui/hardware/guestHardware.ts';
+import { hardwareMessages as messages } from '../../../../src/ui/hardware/hardwareMessages.ts';
 
 const deviceOf = (key: string, value: string, kind: 'qemu' | 'lxc' = 'qemu') =>
   hardwareRows({ [key]: value }, kind).at(-1);
@@ -39,7 +39,7 @@ describe("a guest's hardware table", () => {
       ['scsi1', '/dev/disk/by-path/pci-0:1,size=1T'],
       ['efidisk0', 'ceph:vm-101-disk-1,size=528K'],
     ] as const)
-      assert.equal(deviceOf(key, value)?.edit, undefined, key);
+      assert.notEqual(deviceOf(key, value)?.edit?.setting, 'disk', key);
   });
 
   it('distinguishes CD drives and cloud-init drives', () => {

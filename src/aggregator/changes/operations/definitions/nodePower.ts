@@ -20,7 +20,8 @@ function call({ node }: NodeSubject, path: string, params: PveParams = {}): Oper
   return { path: `/nodes/${encodeURIComponent(node)}/${path}`, params };
 }
 
-function offlineBlocker({ node, isOnline }: NodeSubject): StepBlocker | null {
+/** Blocks an operation on a node that is not known to be online. */
+export function offlineBlocker({ node, isOnline }: NodeSubject): StepBlocker | null {
   return isOnline === true
     ? null
     : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };

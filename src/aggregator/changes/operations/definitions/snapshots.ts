@@ -1,10 +1,15 @@
 import { formatAge } from '../../../../base/format.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import * as declarations from '../../../../contract/operate/guest/snapshots.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { isDiskKey } from '../../guest/deviceRules.ts';
+import { snapshotFormat, storageOf, volumesOf } from '../../guest/volumes.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { supportsFeature } from '../../probe/guestState.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
+import type { GuestSubject } from '../guestSubject.ts';
 
 /** The operations that create and delete snapshots. */
 
@@ -41,11 +46,37 @@ export const snapshot = guestOperation(declarations.snapshot, {
     return isSupported === false
       ? {
           code: 'snapshot_not_supported',
-          message: guestStepMessages.snapshotsUnsupported({ vmid }),
+          message:
+            (await orNull(formatProblem(guest, new ClusterProbe(api)))) ??
+            guestStepMessages.snapshotsUnsupported({ vmid }),
         }
       : null;
   },
 });
+
+/** Names the VM disks whose storage would support snapshots in another format; `null` if there are none. */
+async function formatProblem(
+  { node, kind, vmid }: GuestSubject,
+  probe: ClusterProbe,
+): Promise<string | null> {
+  if (kind === 'lxc') return null;
+  const [{ storages }, { live }] = await Promise.all([probe.facts(), probe.guestState(node, kind, vmid)]);
+  const disks = volumesOf(kind, live)
+    .flatMap((volume) => {
+      const format = /\.(raw|vmdk)$/.exec(volume.volid)?.[1];
+      const type = storages.find(({ storage }) => storage === storageOf(volume))?.type;
+      return format === undefined || !isDiskKey(kind, volume.key) || snapshotFormat(type) === null
+        ? []
+        : `${volume.key} (${format})`;
+    })
+    .sort()
+    .join(', ');
+  if (disks === '') return null;
+  const needsOtherStorage = disks.includes('tpmstate') && !(await probe.supportsQcow2Tpm(node));
+  return (
+    needsOtherStorage ? guestStepMessages.tpmFormatWithoutSnapshots : guestStepMessages.formatWithoutSnapshots
+  )({ vmid, disks });
+}
 
 export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
   isInDesiredState: async (guest, { name }, api) =>

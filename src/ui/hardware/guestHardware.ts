@@ -1,9 +1,10 @@
+import { cdMedium } from '../../base/cdDrive.ts';
 import { formatBytes } from '../../base/format.ts';
 import { type PropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import type { EditableSetting } from '../../contract/pageElements.ts';
 import { parseDiskSizeBytes } from '../changes/disksText.ts';
-import type { EditableSetting } from '../drafts/editActions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hardwareMessages as messages } from './hardwareMessages.ts';
 
@@ -22,7 +23,7 @@ export interface HardwareRow {
   readonly details: string;
   /** A warning badge, such as for a disk that is excluded from backups. */
   readonly warning?: string;
-  /** The setting that the row's edit link opens. For a disk, `disk` is its configuration key. */
+  /** The setting that the row's edit link opens. For a device, `disk` is its configuration key. */
   readonly edit?: { readonly setting: EditableSetting; readonly disk?: string };
 }
 
@@ -39,13 +40,37 @@ export function hardwareRows(config: Config, kind: Guest['kind']): HardwareRow[]
         .filter((key) => pattern.test(key))
         .map((key) => {
           const row = describe(parsePropertyString(config[key] ?? ''), key);
-          const edit = isResizable(key, config[key] ?? '')
-            ? { edit: { setting: 'disk', disk: key } as const }
-            : {};
+          const setting = editFor(key, config[key] ?? '');
+          const edit = setting === null ? {} : { edit: { setting, disk: key } };
           return { ...row, ...edit, device: messages.device({ type: row.device, key }) };
         }),
     ),
   ].map((row) => ({ ...row, value: plainText(row.value, 200), details: plainText(row.details, 400) }));
+}
+
+function editFor(key: string, value: string): EditableSetting | null {
+  if (key.startsWith('net')) return 'network';
+  return cdMedium(value) !== null ? 'iso' : isResizable(key, value) ? 'disk' : null;
+}
+
+const settingFormats = new Map<string, readonly [label: string, format: (value: string) => string]>([
+  ['bios', [messages.bios(), (value) => displayNameOf(biosNames, value)]],
+  ['scsihw', [messages.scsiController(), (value) => displayNameOf(controllerNames, value)]],
+  ['boot', [messages.bootOrder(), bootOrderText]],
+]);
+
+/** Returns the name and the value of a hardware setting in words; `null` for any other setting. */
+export function describeSetting(key: string, value: string): Omit<HardwareRow, 'icon'> | null {
+  const [device, format] = settingFormats.get(key) ?? [];
+  if (device !== undefined && format !== undefined) return { device, value: format(value), details: '' };
+  // A new volume is requested as `storage:GiB`. Proxmox ignores that size for an EFI disk or a TPM state.
+  const sized = value.replace(/^([^:,/]+:)([\d.]+)(?=,|$)/, /^(?:efi|tpm)/.test(key) ? '$1' : '$1,size=$2G');
+  const row = devices.find(([pattern]) => pattern.test(key))?.[1](parsePropertyString(sized), key);
+  return row === undefined ? null : { ...row, device: messages.device({ type: row.device, key }) };
+}
+
+function bootOrderText(boot: string): string {
+  return boot.replaceAll('order=', '').replaceAll(';', ', ');
 }
 
 /** Whether a device is a disk on a storage. CD drives, cloud-init drives and host paths have no size to change. */
@@ -101,6 +126,13 @@ function vmRows(config: Config): HardwareRow[] {
       device: messages.scsiController(),
       value: displayNameOf(controllerNames, config.scsihw ?? 'lsi'),
       details: '',
+    },
+    {
+      icon: 'list-ordered',
+      device: messages.bootOrder(),
+      value: bootOrderText(config.boot ?? messages.default()),
+      details: '',
+      edit: { setting: 'bootOrder' },
     },
   ];
 }
@@ -252,11 +284,9 @@ function mibText(mib: string): string {
 export function optionFacts(config: Config, kind: Guest['kind']): { label: string; value: string }[] {
   const flag = (key: string): string =>
     parseFlag(config[key]) === true ? commonMessages.yes() : commonMessages.no();
-  const bootOrder = parsePropertyString(config.boot ?? '').pairs.get('order');
   return [
     { label: messages.startAtBoot(), value: flag('onboot') },
     { label: messages.startOrder(), value: config.startup },
-    { label: messages.bootOrder(), value: bootOrder?.replaceAll(';', ', ') },
     { label: messages.protection(), value: flag('protection') },
     { label: messages.unprivileged(), value: kind === 'lxc' ? flag('unprivileged') : undefined },
     { label: messages.features(), value: config.features },

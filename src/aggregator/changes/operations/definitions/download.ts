@@ -1,0 +1,78 @@
+import { redactedPath, redactUrls } from '../../../../base/redactUrls.ts';
+import { downloadMessages } from '../../../../contract/operate/downloadMessages.ts';
+import {
+  checksumAlgorithms,
+  type DownloadOperation,
+  type DownloadOptions,
+  downloadKinds,
+} from '../../../../contract/operate/downloads.ts';
+import type { PveParams } from '../../../../pve/pveClient.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { listRunningTasks } from '../../tasks/listTasks.ts';
+import { type NodeSubject, nodes } from '../nodeSubject.ts';
+import type { Operation, StepBlocker } from '../operation.ts';
+import type { OperationCall } from '../sendOperationCall.ts';
+import { offlineBlocker } from './nodePower.ts';
+
+const taskTypes = ['download'];
+
+/** Returns an operation that makes a node download a file. */
+export function downloadOperation(name: DownloadOperation): Operation<NodeSubject, DownloadOptions> {
+  const { content, permission } = downloadKinds[name];
+  return {
+    subjectKind: { ...nodes, permission },
+    taskTypes,
+    taskId: ({ filename }) => filename,
+    isCancellable: true,
+    // A file with this name proves nothing, because another user may have created it.
+    isVerifiedByTask: true,
+    isInDesiredState: () => false,
+    successMessage: ({ filename, storage }) => downloadMessages.downloaded({ filename, storage }),
+    redactOptions: (options) => ({ ...options, url: options.url && redactUrls(options.url) }),
+    blocker: (subject, options, api) =>
+      options.url?.endsWith(redactedPath) === true
+        ? { code: 'url_not_stored', message: downloadMessages.urlNotStored() }
+        : (offlineBlocker(subject) ?? targetBlocker(subject.node, content, options, api)),
+    call({ node }, { storage, filename, url, checksum }): OperationCall {
+      const path = `/nodes/${encodeURIComponent(node)}`;
+      if (url === undefined) return { path: `${path}/aplinfo`, params: { storage, template: filename } };
+      const verification: PveParams =
+        checksum === undefined
+          ? {}
+          : { checksum, 'checksum-algorithm': checksumAlgorithms[checksum.length] ?? '' };
+      return {
+        path: `${path}/storage/${storage}/download-url`,
+        params: { url, content, filename, ...verification },
+      };
+    },
+  };
+}
+
+async function targetBlocker(
+  node: string,
+  content: 'iso' | 'vztmpl',
+  { storage, filename }: DownloadOptions,
+  api: ClusterApi,
+): Promise<StepBlocker | null> {
+  const probe = new ClusterProbe(api);
+  const facts = await probe.facts();
+  const target = facts.storages.find((row) => row.node === node && row.storage === storage);
+  if (target?.available !== true || !target.content.includes(content))
+    return {
+      code: 'storage_unavailable',
+      message: downloadMessages.storageUnsuitable({ node, storage, content }),
+    };
+  // Proxmox looks for the file only when a download starts, so the slower of two downloads would replace the other.
+  const writers = facts.nodes.filter(
+    ({ name, online }) => name === node || (target.shared && online === true),
+  );
+  for (const { name } of writers) {
+    if ((await listRunningTasks(api, { node: name, vmid: filename, types: taskTypes })).length > 0)
+      return { code: 'download_in_progress', message: downloadMessages.inProgress({ node: name, filename }) };
+  }
+  const volume = `${storage}:${content}/${filename}`;
+  return (await probe.storageFiles(node, storage, content)).some(({ volid }) => volid === volume)
+    ? { code: 'file_exists', message: downloadMessages.fileExists({ volume }) }
+    : null;
+}

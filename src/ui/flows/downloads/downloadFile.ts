@@ -1,0 +1,141 @@
+import type * as z from 'zod';
+import {
+  type DownloadOperation,
+  type DownloadOptions,
+  downloadInputs,
+  downloadKinds,
+} from '../../../contract/operate/downloads.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { type InputParser, optional } from '../../drafts/settingInputs.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { onlineNodes } from '../../onlineNodes.ts';
+import { escapeIcons } from '../../text/markdown.ts';
+import { argumentText, knownRecordId } from '../commandArguments.ts';
+import { pickStorage } from '../drafts/pickNodeResource.ts';
+import { fetchWithProgress, pickUnlessSingle, promptForValue } from '../drafts/prompts.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { type ClusterAccess, checkClusterAccess, confirmOnCluster } from '../operations/clusterAccess.ts';
+import { preflightSteps } from '../operations/preflight.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { downloadPromptMessages as messages } from './downloadPromptMessages.ts';
+
+type Source = Omit<DownloadOptions, 'storage'>;
+
+/**
+ * Makes a node download an ISO image or a container template.
+ *
+ * @param argument a cluster or a node
+ */
+export async function downloadFile(
+  context: FlowContext,
+  operation: DownloadOperation,
+  argument: unknown,
+): Promise<void> {
+  const { title, progressTitle } = operationLabels[operation];
+  const { content, permission } = downloadKinds[operation];
+  const clusterId = await pickClusterId(context, argument, messages.selectCluster());
+  if (clusterId === undefined) return;
+  const access = await checkClusterAccess(context, clusterId, title, permission);
+  if (access === null) return;
+  const node = await pickNode(context, clusterId, title, argument);
+  if (node === undefined) return;
+  const storage = (await pickStorage(context, { access, node, promptTitle: title }, content))?.value;
+  if (storage === undefined) return;
+  const source = await (content === 'iso'
+    ? promptForUrl(context, title, content)
+    : pickTemplate(context, access, node, title));
+  if (source === null) return;
+  const steps = [{ operation, node, options: { ...source, storage } }];
+  await preflightSteps(access, title, steps);
+  const { filename, url, checksum } = source;
+  const lines = [
+    messages.summary({ node, filename, storage }),
+    ...(url === undefined ? [] : [messages.urlLogged()]),
+    ...(url !== undefined && checksum === undefined ? [messages.notVerified()] : []),
+  ];
+  if (
+    (await confirmOnCluster(context, clusterId, { title, lines }, { download: messages.download() })) ===
+    undefined
+  )
+    return;
+  await startAndTrackRun(context, {
+    ...access,
+    steps,
+    progressTitle,
+    targetLabel: filename,
+    isCancellable: true,
+  });
+}
+
+async function pickNode(
+  context: FlowContext,
+  clusterId: string,
+  title: string,
+  argument: unknown,
+): Promise<string | undefined> {
+  const { model } = context;
+  const requested = model.node(knownRecordId(model, argument) ?? '')?.name ?? argumentText(argument, 'node');
+  if (requested !== undefined) return requested;
+  const items = onlineNodes(model, clusterId).map(({ name }) => ({ name, label: escapeIcons(name) }));
+  if (items.length === 0) throw new UserFacingError(messages.noNodes());
+  return (await pickUnlessSingle(context, items, { title, placeHolder: messages.selectNode() }))?.name;
+}
+
+async function pickTemplate(
+  context: FlowContext,
+  access: ClusterAccess,
+  node: string,
+  title: string,
+): Promise<Source | null> {
+  const { templates } = await fetchWithProgress(
+    context,
+    access,
+    messages.loadingCatalog({ node }),
+    (client, cluster) => client.templateCatalog(cluster, node),
+  );
+  const chosen = await context.host.pick(
+    [
+      { label: messages.fromUrl(), filename: null },
+      ...templates.map(({ filename, description }) => ({
+        filename,
+        label: escapeIcons(filename),
+        description: escapeIcons(description ?? ''),
+      })),
+    ],
+    {
+      title,
+      placeHolder: templates.length === 0 ? messages.emptyCatalog({ node }) : messages.selectTemplate(),
+      matchOnDescription: true,
+    },
+  );
+  if (chosen === undefined) return null;
+  return chosen.filename === null ? promptForUrl(context, title, 'vztmpl') : { filename: chosen.filename };
+}
+
+async function promptForUrl(
+  context: FlowContext,
+  title: string,
+  content: 'iso' | 'vztmpl',
+): Promise<Source | null> {
+  const url = await promptForValue(context, { title, prompt: messages.url() }, parser(downloadInputs.url));
+  if (url === null) return null;
+  const value = /^\w+:\/\/[^?#]*\/([^/?#]*)/.exec(url.value)?.[1]?.replace(/%[\da-f]{2}|[^\w.-]/gi, '_');
+  const filename = await promptForValue(
+    context,
+    { title, prompt: messages.filename(), value },
+    parser(downloadInputs[content]),
+  );
+  if (filename === null) return null;
+  // A line of a checksum file continues with the file name.
+  const parseChecksum = optional((text) => parser(downloadInputs.checksum)(text.trim().split(/\s/)[0] ?? ''));
+  const checksum = await promptForValue(context, { title, prompt: messages.checksum() }, parseChecksum);
+  return checksum && { url: url.value, filename: filename.value, checksum: checksum.value };
+}
+
+function parser(schema: z.ZodType<string>): InputParser<string> {
+  return (text) => {
+    const parsed = schema.safeParse(text.trim());
+    return parsed.success ? { value: parsed.data } : { error: parsed.error.issues[0]?.message ?? '' };
+  };
+}
