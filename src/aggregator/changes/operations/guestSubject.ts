@@ -61,7 +61,8 @@ export async function readGuestSubject(
         : operationStepMessages.lockedGuestStatus({ state, node, lock: data.lock }),
     target: `${kind}/${vmid}`,
     lock: data.lock,
-    isTemplate: data.template === true || row.template === true,
+    // The resource list can still have the flag of a deleted template with this VMID.
+    isTemplate: data.template === true,
     isManaged: data.ha === null ? null : data.ha.managed === true,
     uptimeSeconds: data.uptime,
   };
