@@ -39,7 +39,7 @@ describe('the form of Create VM', function () {
     const frame = await workbench.webviewFrame(
       `${planPageMessages.planTitle()}: ${creationMessages.vmTitle()} → lab`,
     );
-    await frame.getByText(creationMessages.bios(), { exact: true }).click();
+    await frame.getByText(creationMessages.bios()).click();
     await workbench.choose(/TPM/);
     await waitForText(frame, /tpmstate0/);
     await workbench.saveForReview('create-vm');

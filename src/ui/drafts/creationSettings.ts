@@ -8,7 +8,7 @@ import { columns, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { creationMessages as messages } from './creationMessages.ts';
 import { editMessages } from './editMessages.ts';
-import { bridgeOf, firmwareOf, type NewGuest, type PlacedGuest } from './newGuest.ts';
+import { bridgeOf, changeSystem, firmwareOf, type NewGuest, type PlacedGuest } from './newGuest.ts';
 import {
   formatGib,
   formatMib,
@@ -175,7 +175,7 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
           setting(messages.system(), systems[system], {
             choices: (['linux', 'windows', 'other'] as const).map((id) => ({
               label: systems[id],
-              patch: { system: id },
+              patch: changeSystem(guest, id),
             })),
           }),
         ]),

@@ -60,8 +60,22 @@ export function defaultsFor(source: CreationSource): Partial<NewGuest> {
     return { cores: 1, memoryMib: 512, diskGib: defaultDiskGib.lxc, address: { ip: 'dhcp' } };
   return /\/(?:[a-z_-]*[_-])?(?:windows|win[_-]?\d|server_eval)/i.test(source.volume) &&
     !/virtio/i.test(source.volume)
-    ? { system: 'windows', cores: 2, memoryMib: 4096, diskGib: 64 }
-    : { system: 'linux', cores: 1, memoryMib: 2048, diskGib: defaultDiskGib.qemu };
+    ? { system: 'windows', ...vmSizes('windows') }
+    : { system: 'linux', ...vmSizes('linux') };
+}
+
+/** Windows gets the minimum that Windows 11 requires. */
+function vmSizes(system: NewGuest['system']) {
+  return system === 'windows'
+    ? { cores: 2, memoryMib: 4096, diskGib: 64 }
+    : { cores: 1, memoryMib: 2048, diskGib: defaultDiskGib.qemu };
+}
+
+/** Returns the changes for another operating system. Sizes that still have their default get that system's default. */
+export function changeSystem(guest: Partial<NewGuest>, system: NewGuest['system']): Partial<NewGuest> {
+  const size = (key: 'cores' | 'memoryMib' | 'diskGib') =>
+    (guest[key] === vmSizes(guest.system)[key] ? vmSizes(system) : guest)[key];
+  return { system, cores: size('cores'), memoryMib: size('memoryMib'), diskGib: size('diskGib') };
 }
 
 /** Returns what the server needs to suggest a node. */

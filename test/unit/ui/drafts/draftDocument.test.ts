@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { DocumentGuest } from '../../../../src/contract/intent/intentDocument.ts';
 import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
 import { draftText, draftTextForSaving } from '../../../../src/ui/drafts/draftDocument.ts';
-import { creationEntry, defaultsFor } from '../../../../src/ui/drafts/newGuest.ts';
+import { changeSystem, creationEntry, defaultsFor } from '../../../../src/ui/drafts/newGuest.ts';
 
 describe('the document of a guided flow', () => {
   const update = { op: 'update', kind: 'qemu', vmid: 101 } as const;
@@ -66,5 +66,14 @@ describe('the document of a guided flow', () => {
       assert.equal(systemOf(name), 'windows', name);
     for (const name of ['virtio-win-0.1', 'darwin9', 'ubuntu-live-server'])
       assert.equal(systemOf(name), 'linux', name);
+  });
+
+  it('adapts only the unchanged sizes to another operating system', () => {
+    assert.deepEqual(changeSystem({ system: 'linux', cores: 8, memoryMib: 2048, diskGib: 32 }, 'windows'), {
+      system: 'windows',
+      cores: 8,
+      memoryMib: 4096,
+      diskGib: 64,
+    });
   });
 });
