@@ -1,3 +1,4 @@
+import { downloadOperations } from '../../contract/operate/downloads.ts';
 import { operationNames } from '../../contract/operate/operationNames.ts';
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -21,7 +22,8 @@ export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   if (entry === undefined) return [];
   const permissions = model.permissions(entry.connection.id);
   const tokenRejection: OperationRejection | null = operationNames.every(
-    (name) => checkPrivileges(name, entry.record) !== null,
+    // The privileges of a download are known only once its storage and source are chosen.
+    (name) => name in downloadOperations || checkPrivileges(name, entry.record) !== null,
   )
     ? { reason: 'notPermitted', text: availabilityMessages.tokenReadOnly(), remedy: 'turnOnWrites' }
     : null;
