@@ -24,7 +24,8 @@ export async function connectNodes(
     .locator('.monaco-dialog-box')
     .getByText(tlsPromptMessages.trustClusterButton(), { exact: true })
     .click();
-  await workbench.tree('Clusters').waitForRow(row);
+  // Until the cluster is read, a row without children represents the connection, which has the same name.
+  await workbench.tree('Clusters').waitForRow(row, ({ expanded }) => typeof expanded === 'boolean');
   await workbench.webviewFrame(overviewMessages.title());
 }
 
