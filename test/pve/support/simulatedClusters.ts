@@ -38,7 +38,7 @@ export function simulatedSettings({ name, url, token, authority }: SimulatedClus
     ca: authority ?? undefined,
     token,
     aggregatorToken: token,
-    vmids: { first: 9000, last: 9099 },
+    vmids: { first: 9000, last: 9079 },
     sharedStorage: nfs.storage,
     localStorage: localZfs.storage,
     backupStorage: nfs.storage,
