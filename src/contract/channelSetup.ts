@@ -101,16 +101,20 @@ function toChatId(text: string): string {
 
 function toReceiverUrl(type: ChannelType, text: string): string {
   if (!isHttpUrl(text) || /\s/.test(text)) throw new Error(messages.invalidChannelUrl());
-  if (type === 'ntfy' && new URL(text).pathname === '/') throw new Error(messages.topicMissing());
+  if (type === 'ntfy' && !/^https?:\/\/[^/?#]+\/[^?#]/i.test(text)) throw new Error(messages.topicMissing());
   return text;
 }
 
+const smtpUrlPattern =
+  /^(?<scheme>smtps?):\/\/(?:(?<username>[^:/?#]*)(?::(?<password>[^/?#]*))?@)?(?<host>\[[\da-f:.]+\]|[\p{L}\d_.-]+)(?::(?<port>\d{1,5}))?\/?$/iu;
+
 /** Parses `smtp://user:password@host:port`. `smtps://` selects implicit TLS. */
 function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: NewChannel['secrets'] } {
-  const url = /^smtps?:\/\/[^/]+\/?$/i.test(text) && URL.canParse(text) ? new URL(text) : null;
+  const url = smtpUrlPattern.exec(text)?.groups;
   const [username, password] = [url?.username, url?.password].map(decodeCredential);
   if (
-    url === null ||
+    url?.host === undefined ||
+    Number(url.port) > 65_535 ||
     username === undefined ||
     password === undefined ||
     (username === '') !== (password === '')
@@ -118,9 +122,9 @@ function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: New
     throw new Error(messages.invalidSmtpUrl());
   return {
     smtp: {
-      host: url.hostname.replace(/^\[|\]$/g, ''),
-      ...(url.port === '' ? {} : { port: Number(url.port) }),
-      ...(url.protocol === 'smtps:' ? { security: 'tls' } : {}),
+      host: url.host.replace(/^\[|\]$/g, ''),
+      ...(url.port === undefined ? {} : { port: Number(url.port) }),
+      ...(url.scheme?.toLowerCase() === 'smtps' ? { security: 'tls' } : {}),
       ...(username === '' ? {} : { username, passwordEnv: 'SMTP_PASSWORD' }),
     },
     secrets: password === '' ? {} : { SMTP_PASSWORD: password },
