@@ -6,11 +6,15 @@ import { needsAttention } from './alarmProminence.ts';
 
 /** The order of alarms and of the clusters that have them. It never depends on acknowledgments. */
 
+function severityRank(alarm: Alarm): number {
+  return alarmSeverities.indexOf(alarmKind(alarm.kind).sortSeverity ?? severityOf(alarm));
+}
+
 /** Returns a comparison by severity, then by the guests affected, and then by kind. */
 function byUrgency(alarms: readonly Alarm[]): (a: Alarm, b: Alarm) => number {
   const impactOf = createImpactCounter(alarms, ({ clusterId }) => clusterId);
   return (a, b) =>
-    alarmSeverities.indexOf(severityOf(a)) - alarmSeverities.indexOf(severityOf(b)) ||
+    severityRank(a) - severityRank(b) ||
     impactOf(b) - impactOf(a) ||
     alarmKind(a.kind).order - alarmKind(b.kind).order;
 }
