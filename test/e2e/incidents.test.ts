@@ -102,13 +102,13 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     setDatabaseStatus('io-error')(simulator, workbench);
     try {
       await waitUntil('the notification', isReported, waitMs);
-      await workbench.page
-        .locator('.notifications-toasts a', { hasText: alarmMessages.openGuest() })
-        .waitFor();
+      // On a slow machine, another notification may have the same link.
+      const toast = workbench.page.locator('.notifications-toasts .notification-list-item-message', {
+        hasText: paused,
+      });
+      await toast.locator('a', { hasText: alarmMessages.openGuest() }).waitFor();
       await workbench.saveForReview('notice');
-      await workbench.page
-        .locator('.notifications-toasts a', { hasText: notificationMessages.showAlarms() })
-        .click();
+      await toast.locator('a', { hasText: notificationMessages.showAlarms() }).click();
       await (await workbench.webviewFrame(alarmViewMessages.title())).locator('.row-details').waitFor();
       await waitUntil('the toast to be hidden', async () => !(await isReported()), waitMs);
       await workbench.runCommand('Notifications: Show Notifications');

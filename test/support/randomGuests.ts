@@ -110,6 +110,8 @@ export class RandomGuests {
               iso: [0.3, () => this.#value(images, ['local:iso/gone.iso', 'debian.iso'])],
               cpu_type: [0.3, () => this.#value(['host', 'x86-64-v2-AES'], ['two words'])],
               os_type: [0.3, () => this.#value(['l26', 'win11', 'other'], ['linux'])],
+              bios: [0.2, () => this.#value(['seabios', 'ovmf'], ['uefi'])],
+              machine: [0.2, () => this.#value(['pc', 'q35'], ['i440fx'])],
               ...(this.#maybe(0.5)
                 ? {
                     storage: [0.97, () => this.#storage()],
@@ -132,6 +134,10 @@ export class RandomGuests {
         swap: [kind === 'lxc' ? 0.2 : 0.01, () => this.#value([0, 512])],
         add_tags: [0.1, () => this.#value([['web'], ['new', 'Prod']], [['web server']])],
         remove_tags: [0.1, () => this.#value([['db'], ['unused']], ['db'])],
+        boot_order: [
+          kind === 'qemu' ? 0.2 : 0.01,
+          () => this.#value([['net0', ...disks]], [['scsi30'], ['cd']]),
+        ],
         allow_pending: [0.3, () => this.#maybe(0.8)],
         expect: [0.1, () => this.#value([{ onboot: true }, { onboot: false }], [{ color: 'red' }])],
       }),
