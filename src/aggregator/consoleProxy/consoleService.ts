@@ -252,6 +252,8 @@ export class ConsoleService {
     if (console === null) return;
     this.#sessions.delete(session.id);
     session.activity?.dispose();
+    // The socket is paused until a client joins, and would not read the reply to its close frame.
+    if (console.socket.isPaused) console.socket.resume();
     console.socket.close();
     client?.close(code, reason);
     const journaled = this.#journalClose(session, reason).finally(() =>
