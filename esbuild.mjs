@@ -38,6 +38,12 @@ const nodeBanner = [
 
 const activationEntry = 'src/extension/extension.ts';
 
+const programEntries = {
+  aggregator: 'src/cli/aggregator.ts',
+  simulator: 'src/simulator/cli.ts',
+  demo: 'src/extension/demo/cli.ts',
+};
+
 /**
  * Keeps all code that loads at activation in one chunk. By default, esbuild creates one chunk per set of lazy modules
  * that share code (over forty). Making every lazy module import the entry point prevents this, at no cost, because
@@ -203,14 +209,13 @@ function configurations({ production, tests, outdir }) {
       },
     });
   }
-  for (const folder of ['aggregator', 'simulator', 'extension/demo']) {
-    if (hasEntry(`src/${folder}/cli.ts`)) {
-      const program = path.basename(folder);
+  for (const [program, entry] of Object.entries(programEntries)) {
+    if (hasEntry(entry)) {
       list.push({
         name: program,
         options: {
           ...node,
-          entryPoints: { [program]: `src/${folder}/cli.ts` },
+          entryPoints: { [program]: entry },
           outdir,
           plugins: [requireNodeModules, writeAsAscii],
           external: unusedPackages,

@@ -7,7 +7,7 @@ const { findNode } = await import('./lib/node.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
 
 const [name, ...args] = process.argv.slice(2);
-const file = `src/${name}/cli.ts`;
+const file = name === 'simulator' ? 'src/simulator/cli.ts' : `src/cli/${name}.ts`;
 
 await runMain(async () => {
   await setUp(['dependencies'], { isQuiet: true });

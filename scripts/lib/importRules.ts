@@ -23,6 +23,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   client: ['base', 'contract', 'http', 'domain'],
   ui: ['base', 'contract', 'ha', 'domain', 'client'],
   extension: ['base', 'contract', 'domain', 'client', 'ui'],
+  cli: ['base', 'contract', 'http', 'pve', 'ha', 'netbox', 'domain', 'aggregator', 'client', 'ui'],
   webview: ['base', 'contract'],
 };
 

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { rootDir } from '../../scripts/lib/base.mjs';
-import { subcommands } from '../../src/aggregator/cli/commands.ts';
+import { subcommands } from '../../src/cli/commands.ts';
 import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { FilledStore } from './fillStore.ts';

@@ -8,7 +8,7 @@ import { type Simulator, type SimulatorOptions, startSimulator } from '../../src
 import { startProgram } from '../support/processes.ts';
 
 /** The bundle starts faster, but only the test runner ensures that it is up to date. */
-export const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/aggregator/cli.ts';
+export const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/cli/aggregator.ts';
 
 export type StoreLocation = { readonly sqlite: string } | { readonly postgres: string };
 

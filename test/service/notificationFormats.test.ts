@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { checkChannels } from '../../src/aggregator/cli/check/checkChannels.ts';
-import { checkMessages } from '../../src/aggregator/cli/check/checkMessages.ts';
-import { setUpChannel } from '../../src/aggregator/cli/init/setUpChannel.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
 import type { Channel } from '../../src/aggregator/notifications/channels/channel.ts';
 import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
 import { testNotification } from '../../src/aggregator/notifications/testNotification.ts';
+import { checkChannels } from '../../src/cli/check/checkChannels.ts';
+import { checkMessages } from '../../src/cli/check/checkMessages.ts';
+import { setUpChannel } from '../../src/cli/init/setUpChannel.ts';
 import {
   digest,
   eventOf,

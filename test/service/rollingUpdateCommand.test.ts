@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { rollingCliMessages as messages } from '../../src/aggregator/cli/rolling/rollingCliMessages.ts';
+import { rollingCliMessages as messages } from '../../src/cli/rolling/rollingCliMessages.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { rollingLabelMessages } from '../../src/domain/text/rollingLabelMessages.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { FleetStatus } from '../../src/aggregator/cli/status/fleetStatus.ts';
+import type { FleetStatus } from '../../src/cli/status/fleetStatus.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually, serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
+import { readKeysCommand } from '../../src/cli/keysCommand.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { type Permission, permissions } from '../../src/contract/intent/permissions.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
-import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
-import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
 import { traceIssuers } from '../../src/aggregator/identity/keyIssuers.ts';
+import { cliMessages } from '../../src/cli/cliMessages.ts';
+import { UsageError } from '../../src/cli/commandLine.ts';
+import { readKeysCommand } from '../../src/cli/keysCommand.ts';
 import { intentValidationMessages } from '../../src/contract/intent/intentValidationMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';

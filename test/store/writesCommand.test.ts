@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { commandLineActor } from '../../src/aggregator/cli/withStore.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
+import { commandLineActor } from '../../src/cli/withStore.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { describeOnEngines } from './support/engines.ts';
 

@@ -1,5 +1,5 @@
 import { mock } from 'node:test';
-import { runCommandLine } from '../../src/aggregator/cli/runCommandLine.ts';
+import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 
 export interface Output {
   readonly stdout: string;

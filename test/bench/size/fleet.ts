@@ -103,7 +103,7 @@ export async function startServer(
     };
     writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
     const server = await startMeasured(
-      process.env.BENCH_FROM_SOURCE === undefined ? buildAggregator() : 'src/aggregator/cli.ts',
+      process.env.BENCH_FROM_SOURCE === undefined ? buildAggregator() : 'src/cli/aggregator.ts',
       ['--config', file, '--port', '0', '--log-level', 'error'],
       60_000,
       { nodeOptions: serviceOptions, watched: 'use' },

@@ -64,7 +64,7 @@ export const launchCommand: Launcher = async (config, folder) => {
   const file = path.join(folder, 'config.json');
   writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
   const child = startOwned(process.execPath, [
-    path.join(rootDir, 'src/aggregator/cli.ts'),
+    path.join(rootDir, 'src/cli/aggregator.ts'),
     '--config',
     file,
     '--port',

@@ -1,8 +1,8 @@
-import type { SyncArguments } from '../../../src/aggregator/cli/syncArguments.ts';
-import { runSync } from '../../../src/aggregator/cli/syncCommand.ts';
 import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
 import { systemClock } from '../../../src/base/clock.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
+import type { SyncArguments } from '../../../src/cli/syncArguments.ts';
+import { runSync } from '../../../src/cli/syncCommand.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';
 import type { NetBoxReport } from '../../../src/contract/netboxReport.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';

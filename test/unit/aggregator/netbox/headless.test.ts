@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { cliMessages } from '../../../../src/aggregator/cli/cliMessages.ts';
-import { createProgressPrinter } from '../../../../src/aggregator/cli/syncProgress.ts';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
@@ -8,6 +6,8 @@ import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/syncLockFile.ts';
 import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
+import { cliMessages } from '../../../../src/cli/cliMessages.ts';
+import { createProgressPrinter } from '../../../../src/cli/syncProgress.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { fleetOf } from '../../../support/netbox/netboxFleet.ts';

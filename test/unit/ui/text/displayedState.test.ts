@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
-import { toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { formatPercent } from '../../../../src/base/format.ts';
+import { toFleetStatus } from '../../../../src/cli/status/fleetStatus.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
 import { type StateView, type Tone, toneRank } from '../../../../src/contract/stateView.ts';

@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs';
+import { ConfigError, type ResolvedConfig } from '../aggregator/config.ts';
+import { configFileMessages } from '../aggregator/configFileMessages.ts';
+import type { ReceiverTls } from '../aggregator/notifications/resolveNotifications.ts';
+import { parseCaCertificates } from '../http/caCertificates.ts';
+
+/**
+ * Verifies the CA files that the clusters, channels and heartbeat use. Startup does not require them, because a running
+ * aggregator can report the failing connections as alarms.
+ *
+ * @throws ConfigError that lists every file that cannot be read or contains no certificate.
+ */
+export function requireCaFiles({ clusters, notifications: { channels, heartbeat } }: ResolvedConfig): void {
+  const problems = [
+    ...clusters.flatMap(({ endpoints }, clusterIndex) =>
+      endpoints.flatMap((endpoint, index) =>
+        endpoint.fingerprint === null
+          ? checkCaFile(`clusters[${clusterIndex}].endpoints[${index}]`, endpoint)
+          : [],
+      ),
+    ),
+    ...channels.flatMap(({ type, target }, index) =>
+      checkCaFile(`notifications.channels[${index}]${type === 'email' ? '.smtp' : ''}`, target),
+    ),
+    ...(heartbeat === null ? [] : checkCaFile('notifications.heartbeat', heartbeat.target)),
+  ];
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+function checkCaFile(path: string, { verifyTls, caFile: file }: ReceiverTls): string[] {
+  if (!verifyTls || file === null) return [];
+  try {
+    parseCaCertificates(readFileSync(file));
+    return [];
+  } catch {
+    return [configFileMessages.caFileUnusable({ path: `${path}.caFile`, file })];
+  }
+}

@@ -1,0 +1,112 @@
+import { readFileSync } from 'node:fs';
+import { scrubText } from '../../aggregator/audit/scrub.ts';
+import { type ResolvedConfig, secretsOf } from '../../aggregator/config.ts';
+import { openNetBox, readRelease } from '../../aggregator/netbox/openNetBox.ts';
+import type { ResolvedNetBox } from '../../aggregator/netbox/resolveNetBox.ts';
+import { forEachBounded } from '../../base/forEachBounded.ts';
+import { plainText } from '../../base/text.ts';
+import { requireCaFiles } from '../caFiles.ts';
+import { cliHelpMessages } from '../cliHelpMessages.ts';
+import { cliMessages } from '../cliMessages.ts';
+import { createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
+import { loadConfig } from '../configFile.ts';
+import { describeError } from '../describeError.ts';
+import { checkChannels } from './checkChannels.ts';
+import { checkCluster } from './checkCluster.ts';
+import { checkMessages } from './checkMessages.ts';
+import type { CheckResult } from './checkResult.ts';
+import { checkStore } from './checkStore.ts';
+
+/**
+ * The `check` command, which validates a configuration and tests its connections to the store, the clusters and NetBox.
+ */
+
+interface CheckOptions {
+  readonly config?: string;
+  readonly offline?: true;
+  readonly json?: true;
+}
+
+const exitCodes = { passed: 0, failed: 1, invalid: 2 } as const;
+const maxConcurrentClusters = 16;
+
+/** Runs `aggregator check …`. It changes nothing and sends no notification. */
+export async function runCheckCommand(args: readonly string[]): Promise<number> {
+  const command = createCommand('proxbox-aggregator check', checkMessages.description())
+    .usage('--config FILE [options]')
+    .option('--config <FILE>', cliHelpMessages.config())
+    .option('--offline', checkMessages.offlineOption())
+    .option('--json', cliHelpMessages.json())
+    .addHelpText('after', `\n${checkMessages.exitCodes()}`);
+  const options = parseOptions<CheckOptions>(command, args);
+  if (options === null) return exitCodes.passed;
+  if (options.config === undefined) throw new UsageError(cliMessages.configRequired());
+  let config: ResolvedConfig;
+  try {
+    config = loadConfig(options.config);
+    requireCaFiles(config);
+  } catch (error) {
+    const problems = describeError(error).lines.map((line) => line.replace(/^config: /, ''));
+    report(
+      problems.map((message) => ({ state: 'failed', subject: 'configuration', message })),
+      options,
+    );
+    return exitCodes.invalid;
+  }
+  const secrets = secretsOf(config);
+  const results: CheckResult[] = [
+    { state: 'ok', subject: 'configuration', message: checkMessages.valid({ file: options.config }) },
+    ...(options.offline ? [] : await checkConnections(config)),
+    ...checkChannels(config),
+  ];
+  // Without a store, the aggregator changes nothing.
+  if (config.store !== null && !config.enforceNodeSafety)
+    results.push({ state: 'warning', subject: 'node safety', message: checkMessages.nodeSafetyOff() });
+  report(
+    results.map((result) => ({ ...result, message: scrubText(result.message, secrets) })),
+    options,
+  );
+  return results.some(({ state }) => state === 'failed') ? exitCodes.failed : exitCodes.passed;
+}
+
+async function checkConnections(config: ResolvedConfig): Promise<CheckResult[]> {
+  const { result, hasKey, writableClusters } = await checkStore(config);
+  const byCluster = new Map<string, CheckResult[]>();
+  await forEachBounded(config.clusters, maxConcurrentClusters, async (cluster) => {
+    const isWritable = writableClusters.includes(cluster.name);
+    byCluster.set(cluster.name, await checkCluster(cluster, config.callDeadlineMs, isWritable));
+  });
+  const results = [result, ...config.clusters.flatMap(({ name }) => byCluster.get(name) ?? [])];
+  if (config.netbox !== null) results.push(await checkNetBox(config.netbox));
+  if (hasKey === false && config.apiKeys.length === 0)
+    results.push({ state: 'warning', subject: 'keys', message: checkMessages.noKey() });
+  const count = config.notifications.channels.length;
+  results.push(
+    count === 0
+      ? { state: 'warning', subject: 'notifications', message: checkMessages.noChannel() }
+      : { state: 'ok', subject: 'notifications', message: checkMessages.channels({ count }) },
+  );
+  return results;
+}
+
+async function checkNetBox(netbox: ResolvedNetBox): Promise<CheckResult> {
+  try {
+    const client = openNetBox(netbox, readFileSync);
+    const { version } = await readRelease(client).finally(() => client.dispose());
+    return { state: 'ok', subject: 'NetBox', message: checkMessages.netboxConnected({ version }) };
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    return { state: 'failed', subject: 'NetBox', message: checkMessages.netboxFailed({ reason }) };
+  }
+}
+
+function report(results: readonly CheckResult[], { json }: CheckOptions): void {
+  const count = results.filter(({ state }) => state === 'failed').length;
+  if (json) {
+    print(JSON.stringify({ passed: count === 0, checks: results }));
+    return;
+  }
+  for (const { state, subject, message } of results)
+    print(`${state.toUpperCase().padEnd(7)}  ${plainText(`${subject}: ${message}`, 1_000)}`);
+  print(count === 0 ? checkMessages.passed() : checkMessages.failed({ count }));
+}

@@ -1,0 +1,86 @@
+import { accessSync, constants, existsSync } from 'node:fs';
+import path from 'node:path';
+import type { ResolvedConfig } from '../../aggregator/config.ts';
+import { hasUsableKey } from '../../aggregator/identity/keyRepository.ts';
+import type { InspectedStore } from '../../aggregator/store/inspectStore.ts';
+import { readSettings } from '../../aggregator/store/settingsRepository.ts';
+import type { ResolvedStore, Store } from '../../aggregator/store/store.ts';
+import { StoreError } from '../../aggregator/store/storeError.ts';
+import { writeProbe } from '../../aggregator/store/storeHealth.ts';
+import { storeMessages } from '../../aggregator/store/storeMessages.ts';
+import { systemClock } from '../../base/clock.ts';
+import { nullLogger } from '../../base/logger.ts';
+import { checkMessages } from './checkMessages.ts';
+import type { CheckResult } from './checkResult.ts';
+
+/** Checks that the configured database is usable, for the `check` command. */
+
+/** The state of the store, and what the other checks need from it. */
+export interface StoreCheck {
+  readonly result: CheckResult;
+  /** Whether the store has a usable key. `null` if it could not be read. */
+  readonly hasKey: boolean | null;
+  readonly writableClusters: readonly string[];
+}
+
+/** Checks that the store can be used, without creating or migrating it. */
+export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck> {
+  if (store === null) return toCheck('ok', checkMessages.noStore(), false);
+  const { inspectStore } = await import('../../aggregator/store/inspectStore.ts');
+  try {
+    return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (inspectedStore) =>
+      evaluateStore(store, inspectedStore),
+    );
+  } catch (error) {
+    if (error instanceof StoreError) return toCheck('failed', error.message, null);
+    const reason = error instanceof Error ? error.message : storeMessages.unknownError();
+    return toCheck('failed', checkMessages.storeUnusable({ reason }), null);
+  }
+}
+
+async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStore): Promise<StoreCheck> {
+  const { location } = inspectedStore;
+  switch (inspectedStore.schema) {
+    case 'missing':
+      if (store.mustExist === true) return toCheck('failed', storeMessages.missing({ location }), null);
+      return store.kind === 'sqlite' && !canCreate(location)
+        ? toCheck('failed', checkMessages.storeNotCreatable({ location }), null)
+        : toCheck('warning', checkMessages.storeMissing({ location }), false);
+    case 'newer':
+      return toCheck('failed', storeMessages.newerVersion(), null);
+    case 'older':
+      return toCheck('warning', checkMessages.storeOutdated({ location }), null);
+    case 'current':
+      return {
+        ...toCheck('ok', checkMessages.storeWritable({ location }), null),
+        ...(await inspectDatabase(inspectedStore.db)),
+      };
+  }
+}
+
+async function inspectDatabase(db: Store['db']): Promise<Omit<StoreCheck, 'result'>> {
+  await writeProbe(db);
+  const { netbox_to_proxmox_enabled: isEnabled, endpoints } = await readSettings(db);
+  return {
+    hasKey: await hasUsableKey(db, systemClock.now()),
+    writableClusters: endpoints
+      .filter((row) => isEnabled && row.allow_writes === 1)
+      .map(({ cluster }) => cluster),
+  };
+}
+
+/** Whether the nearest existing ancestor of a file is a directory that this user can write to. */
+function canCreate(file: string): boolean {
+  const parent = path.dirname(file);
+  if (!existsSync(parent)) return canCreate(parent);
+  try {
+    accessSync(`${parent}${path.sep}`, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function toCheck(state: CheckResult['state'], message: string, hasKey: boolean | null): StoreCheck {
+  return { result: { state, subject: 'store', message }, hasKey, writableClusters: [] };
+}

@@ -1,0 +1,66 @@
+import { readFileSync } from 'node:fs';
+import type { EndpointSet } from '../../aggregator/collect/endpointSet.ts';
+import { toFleetError } from '../../aggregator/collect/toFleetError.ts';
+import type { ResolvedEndpoint } from '../../aggregator/config.ts';
+import { createReaders } from '../../aggregator/createReaders.ts';
+import { systemClock } from '../../base/clock.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import { clusterNameFromStatus, parseClusterStatus } from '../../pve/clusterStatus.ts';
+import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
+import { isJsonObject } from '../../pve/values.ts';
+import { checkMessages } from './checkMessages.ts';
+
+/** Tests one endpoint without failover to the other endpoints of its cluster. */
+
+/** What an endpoint reported. A value that could not be read is `null`. */
+export interface EndpointProbe {
+  /** The first failure. */
+  readonly error: FleetError | null;
+  readonly version: string | null;
+  /** The name of the Proxmox cluster, or of a standalone node. */
+  readonly clusterName: string | null;
+  readonly permissions: PvePermissions | null;
+}
+
+/** Connects to an endpoint for the duration of a function. */
+export async function withEndpoint<T>(
+  endpoint: ResolvedEndpoint,
+  callDeadlineMs: number,
+  use: (connection: EndpointSet) => Promise<T>,
+): Promise<T> {
+  const config = { clusters: [{ name: 'probe', endpoints: [endpoint] }], callDeadlineMs };
+  const [reader] = createReaders(config, readFileSync, systemClock);
+  if (reader === undefined) throw new Error('no reader was created');
+  try {
+    return await use(reader.endpoints);
+  } finally {
+    reader.endpoints.dispose();
+  }
+}
+
+/** Reads an endpoint's version, privileges and cluster name. Never rejects. */
+export function probeEndpoint(endpoint: ResolvedEndpoint, callDeadlineMs: number): Promise<EndpointProbe> {
+  return withEndpoint(endpoint, callDeadlineMs, async (connection) => {
+    let version: string | null = null;
+    let permissions: PvePermissions | null = null;
+    try {
+      const reply = await connection.getWithoutFailover('/version');
+      version = isJsonObject(reply) && typeof reply.version === 'string' ? reply.version : null;
+      permissions = parsePermissions(await connection.getWithoutFailover('/access/permissions'));
+      const { rows, dropped } = parseClusterStatus(await connection.getWithoutFailover('/cluster/status'));
+      if (rows.length === 0) throw new Error(checkMessages.notProxmox());
+      return { error: null, version, permissions, clusterName: clusterNameFromStatus(rows, dropped) };
+    } catch (error) {
+      return { error: toFleetError(error, systemClock.now(), null), version, permissions, clusterName: null };
+    }
+  });
+}
+
+/** Explains why an endpoint cannot be used, and what to do. */
+export function describeProbeError({ code, message, certificate }: FleetError): string {
+  const reason = message.replace(/\.$/, '');
+  if (certificate !== null && (code === 'tlsUntrusted' || code === 'tlsFingerprintMismatch'))
+    return checkMessages.untrusted({ reason, fingerprint: certificate.fingerprint256 });
+  if (code === 'unauthorized' || code === 'secretUnavailable') return checkMessages.unauthorized({ reason });
+  return code === 'forbidden' ? checkMessages.forbidden({ reason }) : checkMessages.unreachable({ reason });
+}

@@ -1,0 +1,81 @@
+import { Command, CommanderError } from 'commander';
+import { capitalize } from '../base/text.ts';
+import { cliHelpMessages } from './cliHelpMessages.ts';
+import { cliMessages } from './cliMessages.ts';
+
+/** Shared helpers for parsing the aggregator's commands with commander. */
+
+/** Invalid command-line arguments. The message is shown to the user, followed by a pointer to `--help`. */
+export class UsageError extends Error {}
+
+/** A command failed for a reason that the user can fix. The message is shown to the user. */
+export class CommandError extends Error {}
+
+/** Creates a command that throws instead of printing errors and exiting. Parse it with {@link parseOptions}. */
+export function createCommand(name: string, description: string): Command {
+  return new Command(name)
+    .description(description)
+    .helpOption('--help', cliHelpMessages.help())
+    .configureHelp({ helpWidth: 100 })
+    .configureOutput({ outputError: () => undefined })
+    .allowExcessArguments()
+    .exitOverride();
+}
+
+/**
+ * Parses the arguments and returns the options. Returns `null` if the command printed its help or version instead.
+ *
+ * @throws UsageError
+ */
+export function parseOptions<Options extends object>(
+  command: Command,
+  args: readonly string[],
+): Options | null {
+  rejectOptionAsValue(command, args);
+  try {
+    command.parse(args, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return null;
+    throw new UsageError(capitalize(error.message.replace(/^error: /, '').replaceAll('\n', ' ')));
+  }
+  const argument = command.args[command.registeredArguments.length];
+  if (argument !== undefined) throw new UsageError(cliMessages.unexpectedArgument({ argument }));
+  return command.opts() as Options;
+}
+
+/** Commander would read `--branch --dry-run` as a branch named "--dry-run", and the sync would then write. */
+function rejectOptionAsValue(command: Command, args: readonly string[]): void {
+  const optionsWithValue = new Set(
+    command.options.filter(({ required }) => required).map(({ long }) => long),
+  );
+  const option = args.find((arg, index) => optionsWithValue.has(arg) && /^-./.test(args[index + 1] ?? ''));
+  if (option !== undefined) throw new UsageError(cliMessages.valueMissing({ option }));
+}
+
+/** Collects the values of a repeatable option. */
+export function collect(value: string, previous: readonly string[] = []): string[] {
+  return [...previous, value];
+}
+
+/** Formats a help section with a heading and one row per name. */
+export function helpSection(heading: string, rows: Readonly<Record<string, string>>): string {
+  const width = Math.max(10, ...Object.keys(rows).map(({ length }) => length));
+  const lines = Object.entries(rows).map(([name, text]) => `  ${name.padEnd(width)}  ${text}`);
+  return ['', heading, ...lines].join('\n');
+}
+
+/** Writes a line to standard output. */
+export function print(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+/** Writes a warning or an error to standard error. */
+export function warn(text: string): void {
+  process.stderr.write(`aggregator: ${text}\n`);
+}
+
+/** Returns the code of a system error, such as `ENOENT`. */
+export function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : cliMessages.unknownErrorCode();
+}

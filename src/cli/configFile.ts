@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import {
+  ConfigError,
+  decodeConfig,
+  parseConfig,
+  parseConfigText,
+  type ResolvedConfig,
+  resolveConfig,
+} from '../aggregator/config.ts';
+import { configFileMessages } from '../aggregator/configFileMessages.ts';
+import type { Store } from '../aggregator/store/store.ts';
+import { plainText } from '../base/text.ts';
+import type { AggregatorConfig } from '../contract/aggregatorConfig.ts';
+import { cliMessages } from './cliMessages.ts';
+import { CommandError, codeOf, warn } from './commandLine.ts';
+import { parseSecrets } from './secretsFile.ts';
+
+/** Reads the configuration file and its secrets. All functions throw a CommandError or a ConfigError. */
+
+/** Reads and validates a configuration file, without resolving its secrets. */
+export function readConfigFile(file: string): AggregatorConfig {
+  let text: string;
+  try {
+    text = decodeConfig(readFileSync(file));
+  } catch (error) {
+    throw new CommandError(cliMessages.configUnreadable({ file, code: codeOf(error) }));
+  }
+  return parseConfigText(text);
+}
+
+/** Returns a configuration with its secrets resolved from its `secretsFile` and the environment. */
+export function loadConfig(file: string, config: AggregatorConfig = readConfigFile(file)): ResolvedConfig {
+  return resolveConfig(config, { ...process.env, ...readSecrets(file, config) });
+}
+
+/** Returns a configuration that has only the store, so that the other secrets need not be available. */
+export function loadStoreConfig(file: string): ResolvedConfig {
+  const { store, secretsFile, approvals } = readConfigFile(file);
+  const secrets = store?.postgresEnv === undefined ? {} : { secretsFile };
+  return loadConfig(file, parseConfig({ clusters: [], store, approvals, ...secrets }));
+}
+
+/** Rejects the names of unknown clusters, unless the NetBox plugin can register clusters. */
+export function requireClusters(file: string, config: AggregatorConfig, names: readonly string[]): void {
+  const [name] = config.netboxPlugin === undefined ? unconfigured(config, names) : [];
+  if (name !== undefined)
+    throw new CommandError(cliMessages.unknownCluster({ file, cluster: plainText(name, 80) }));
+}
+
+/** Warns about the clusters that are neither configured nor registered by the NetBox plugin. */
+export async function warnAboutUnknownClusters(
+  config: AggregatorConfig,
+  names: readonly string[],
+  store: Store,
+): Promise<void> {
+  const registered = (await store.plugin.list('proxmox')).map(({ cluster }) => cluster);
+  for (const name of unconfigured(config, names))
+    if (!registered.includes(name)) warn(cliMessages.clusterNotRegistered({ cluster: plainText(name, 80) }));
+}
+
+function unconfigured({ clusters }: AggregatorConfig, names: readonly string[]): string[] {
+  return names.filter((name) => !clusters.some((cluster) => cluster.name === name));
+}
+
+function readSecrets(configFile: string, { secretsFile }: AggregatorConfig): Record<string, string> {
+  if (secretsFile === undefined) return {};
+  const file = path.resolve(path.dirname(configFile), secretsFile);
+  let text: string;
+  try {
+    text = decodeConfig(readFileSync(file));
+  } catch (error) {
+    throw new ConfigError([configFileMessages.secretsUnreadable({ file, code: codeOf(error) })]);
+  }
+  return parseSecrets(text);
+}

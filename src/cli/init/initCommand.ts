@@ -1,0 +1,152 @@
+import { lstatSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { stringify } from 'yaml';
+import { ensureDirectory } from '../../aggregator/store/ensureDirectory.ts';
+import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
+import type { NewChannel } from '../../contract/channelSetup.ts';
+import { actorSchema } from '../../contract/intent/permissions.ts';
+import { cliMessages } from '../cliMessages.ts';
+import { CommandError, codeOf, print } from '../commandLine.ts';
+import { loadConfig } from '../configFile.ts';
+import { formatSecrets } from '../secretsFile.ts';
+import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
+import { defaultConfigFile, type InitOptions, initVariables, readInitArguments } from './initArguments.ts';
+import { initMessages } from './initMessages.ts';
+import { openTerminalPrompter, type Prompter, printInfo } from './prompter.ts';
+import { setUpChannel } from './setUpChannel.ts';
+import { type NewCluster, setUpCluster } from './setUpCluster.ts';
+
+/** The `init` command, which creates a configuration, its secrets file, the store and the first key. */
+
+/** The absolute paths of the files to create. */
+interface NewFiles {
+  readonly config: string;
+  readonly secrets: string;
+  /** `null` with PostgreSQL. */
+  readonly sqlite: string | null;
+}
+
+/** Runs `aggregator init …`. It asks for missing values only in a terminal. */
+export async function runInitCommand(args: readonly string[]): Promise<number> {
+  const options = readInitArguments(args);
+  if (options === null) return 0;
+  const prompter =
+    options.input && process.stdin.isTTY && options.tokenFile !== '-' ? openTerminalPrompter() : null;
+  await initialize(options, prompter).finally(() => prompter?.close());
+  return 0;
+}
+
+/**
+ * Creates all files and prints the first key, or fails and leaves no file behind. It never replaces a file.
+ *
+ * @param prompter `null` makes missing values an error.
+ */
+export async function initialize(options: InitOptions, prompter: Prompter | null): Promise<void> {
+  const storeUrl = process.env[initVariables.storeUrl]?.trim() || null;
+  const files = resolveFilePaths(options, storeUrl !== null);
+  // SQLite would apply a leftover write-ahead log to the new store.
+  const paths = [
+    files.config,
+    files.secrets,
+    ...(files.sqlite === null ? [] : [files.sqlite, `${files.sqlite}-wal`]),
+  ];
+  const existing = paths.find(pathExists);
+  if (existing !== undefined) throw new CommandError(initMessages.exists({ file: existing }));
+  const cluster = await setUpCluster(options, prompter);
+  const channel = await setUpChannel(options, prompter);
+  const { config, secrets } = buildFileContents(files, cluster, channel, storeUrl);
+  const actor = options.actor?.trim() ?? actorSchema.safeParse(systemUserName()).data ?? 'admin';
+
+  const created: string[] = [];
+  const create = (file: string, text: string): void => {
+    createPrivateFile(file, text);
+    created.push(file);
+  };
+  let key: string;
+  try {
+    create(files.secrets, formatSecrets(secrets));
+    create(
+      files.config,
+      /\.json$/i.test(files.config)
+        ? `${JSON.stringify(config, null, 2)}\n`
+        : stringify(config, { aliasDuplicateObjects: false, lineWidth: 0 }),
+    );
+    if (files.sqlite !== null) create(files.sqlite, '');
+    const firstKey = { actor, label: null, permissions: ['view', 'admin'], expiresAtMs: null } as const;
+    ({ key } = await withStore(
+      loadConfig(files.config),
+      ({ keys }) => keys.bootstrap(null, firstKey, commandLineActor()),
+      'error',
+    ));
+  } catch (error) {
+    for (const file of created) rmSync(file, { force: true });
+    throw error;
+  }
+  printInfo(initMessages.created({ files: created.join(', ') }));
+  printInfo(initMessages.newKeyIntro({ actor }));
+  print(key);
+  const displayPath = options.config ?? defaultConfigFile;
+  const file = /^[\w./-]+$/.test(displayPath) ? displayPath : `'${displayPath.replaceAll("'", "'\\''")}'`;
+  if (channel !== null) printInfo(initMessages.nextTest({ file }));
+  printInfo(initMessages.nextStart({ file }));
+}
+
+function resolveFilePaths(
+  { config = defaultConfigFile, store }: InitOptions,
+  usesPostgres: boolean,
+): NewFiles {
+  const { dir, name } = path.parse(path.resolve(config));
+  return {
+    config: path.resolve(config),
+    secrets: path.join(dir, `${name}.secrets.env`),
+    // The path is absolute, because a relative one would depend on the directory in which the aggregator starts.
+    sqlite: usesPostgres ? null : path.resolve(store ?? path.join(dir, `${name}.db`)),
+  };
+}
+
+/** Whether a path names anything, even a dangling symbolic link. */
+function pathExists(file: string): boolean {
+  try {
+    return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
+  }
+}
+
+function buildFileContents(
+  files: NewFiles,
+  { name, token, endpoints, ca }: NewCluster,
+  channel: NewChannel | null,
+  storeUrl: string | null,
+): { readonly config: AggregatorConfigInput; readonly secrets: Readonly<Record<string, string>> } {
+  const tokenEnv = `PVE_TOKEN_${name.toUpperCase().replace(/\W/g, '_')}`;
+  return {
+    config: {
+      secretsFile: path.basename(files.secrets),
+      store: files.sqlite === null ? { postgresEnv: 'POSTGRES_URL' } : { sqlite: files.sqlite },
+      enforceNodeSafety: true,
+      ...(channel === null ? {} : { notifications: { channels: [channel.config] } }),
+      clusters: [
+        {
+          name,
+          endpoints: endpoints.map((endpoint) => ({ ...endpoint, tokenEnv })),
+          ...(ca === null ? {} : { ca }),
+        },
+      ],
+    },
+    secrets: {
+      [tokenEnv]: token,
+      ...channel?.secrets,
+      ...(storeUrl === null ? {} : { POSTGRES_URL: storeUrl }),
+    },
+  };
+}
+
+function createPrivateFile(file: string, text: string): void {
+  try {
+    ensureDirectory(path.dirname(file));
+    writeFileSync(file, text, { flag: 'wx', mode: 0o600 });
+  } catch (error) {
+    throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
+  }
+}

@@ -1,0 +1,75 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Help, questions and output of the `init` command. */
+export const initMessages = defineMessages('cliInit', {
+  summary: 'set up the first cluster and create the first API key',
+  description:
+    'Connects to a Proxmox VE cluster and creates a configuration file, a secrets file, a store and the first API key. When run in a terminal, it prompts for missing values. Only the key is printed to standard output. Existing files are never overwritten.',
+  configOption: 'configuration file to create (default: {file})',
+  urlOption: 'address of a node, such as pve1.example.net; repeat for other nodes in the same cluster',
+  nameOption: 'name of the cluster in the aggregator (default: its name in Proxmox)',
+  tokenFileOption: 'file containing the Proxmox API token, or - for standard input',
+  fingerprintOption: "SHA-256 fingerprint of the first node's certificate",
+  caFileOption: 'PEM file containing the CAs to trust, instead of --fingerprint',
+  noDiscoverOption: "do not add the cluster's other nodes as endpoints",
+  storeOption: 'SQLite file to create (default: next to the configuration)',
+  actorOption: 'owner of the first key, which gets the view and admin permissions (default: your user name)',
+  channelOption: 'first notification channel: {types} or none',
+  mailFromOption: 'sender for --channel email',
+  mailToOption: 'recipient for --channel email (repeatable)',
+  noInputOption: 'never prompt; fail if a value is missing',
+  variablesHeading: 'Environment variables for secrets:',
+  tokenVariable: 'Proxmox API token, as user@realm!tokenid=secret',
+  channelVariable: 'URL of the channel; for email, smtp://user:password@host:port or smtps://…',
+  channelTokenVariable: 'token for Telegram, Gotify or Pushover, or PagerDuty integration key',
+  channelRecipientVariable: 'Telegram chat ID or Pushover user key',
+  storeVariable: 'connection string of a PostgreSQL store, instead of SQLite',
+
+  askUrl: 'Address of a Proxmox node:',
+  askTokenId: 'API token ID (user@realm!tokenid):',
+  askTokenSecret: 'API token secret (hidden):',
+  certificate:
+    "This system does not trust the certificate of {subject}, which was issued by {issuer}.\nIts SHA-256 fingerprint is {fingerprint}\nCompare it with the fingerprint shown in Proxmox under the node's System > Certificates.",
+  askTrust: 'Do the fingerprints match? [y/N]',
+  askChannel: 'Notification channel ({types}) [none]:',
+  askChannelUrl: 'Channel URL (hidden):',
+  askBotToken: 'Bot token (hidden):',
+  askApplicationToken: 'Application token (hidden):',
+  askIntegrationKey: 'Integration key (hidden):',
+  askChatId: 'Chat ID (hidden):',
+  askUserKey: 'User or group key (hidden):',
+  askSmtpUrl: 'Mail server, as smtp://user:password@host:port or smtps://… (hidden):',
+  askMailFrom: 'Sender address:',
+  askMailTo: 'Recipient address:',
+
+  connected: 'Connected to {cluster} (Proxmox VE {version}).',
+  endpoints: 'The aggregator will use these endpoints: {urls}',
+  oneEndpoint:
+    'The cluster has only one endpoint, so the aggregator cannot monitor it while that node is down. Add the other nodes under endpoints in the configuration.',
+  created: 'Created {files}',
+  newKeyIntro: 'This is the API key for {actor}. Save it now, because it will not be shown again:',
+  nextTest: 'Send a test notification: proxbox-aggregator test-notification --config {file}',
+  nextStart: 'Start the aggregator: proxbox-aggregator --config {file}',
+
+  exists:
+    '{file} already exists, so nothing was changed. Edit the existing configuration, or choose another path with --config or --store.',
+  canceled: 'Setup was canceled. No files were created.',
+  notTrusted: 'The certificate was not accepted, so the token was not sent and no files were created.',
+  fingerprintRequired:
+    'The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then pass it as --fingerprint, or use --ca-file.',
+  otherCluster:
+    '{url} belongs to a different cluster than the first --url. Set up one cluster first, then add the others to the configuration file.',
+  urlRequired: '--url is required when not running interactively.',
+  tokenRequired: 'A Proxmox API token is required. Set {variable}, or use --token-file.',
+  channelRequired: '--channel is required when {variable} is set.',
+  channelVariableRequired: '--channel {type} requires {variable} to be set.',
+  emailAddressesRequired: '--channel email requires --mail-from and --mail-to.',
+  conflictingTrustOptions: '--fingerprint cannot be combined with --ca-file.',
+  storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
+  invalidName:
+    '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
+  invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',
+  invalidUrl: 'The address must be a host name or a URL such as https://pve1.example.net:8006.',
+  invalidToken: 'The token must have the format user@realm!tokenid=secret.',
+  invalidChannel: 'The channel must be one of {types} or none.',
+});

@@ -1,0 +1,190 @@
+import { lookup } from 'node:dns/promises';
+import { isIPv6 } from 'node:net';
+import path from 'node:path';
+import { readClusterAddresses } from '../../aggregator/collect/clusterAddresses.ts';
+import type { ResolvedEndpoint } from '../../aggregator/config.ts';
+import { systemClock } from '../../base/clock.ts';
+import { plainText } from '../../base/text.ts';
+import { type EndpointConfig, endpointConfigSchema } from '../../contract/aggregatorConfig.ts';
+import { clusterNameSchema } from '../../contract/clusterLimit.ts';
+import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
+import type { Certificate } from '../../contract/model/fleetError.ts';
+import { formatPveToken, isPveTokenId, parsePveToken } from '../../contract/pveToken.ts';
+import { checkPrivileges } from '../check/checkCluster.ts';
+import {
+  describeProbeError,
+  type EndpointProbe,
+  probeEndpoint,
+  withEndpoint,
+} from '../check/probeEndpoint.ts';
+import { CommandError, UsageError, warn } from '../commandLine.ts';
+import { readSecretFile } from '../secretsFile.ts';
+import { type InitOptions, initVariables } from './initArguments.ts';
+import { initMessages } from './initMessages.ts';
+import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
+
+/** Connects to the first cluster, establishes trust in its certificates and finds its other nodes. */
+
+/** A cluster whose endpoints have all been tested. */
+export interface NewCluster {
+  readonly name: string;
+  readonly token: string;
+  readonly endpoints: readonly Pick<EndpointConfig, 'url' | 'fingerprint' | 'caFile'>[];
+  /** The cluster's CA, if an endpoint relies on it. */
+  readonly ca: string | null;
+}
+
+interface Connection {
+  readonly endpoint: ResolvedEndpoint;
+  readonly probe: EndpointProbe;
+}
+
+const requestTimeoutMs = 10_000;
+
+/** Sets up the cluster from the options, and prompts for missing values. @throws CommandError */
+export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
+  const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
+  const token = await readToken(options, prompter);
+  const enteredEndpoint: ResolvedEndpoint = {
+    url,
+    credential: { kind: 'token', token },
+    verifyTls: true,
+    fingerprint: options.fingerprint ?? null,
+    caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
+    clusterCa: null,
+  };
+  const { endpoint: trustedEndpoint, probe } = await connect(enteredEndpoint, prompter);
+  printInfo(
+    initMessages.connected({
+      cluster: plainText(probe.clusterName ?? url),
+      version: plainText(probe.version ?? '?'),
+    }),
+  );
+  const privileges = probe.permissions === null ? null : checkPrivileges(probe.permissions, false);
+  if (privileges?.state === 'failed') warn(privileges.message);
+
+  const addresses = await withEndpoint(trustedEndpoint, requestTimeoutMs, (api) =>
+    readClusterAddresses(api, systemClock),
+  );
+  const endpointWithClusterCa = {
+    ...enteredEndpoint,
+    fingerprint: null,
+    caFile: null,
+    clusterCa: addresses.ca?.pem ?? null,
+  };
+  const isSameCluster = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
+    const { error, clusterName } = await probeEndpoint(endpoint, requestTimeoutMs);
+    return error === null && clusterName === probe.clusterName;
+  };
+  // Prefer the cluster's CA, because a pinned fingerprint stops working when Proxmox renews the node's certificate.
+  const canUseCa =
+    trustedEndpoint.fingerprint !== null &&
+    endpointWithClusterCa.clusterCa !== null &&
+    (await isSameCluster(endpointWithClusterCa));
+  const endpoints = [canUseCa ? endpointWithClusterCa : trustedEndpoint];
+  for (const otherUrl of otherUrls) {
+    const other = await connect(
+      { ...(enteredEndpoint.caFile === null ? endpointWithClusterCa : enteredEndpoint), url: otherUrl },
+      prompter,
+    );
+    if (other.probe.clusterName !== probe.clusterName)
+      throw new CommandError(initMessages.otherCluster({ url: otherUrl }));
+    endpoints.push(other.endpoint);
+  }
+  if (options.discover && otherUrls.length === 0 && endpointWithClusterCa.clusterCa !== null) {
+    const candidates = (await otherNodeUrls(url, addresses)).map((nodeUrl) => ({
+      ...endpointWithClusterCa,
+      url: nodeUrl,
+    }));
+    const isInCluster = await Promise.all(candidates.map(isSameCluster));
+    endpoints.push(...candidates.filter((_candidate, index) => isInCluster[index]));
+  }
+  if (endpoints.length > 1)
+    printInfo(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
+  else if (addresses.nodes.length > 1) warn(initMessages.oneEndpoint());
+  return {
+    name: options.name ?? clusterNameSchema.safeParse(probe.clusterName).data ?? 'proxmox',
+    token,
+    endpoints: endpoints.map(({ url: address, fingerprint, caFile }) => ({
+      url: address,
+      ...(fingerprint === null ? {} : { fingerprint }),
+      ...(caFile === null ? {} : { caFile }),
+    })),
+    ca: endpoints.find(({ clusterCa }) => clusterCa !== null)?.clusterCa ?? null,
+  };
+}
+
+/** Tests an endpoint. The token is sent only after the certificate is verified, or the user has accepted it. */
+async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
+  const probe = await probeEndpoint(endpoint, requestTimeoutMs);
+  const { error } = probe;
+  if (error === null) return { endpoint, probe };
+  const { url } = endpoint;
+  if (error.code !== 'tlsUntrusted' || error.certificate === null || endpoint.caFile !== null)
+    throw new CommandError(`${url}: ${describeProbeError(error)}`);
+  const fingerprint = error.certificate.fingerprint256;
+  if (prompter === null) throw new CommandError(initMessages.fingerprintRequired({ url, fingerprint }));
+  if (!(await confirmCertificate(error.certificate, prompter)))
+    throw new CommandError(initMessages.notTrusted());
+  return connect({ ...endpoint, fingerprint, clusterCa: null }, null);
+}
+
+async function confirmCertificate(certificate: Certificate, prompter: Prompter): Promise<boolean> {
+  const { subject, issuer, fingerprint256: fingerprint } = certificate;
+  printInfo(
+    initMessages.certificate({ subject: plainText(subject), issuer: plainText(issuer), fingerprint }),
+  );
+  return /^y(es)?$/i.test(await prompter.ask(initMessages.askTrust()));
+}
+
+/**
+ * Returns the addresses of the other nodes, but only if the first node was reached at its own address. Behind a
+ * gateway or tunnel, the cluster's addresses would lead to unrelated hosts.
+ */
+async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<string[]> {
+  const { hostname } = new URL(url);
+  const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
+  if (
+    !nodes.some(
+      ({ isLocal, address }) =>
+        isLocal && resolved.some((resolvedAddress) => resolvedAddress.address === address),
+    )
+  )
+    return [];
+  const port = /:\d+$/.exec(url)?.[0] ?? '';
+  return nodes.flatMap(({ isLocal, address, names: [host = address] }) =>
+    isLocal || host === null ? [] : [`https://${isIPv6(host) ? `[${host}]` : host}${port}`],
+  );
+}
+
+function askForUrl(prompter: Prompter | null): Promise<string> {
+  if (prompter === null) throw new UsageError(initMessages.urlRequired());
+  return askUntilValid(() => prompter.ask(initMessages.askUrl()), toOrigin);
+}
+
+/** Accepts a host name, or an address that was copied from the browser with its path and fragment. */
+function toOrigin(text: string): string {
+  const hostText = isIPv6(text) ? `[${text}]` : text.trim();
+  const [, scheme = 'https://', hostAndPort = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(hostText) ?? [];
+  const url = `${scheme.toLowerCase()}${hostAndPort}${/:\d+$/.test(hostAndPort) ? '' : ':8006'}`;
+  if (!endpointConfigSchema.safeParse({ url, noCredential: true }).success)
+    throw new CommandError(initMessages.invalidUrl());
+  return url;
+}
+
+async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null): Promise<string> {
+  const enteredToken =
+    tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
+  if (enteredToken !== null) return toToken(enteredToken);
+  if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
+  return askUntilValid(async () => {
+    const id = await prompter.ask(initMessages.askTokenId());
+    return isPveTokenId(id) ? `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}` : id;
+  }, toToken);
+}
+
+function toToken(text: string): string {
+  const token = parsePveToken(text);
+  if (token === null) throw new CommandError(initMessages.invalidToken());
+  return formatPveToken(token);
+}

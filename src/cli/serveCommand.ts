@@ -1,0 +1,201 @@
+import { type AddressInfo, isIPv4 } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { type ResolvedConfig, secretsOf } from '../aggregator/config.ts';
+import { openAggregator } from '../aggregator/openAggregator.ts';
+import { createHostPolicy, type HostPolicy } from '../aggregator/serve/access/sameSite.ts';
+import { type LogLevel, logLevels } from '../aggregator/serve/jsonLogger.ts';
+import { systemClock } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { type AggregatorConfig, hostConfigSchema } from '../contract/aggregatorConfig.ts';
+import { requireCaFiles } from './caFiles.ts';
+import { cliMessages } from './cliMessages.ts';
+import { CommandError, codeOf, UsageError } from './commandLine.ts';
+import { loadConfig, readConfigFile } from './configFile.ts';
+import { readEmbeddedConfig } from './embeddedInput.ts';
+import { reloadOnSignal } from './reloadOnSignal.ts';
+import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './serveArguments.ts';
+import { createCliLogger } from './withStore.ts';
+
+/** The default command, which starts the server. */
+
+interface StartOptions {
+  readonly config: ResolvedConfig;
+  /** Reads the configuration again. `null` if it did not come from a file. */
+  readonly readConfig: (() => ResolvedConfig) | null;
+  readonly host: string;
+  readonly port: number;
+  readonly logLevel: LogLevel;
+}
+
+/** If shutdown takes longer than this, the process exits anyway. */
+const shutdownTimeoutMs = 3_000;
+
+/** How long an embedded aggregator keeps working on active runs after its parent has exited, in milliseconds. */
+const activeRunsTimeoutMs = 30 * 60_000;
+
+/** Starts the server, and resolves when it is ready. It runs until the process gets a signal. */
+export async function serve(args: readonly string[]): Promise<void> {
+  const flags = readServeArguments(args);
+  if (flags === null) return;
+  const startOptions = flags.embedded === true ? await optionsFromStdin(flags) : optionsFromFile(flags);
+  await run(startOptions, flags.embedded === true);
+}
+
+function optionsFromFile(flags: ServeOptions): StartOptions {
+  const file = flags.config;
+  if (file === undefined) throw new UsageError(cliMessages.configRequired());
+  const readConfig = (): ResolvedConfig => loadConfig(file, withHostNames(readConfigFile(file), flags));
+  return {
+    config: readConfig(),
+    readConfig: () => {
+      const config = readConfig();
+      requireCaFiles(config);
+      return config;
+    },
+    host: flags.host ?? defaultHost,
+    port: readPort(flags.port),
+    logLevel: readLogLevel(flags),
+  };
+}
+
+/** Applies the host name options, which take precedence over the file. */
+function withHostNames(config: AggregatorConfig, flags: ServeOptions): AggregatorConfig {
+  const hostNames = {
+    publicUrl: flags.publicUrl ?? config.publicUrl,
+    allowedHosts: [...config.allowedHosts, ...(flags.allowedHost ?? [])],
+  };
+  const parsed = hostConfigSchema.safeParse(hostNames);
+  if (parsed.success) return { ...config, ...parsed.data };
+  const [issue] = parsed.error.issues;
+  throw new UsageError(
+    `${issue?.path[0] === 'publicUrl' ? '--public-url' : '--allowed-host'}: ${issue?.message}`,
+  );
+}
+
+async function optionsFromStdin(flags: ServeOptions): Promise<StartOptions> {
+  if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined)
+    throw new UsageError(cliMessages.embeddedConflict());
+  return {
+    config: await readEmbeddedConfig(),
+    readConfig: null,
+    host: '127.0.0.1',
+    port: 0,
+    logLevel: readLogLevel(flags),
+  };
+}
+
+function readPort(text: string | undefined): number {
+  if (text === undefined) return defaultPort;
+  const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
+  if (!(port <= 65_535)) throw new UsageError(cliMessages.invalidPort());
+  return port;
+}
+
+function readLogLevel(flags: ServeOptions): LogLevel {
+  const text = flags.logLevel ?? 'info';
+  const level = logLevels.find((candidate) => candidate === text);
+  if (level === undefined)
+    throw new UsageError(cliMessages.invalidLogLevel({ levels: logLevels.join(', ') }));
+  return level;
+}
+
+async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<void> {
+  // By default, a large heap doubles before the next garbage collection.
+  setFlagsFromString('--heap-growing-percent=15');
+  // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
+  // garbage collection every few seconds.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  // Optimizing undici's HTTP parser, which is WebAssembly, is expensive, and the parser reads little but headers.
+  setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
+  const { config, readConfig } = startOptions;
+  const secrets = secretsOf(config);
+  const logger = createCliLogger(secrets, startOptions.logLevel);
+  exitOnUncaughtErrors(logger);
+  const isLoopback = isLoopbackHost(startOptions.host);
+  const hostPolicyOf = ({ publicUrl, allowedHosts }: ResolvedConfig): HostPolicy =>
+    createHostPolicy(startOptions.host, isLoopback, publicUrl, allowedHosts);
+  const hostPolicy = hostPolicyOf(config);
+  const aggregatorPromise = openAggregator({
+    config,
+    secrets,
+    clock: systemClock,
+    logger,
+    random: Math.random,
+    allowedHosts: hostPolicy.hosts,
+    publicOrigin: hostPolicy.publicOrigin,
+    hostPolicyOf,
+    // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
+    stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
+  });
+  // Without a handler, a SIGHUP during a long database migration would end the process.
+  if (readConfig !== null) reloadOnSignal(async () => (await aggregatorPromise).reload(readConfig()), logger);
+  const aggregator = await aggregatorPromise;
+
+  let isStopping = false;
+  const stop = (reason: string): void => {
+    if (isStopping) return;
+    isStopping = true;
+    logger.info('stopping', { reason });
+    setTimeout(() => process.exit(1), shutdownTimeoutMs).unref();
+    void aggregator.dispose().then(
+      () => process.exit(0),
+      () => process.exit(1),
+    );
+  };
+  process.on('SIGINT', () => stop('SIGINT'));
+  process.on('SIGTERM', () => stop('SIGTERM'));
+  if (isEmbedded) {
+    let isOrphaned = false;
+    // Closing or reloading the editor window does not cancel the runs that it started.
+    const finish = (): void => {
+      if (isOrphaned) return;
+      isOrphaned = true;
+      setTimeout(() => stop('active runs did not finish in time'), activeRunsTimeoutMs).unref();
+      void aggregator.waitForRuns().then(() => stop('standard input closed'));
+    };
+    for (const event of ['end', 'close', 'error']) process.stdin.on(event, finish);
+    if (process.stdin.readableEnded || process.stdin.destroyed) return finish();
+  }
+
+  try {
+    await aggregator.app.listen({ host: startOptions.host, port: startOptions.port });
+  } catch (error) {
+    await aggregator.dispose();
+    throw new CommandError(
+      cliMessages.cannotListen({ host: startOptions.host, port: startOptions.port, code: codeOf(error) }),
+    );
+  }
+  const url = urlOf(aggregator.app.server.address() as AddressInfo);
+  if (!isLoopback) {
+    logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', {
+      host: startOptions.host,
+    });
+  }
+  if (config.apiKeys.length === 0 && aggregator.writeServices?.keyRing.isConfigured !== true)
+    logger.warn('no API key is configured, so every request will be rejected');
+  logger.info('ready', { url, clusters: config.clusters.map(({ name }) => name) });
+  process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
+}
+
+function isLoopbackHost(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
+}
+
+/** Returns a URL that a client can open, replacing a wildcard address with loopback. */
+function urlOf({ address, family, port }: AddressInfo): string {
+  const host = address === '0.0.0.0' ? '127.0.0.1' : address === '::' ? '::1' : address;
+  return family === 'IPv6' ? `http://[${host}]:${port}` : `http://${host}:${port}`;
+}
+
+/** Logs uncaught errors and exits. Node's default handler would print them without redaction. */
+function exitOnUncaughtErrors(logger: Logger): void {
+  const logAndExit = (error: unknown): void => {
+    logger.error('exiting because of an unexpected error', {
+      cause: error instanceof Error ? error.message : String(error),
+      stack: error instanceof Error ? error.stack : undefined,
+    });
+    process.exit(1);
+  };
+  process.on('uncaughtException', logAndExit);
+  process.on('unhandledRejection', logAndExit);
+}
