@@ -115,12 +115,12 @@ async function requestDeletion(): Promise<void> {
     .locator('.monaco-dialog-box')
     .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })
     .click();
-  await workbench.tree('Approvals').waitForRow('105 old-wiki');
+  await workbench.tree('Approvals').waitForRow('VM 105 (old-wiki)');
   await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Switch Identity…');
   await workbench.choose(/tom/);
   await workbench.tree('Approvals').waitForRow(approvalViewMessages.groupMine());
-  await workbench.tree('Approvals').click('105 old-wiki');
+  await workbench.tree('Approvals').click('VM 105 (old-wiki)');
   const request = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
   await request.getByText(requestPageMessages.unchanged()).first().waitFor();
   await workbench.runCommand('Notifications: Clear All Notifications');

@@ -70,8 +70,8 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
 }
 
 function renderSection(section: SectionBlock, level: number): TemplateResult {
-  const { title, isTitleHidden, tone, isCollapsed, record, menuTags, blocks } = section;
-  const head = heading(level, renderLine(title), isTitleHidden === true ? 'sr' : '');
+  const { title, tone, isCollapsed, record, menuTags, blocks } = section;
+  const head = heading(level, renderLine(title));
   const content = blocks.map((block) => renderBlock(block, level + 1));
   const frame = tone === undefined ? '' : `framed edge-${tone}`;
   const context = record === undefined ? nothing : rowContext(record, { menuTags });

@@ -6,7 +6,7 @@ import { renderBlock } from './blocks.ts';
 import { focusFilterOnSlash } from './controls.ts';
 import { listen, send } from './host.ts';
 import { skipLink } from './links.ts';
-import { renderTabs, renderTitleBar } from './pageHead.ts';
+import { renderNavigation, renderTabs, renderTitleBar } from './pageHead.ts';
 import { rowContext } from './rowContext.ts';
 import { toneIcon } from './stateBadge.ts';
 import { renderTiles } from './tiles.ts';
@@ -110,7 +110,7 @@ function showHead(head: PageHead): void {
 
 function renderHead(head: PageHead): TemplateResult {
   const banners = head.banners.filter(({ badge }) => badge === undefined);
-  return html`${renderTitleBar(head)}
+  return html`${renderNavigation(head)}${renderTitleBar(head)}
     ${renderBanners(banners, areBannersExpanded, () => {
       areBannersExpanded = !areBannersExpanded;
       draw('head', renderHead(head));

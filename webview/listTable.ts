@@ -15,9 +15,8 @@ const denseColumnCount = 10;
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
   const previews = list.hasPreviews === true ? ' previews' : '';
-  const clamped = list.isPreviewClamped === true ? ' clamped' : '';
   const width = columns.length >= denseColumnCount ? ' many-columns' : '';
-  return html`<table class=${isDense === true ? `stackable dense${previews}${clamped}${width}` : 'stackable'}>
+  return html`<table class=${isDense === true ? `stackable dense${previews}${width}` : 'stackable'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(

@@ -45,6 +45,17 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   </header>`;
 }
 
+/** Renders the links to the main pages as one tab stop. The arrow keys move the focus. */
+export function renderNavigation({ navigation = [] }: PageHead): TemplateResult | typeof nothing {
+  if (navigation.length === 0) return nothing;
+  const handleKey = (event: KeyboardEvent): void =>
+    moveFocus(event, document.querySelectorAll<HTMLElement>('.page-nav button'), 'ArrowLeft', 'ArrowRight');
+  return html`<nav class="page-nav" aria-label=${webviewMessages.navigation()} @keydown=${handleKey}>${navigation.map(
+    ({ label, action, isCurrent }, index) =>
+      html`<button type="button" aria-current=${isCurrent ? 'page' : 'false'} tabindex=${index === 0 ? 0 : -1} @click=${() => sendAction(action)}>${label}</button>`,
+  )}</nav>`;
+}
+
 /** Renders a page's tabs. The arrow keys move the focus, and Enter or Space selects. */
 export function renderTabs({ tabs }: PageHead): TemplateResult | typeof nothing {
   if (tabs === undefined) return nothing;

@@ -3,7 +3,7 @@ import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
-import { meter, sparkline, statusMarkers } from './miniCharts.ts';
+import { meter, statusMarkers } from './miniCharts.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
 import { age, countdown, deadlineTimer, stopwatch } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
@@ -37,7 +37,6 @@ function renderSpan(span: Span): RenderedSpan {
   if ('icon' in span)
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);
-  if ('sparkline' in span) return sparkline(span.sparkline);
   if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label);
   if ('ageSinceMs' in span) return age(span.ageSinceMs);
   if ('sinceMs' in span) return stopwatch(span.sinceMs);

@@ -10,8 +10,14 @@ export function renderTiles(tiles: readonly Tile[]): TemplateResult {
       html`<div class=${chart === undefined ? '' : 'with-chart'}>
         <dt>${label}</dt>
         <dd class="figure">${renderLine(value)}</dd>
-        ${detail === undefined ? nothing : html`<dd class="detail">${renderLine(detail)}</dd>`}
+        ${detail === undefined ? nothing : html`<dd class="detail" @pointerenter=${showClippedText}>${renderLine(detail)}</dd>`}
         ${chart === undefined ? nothing : html`<dd>${renderChart(chart, chart.series.length > 1)}</dd>`}
       </div>`,
   )}</dl>`;
+}
+
+/** Gives a line that is cut off its full text as a tooltip. */
+function showClippedText({ currentTarget }: Event): void {
+  const line = currentTarget as HTMLElement;
+  line.title = line.scrollWidth > line.clientWidth ? line.innerText : '';
 }

@@ -14,6 +14,7 @@ export const webviewMessages = defineMessages('webview', {
   noData: 'No data',
   hasCritical: 'Has a critical alarm',
   hasWarning: 'Has a warning',
+  navigation: 'Pages',
   breadcrumb: 'Breadcrumb',
   detailsLabel: 'Details for {subject}',
   before: 'Before',

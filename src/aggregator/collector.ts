@@ -113,7 +113,10 @@ export interface FleetCollector extends Disposable {
   /** Stores acknowledgements, silences and intentionally-off marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
   /** Stores the state of a cluster's rolling update in its record. */
-  setRollingUpdate(clusterKey: string, run: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode'>): void;
+  setRollingUpdate(
+    clusterKey: string,
+    run: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode' | 'rollingUpdate'>,
+  ): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
    * key.

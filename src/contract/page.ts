@@ -43,8 +43,6 @@ export type Span =
   | { readonly icon: string; readonly tone: Tone; readonly label: string }
   /** A usage bar from 0 to 1. The line must also state the value. */
   | { readonly meter: number; readonly tone?: Tone }
-  /** Recent values from 0 to 1, oldest first. `null` leaves a gap. */
-  | { readonly sparkline: readonly (number | null)[] }
   /** One small status marker per object. `label` summarizes them for screen readers. */
   | { readonly statusMarkers: readonly StatusMarker[]; readonly label: string }
   /** A live elapsed time in its largest unit, such as "14m". */
@@ -134,8 +132,6 @@ export interface ListBlock {
   readonly isDense?: boolean;
   /** In a dense list, shows the wide column on several lines: a headline, then its `note` and `aside` spans. */
   readonly hasPreviews?: boolean;
-  /** Limits the `aside` of a preview to one line. */
-  readonly isPreviewClamped?: boolean;
   /** Shows the column headings only to screen readers. */
   readonly isHeaderHidden?: boolean;
 }
@@ -384,8 +380,6 @@ export interface CardsBlock {
 export interface SectionBlock {
   readonly kind: 'section';
   readonly title: Line;
-  /** Shows the title only to screen readers. */
-  readonly isTitleHidden?: boolean;
   /** The record that its context menu applies to. */
   readonly record?: string;
   /** Operations to hide from that menu. See {@link TableRow.menuTags}. */
@@ -423,6 +417,8 @@ export type PageBlock = Block & { readonly id: string };
 export interface PageHead {
   /** The title of the editor tab and of the document. */
   readonly tab: string;
+  /** Links to the pages about the whole fleet. The session adds them to every page. */
+  readonly navigation?: readonly (Pick<ActionButton, 'label' | 'action'> & { readonly isCurrent: boolean })[];
   /** Links to the objects that contain the page's subject, outermost first. */
   readonly breadcrumb?: readonly Pick<ActionButton, 'label' | 'action'>[];
   readonly title: string;

@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
 import { escapeEditorMessage } from '../base/escapeEditorMessage.ts';
-import { hostMessages } from '../ui/host/hostMessages.ts';
 
 /*
  * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
@@ -78,31 +77,6 @@ export function withProgressNotification<T>(
         token,
       ),
   );
-}
-
-/**
- * Shows a notification with links, and hides it when `end` resolves.
- *
- * @param links Markdown links created with `editorCommandLink`.
- */
-export function showNotificationUntil(
-  text: string,
-  links: readonly string[],
-  end: Promise<void>,
-): Thenable<void> {
-  const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
-  // Relabel the Cancel button, which only dismisses the notification. The API declares a boolean, but VS Code uses a
-  // string as the label. Versions without that feature treat it as true.
-  const cancellable = hostMessages.dismiss() as unknown as boolean;
-  const options = { location: vscode.ProgressLocation.Notification, title, cancellable };
-  return vscode.window.withProgress(options, (progress, token) => {
-    // Report zero progress, so that the bar is not animated.
-    progress.report({ increment: 0 });
-    return Promise.race([
-      end,
-      new Promise<void>((resolve) => token.onCancellationRequested(() => resolve())),
-    ]);
-  });
 }
 
 /** Hides all notification toasts. Their notifications remain in the notification center. */

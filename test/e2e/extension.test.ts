@@ -324,7 +324,7 @@ describe('the extension in a workbench', function () {
     const tree = workbench.tree('Clusters');
     await tree.collapse('prod');
     await tree.expand('pve2');
-    await tree.waitForRow('110 ci-runner-1', ({ description }) =>
+    await tree.waitForRow('VM 110 (ci-runner-1)', ({ description }) =>
       description.includes(guestStateMessages.running()),
     );
     const nodeTab = nodePageMessages.tab({ node: 'pve2', cluster: 'lab' });

@@ -92,32 +92,26 @@ describe('incidents in a 1024x768 window while another connection is failing', f
   };
 
   // This test must run first, because a recently reported alarm triggers no second notification.
-  it('keeps a notification in the notification center until its alarm ends', async () => {
+  it('shows a critical alarm as an error whose button opens the alarm', async () => {
     const paused = withSubject('db-01', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
-    const inCenter = workbench.page.locator('.notifications-center .notification-list-item-message', {
-      hasText: paused,
-    });
     setDatabaseStatus('io-error')(simulator, workbench);
     try {
       await waitUntil('the notification', isReported, waitMs);
       // On a slow machine, another notification may have the same link.
-      const toast = workbench.page.locator('.notifications-toasts .notification-list-item-message', {
+      const toast = workbench.page.locator('.notifications-toasts .notification-list-item', {
         hasText: paused,
       });
       await toast.locator('a', { hasText: alarmMessages.openGuest() }).waitFor();
+      await toast.locator('.codicon-error').waitFor();
       await workbench.saveForReview('notice');
       await toast.locator('a', { hasText: notificationMessages.showAlarms() }).click();
       await (await workbench.webviewFrame(alarmViewMessages.title())).locator('.row-details').waitFor();
       await waitUntil('the toast to be hidden', async () => !(await isReported()), waitMs);
-      await workbench.runCommand('Notifications: Show Notifications');
-      await inCenter.waitFor();
     } finally {
       setDatabaseStatus('running')(simulator, workbench);
     }
-    await inCenter.waitFor({ state: 'hidden' });
-    await workbench.page.keyboard.press('Escape');
   });
 
   it('shows an ignored HA rule on the HA tab, and predicts that a pinned guest will stay down', async () => {

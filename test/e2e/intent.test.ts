@@ -134,14 +134,14 @@ describe('changing guests with two-person approval', function () {
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
     await waitForText(frame, messagePattern(runStateMessages.applied));
     await workbench.saveForReview('intent-run');
-    await approvals().waitForRow('105 old-wiki', ({ ariaLabel }) =>
+    await approvals().waitForRow('VM 105 (old-wiki)', ({ ariaLabel }) =>
       ariaLabel.includes(approvalViewMessages.requestedBy({ user: 'mira' })),
     );
     assert.ok((await approvals().labels()).includes(approvalViewMessages.groupOthers()));
   });
 
   it('does not let the requester approve, and shows the reason', async () => {
-    await approvals().click('105 old-wiki');
+    await approvals().click('VM 105 (old-wiki)');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
     const text = await waitForText(frame, messagePattern(approvalRequestMessages.ownRequest));
     assert.match(text, /the auditors have their copy/);
@@ -168,7 +168,7 @@ describe('changing guests with two-person approval', function () {
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
     await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor();
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
-    await approvals().waitForRow('105 old-wiki', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
+    await approvals().waitForRow('VM 105 (old-wiki)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/old-wiki/);
     await type(messagePattern(destroyRequestMessages.command, { guest: oldWiki }), 'old-wiki');
@@ -210,13 +210,13 @@ describe('changing guests with two-person approval', function () {
     await workbench.saveForReview('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
-    await approvals().waitForRow('103 db-01', ({ ariaLabel }) =>
+    await approvals().waitForRow('VM 103 (db-01)', ({ ariaLabel }) =>
       messagePattern(changeTextMessages.withSnapshot, { snapshot: 'before-upgrade' }).test(ariaLabel),
     );
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.approveTitle, { guest: database }), '103');
-    await approvals().waitForRow('103 db-01', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
+    await approvals().waitForRow('VM 103 (db-01)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.command, { guest: database }), 'db-01');

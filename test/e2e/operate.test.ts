@@ -108,20 +108,20 @@ describe('everyday jobs, started from a row of the tree', function () {
   };
 
   it('shuts a guest down', async () => {
-    await menu('251 netbox', 'Power > Shut Down Guest…');
+    await menu('CT 251 (netbox)', 'Power > Shut Down Guest…');
     await answer(messagePattern(guestOperationMessages.shutdownWarning), operationLabels.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
-    await expectState('251 netbox', guestStateMessages.stopped());
+    await expectState('CT 251 (netbox)', guestStateMessages.stopped());
   });
 
   it('starts a guest', async () => {
-    await menu('251 netbox', 'Power > Start Guest');
+    await menu('CT 251 (netbox)', 'Power > Start Guest');
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.started()}`));
-    await expectState('251 netbox', guestStateMessages.running());
+    await expectState('CT 251 (netbox)', guestStateMessages.running());
   });
 
   it('restarts a guest', async () => {
-    await menu('251 netbox', 'Power > Reboot Guest…');
+    await menu('CT 251 (netbox)', 'Power > Reboot Guest…');
     await answer(messagePattern(guestOperationMessages.rebootWarning), operationLabels.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
@@ -129,14 +129,14 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('starts a guest that should be running', async () => {
     // Stop the guest without a Proxmox task.
     Object.assign(guest(250), { status: 'stopped', startedAtMs: null });
-    await expectState('250 tools', guestStateMessages.stoppedUnexpectedly());
-    await menu('250 tools', 'Power > Start Guest');
+    await expectState('CT 250 (tools)', guestStateMessages.stoppedUnexpectedly());
+    await menu('CT 250 (tools)', 'Power > Start Guest');
     await expectNotification(inOrder(`${containerLabel(250, 'tools')}: ${guestOperationMessages.started()}`));
-    await expectState('250 tools', guestStateMessages.running());
+    await expectState('CT 250 (tools)', guestStateMessages.running());
   });
 
   it('takes a snapshot before a change', async () => {
-    await menu('251 netbox', 'Snapshots > Take Snapshot…');
+    await menu('CT 251 (netbox)', 'Snapshots > Take Snapshot…');
     const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
     await box.waitFor();
     await workbench.saveForReview('operate-snapshot');
@@ -148,7 +148,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('takes a snapshot of a running VM with its RAM', async () => {
-    await menu('103 db-01', 'Snapshots > Take Snapshot…');
+    await menu('VM 103 (db-01)', 'Snapshots > Take Snapshot…');
     steps += 1;
     await workbench.quickInput().getByLabel(guestOperationMessages.snapshotWithRam()).click();
     await waitUntil(
@@ -159,7 +159,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('migrates a guest to the node with the most free memory', async () => {
-    await menu('251 netbox', 'Migrate Guest…');
+    await menu('CT 251 (netbox)', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
     await list.first().waitFor();
     await workbench.saveForReview('operate-migrate');
@@ -172,19 +172,19 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('opens the console of a guest', async () => {
-    await menu('251 netbox', 'Open Console');
+    await menu('CT 251 (netbox)', 'Open Console');
     await waitForTerminalText(workbench, /netbox login: /);
   });
 
   it('opens the page of a guest in Proxmox', async () => {
-    await menu('251 netbox', 'Go To > Open in Proxmox');
+    await menu('CT 251 (netbox)', 'Go To > Open in Proxmox');
     const opened = workbench.page.context().waitForEvent('page');
     await answer(/lxc.{1,3}251/, 'Open');
     await (await opened).close();
   });
 
   it('adds a guest to HA', async () => {
-    await menu('251 netbox', 'High Availability > Add Guest to HA…');
+    await menu('CT 251 (netbox)', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
@@ -196,10 +196,10 @@ describe('everyday jobs, started from a row of the tree', function () {
     world.command('lab', (behavior, nowMs) => behavior.setHaResource('vm:104', { crmState: 'error' }, nowMs));
     await waitUntil(
       'the error',
-      async () => (await menuLabels('104 cad-licence')).includes('Recover from HA Error…'),
+      async () => (await menuLabels('VM 104 (cad-licence)')).includes('Recover from HA Error…'),
       waitMs,
     );
-    await menu('104 cad-licence', 'Recover from HA Error…');
+    await menu('VM 104 (cad-licence)', 'Recover from HA Error…');
     await answer(
       messagePattern(haImpactMessages.taskFailedAt, {
         task: 'qmstart',
@@ -236,7 +236,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('finds a guest by its address', async () => {
     await command('Proxbox: Search Everything…');
-    await pick(/251 netbox/, '10.50.1.2');
+    await pick(/251 \(netbox/, '10.50.1.2');
     await workbench.page.locator('.tab', { hasText: 'netbox' }).first().waitFor();
   });
 
@@ -244,9 +244,9 @@ describe('everyday jobs, started from a row of the tree', function () {
     guest(251).lock = 'backup';
     // An earlier test has added the guest to HA.
     await clusters().expand(treeMessages.haResources());
-    await expectState('ct:251 netbox', guestStateMessages.locked({ lock: 'backup' }));
-    assert.ok((await menuLabels('ct:251 netbox')).includes('Unlock Guest…'));
-    await clusters().openContextMenu('ct:251 netbox');
+    await expectState('CT 251 (netbox)', guestStateMessages.locked({ lock: 'backup' }));
+    assert.ok((await menuLabels('CT 251 (netbox)')).includes('Unlock Guest…'));
+    await clusters().openContextMenu('CT 251 (netbox)');
     const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await disabled.first().waitFor();
     await workbench.saveForReview('operate-locked');

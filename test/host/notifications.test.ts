@@ -2,9 +2,8 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { notificationMessages } from '../../src/domain/notifications/notificationMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { hostMessages } from '../../src/ui/host/hostMessages.ts';
-import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
@@ -28,49 +27,37 @@ describe('notifications in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  it('report a loss of quorum once, with links, until quorum returns', async () => {
-    const shownTitles: string[] = [];
-    const ended: string[] = [];
+  it('report a loss of quorum once, as an error with a button for the alarms', async () => {
+    const shown: (readonly unknown[])[] = [];
     const power = (isOn: boolean): void =>
       simulated.simulator.world.command('lab', (behavior, nowMs) => {
         for (const name of simulated.simulator.clusters[0]?.nodes.slice(1) ?? [])
           behavior.setNodePower(name, isOn, nowMs);
       });
     await withStubbedPrompt(
-      'withProgress',
-      async (options, task) => {
-        const { title = '' } = options as vscode.ProgressOptions;
-        if (!title.includes(quorumAlarmMessages.noQuorum())) return;
-        shownTitles.push(title);
-        const run = task as Parameters<typeof vscode.window.withProgress>[1];
-        await run({ report: () => undefined }, new vscode.CancellationTokenSource().token);
-        ended.push(title);
+      'showErrorMessage',
+      async (...args) => {
+        if (String(args[0]).includes(quorumAlarmMessages.noQuorum())) shown.push(args);
       },
       async () => {
         power(false);
         await eventually(
           'the loss to be reported',
-          () => shownTitles[0],
+          () => shown[0],
           () => parts.services.model.clusters()[0]?.record.quorum.state,
         );
         power(true);
         await eventually(
-          'the notification to close',
-          () => ended[0],
+          'quorum to return',
+          () => parts.services.model.clusters()[0]?.record.quorum.state === 'quorate' || undefined,
           () => parts.services.model.alarms.all().map(({ id, condition }) => `${id}: ${condition}`),
         );
       },
     );
-    assert.equal(shownTitles.length, 1);
-    assert.match(
-      shownTitles[0] ?? '',
-      startsWith(
-        hostMessages.criticalNotification({ text: `lab: ${quorumAlarmMessages.noQuorum()}` }),
-        '1/3',
-        messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }),
-        /\]\(command:proxbox\.showAlarms\?\S+\) · /,
-        `[${hostMessages.settings()}](command:`,
-      ),
+    assert.deepEqual(
+      shown.map(([, button]) => button),
+      [notificationMessages.showAlarms()],
     );
+    assert.match(String(shown[0]?.[0]), messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }));
   });
 });

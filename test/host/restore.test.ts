@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { restoreViewMessages } from '../../src/ui/restore/restoreViewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
@@ -34,7 +33,7 @@ describe('Restore Backup in a real extension host', () => {
 
   it('restores from the Command Palette with one pick for the backup and one to confirm', async () => {
     const shown = await runCommand(command, undefined, { picks: [original, confirmation(100)] });
-    assert.deepEqual(shown, [`${changeTextMessages.vm({ vmid: 100 })}: ${restoreMessages.restored()}\n`]);
+    assert.deepEqual(shown, [`VM 100: ${restoreMessages.restored()}\n`]);
     assert.equal(world().guests.get(100)?.status, 'stopped');
   });
 

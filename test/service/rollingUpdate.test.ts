@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { clusterSchema } from '../../src/contract/model/cluster.ts';
 import { stepCheckSchema } from '../../src/contract/operate/operationRoutes.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
@@ -32,6 +33,12 @@ describe('a rolling update on two aggregators that share a store', () => {
         ),
       (run) => run.state === state,
     );
+
+  const progress = async () => {
+    const { body } = await service.request('tom', 'GET', '/fleet', undefined, 1);
+    return parseResponse(clusterSchema.array(), body.clusters).find(({ key }) => key === 'rack')
+      ?.rollingUpdate;
+  };
 
   /** Returns why this node cannot be rebooted, and why another one cannot be rebooted or shut down. */
   const powerRefusals = async (): Promise<(string | null)[]> => {
@@ -81,6 +88,7 @@ describe('a rolling update on two aggregators that share a store', () => {
       [world.ceph?.flags, world.store.guestNodes.get(100)],
       [['noout'], preview.nodes[0]?.guests[0]?.target],
     );
+    assert.deepEqual(await eventually(progress, Boolean), { mode: 'update', position: 1, total: 1 });
     assert.deepEqual(await powerRefusals(), [null, 'rolling_update_active', 'rolling_update_active']);
     assert.equal((await post('/one/pause', undefined, 1)).body.state, 'paused');
     assert.deepEqual(await powerRefusals(), [null, null, null]);
@@ -96,6 +104,7 @@ describe('a rolling update on two aggregators that share a store', () => {
     assert.deepEqual([world.ceph?.flags, world.store.guestNodes.get(100)], [[], node]);
     assert.equal((await post('/one/resume')).body.reason, 'run_ended');
     assert.deepEqual(await powerRefusals(), [null, null, null]);
+    await eventually(progress, (run) => run === undefined);
     const listed = await service.request('tom', 'GET', '/rolling-updates?active=true');
     assert.deepEqual(listed.body.rolling_updates, []);
   });

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { alarmKind, isAlarmKind } from '../../src/domain/alarms/alarmKinds.ts';
 import { draftText } from '../../src/ui/drafts/draftDocument.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
+import { navigationRow } from '../../src/ui/flows/navigation.ts';
+import { PageSession } from '../../src/ui/flows/pageSession.ts';
 import { UserFacingError } from '../../src/ui/host/userFacingError.ts';
+import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -48,6 +51,27 @@ describe('the flows of a shared aggregator', function () {
     await mira.run('guest.editNotes', guest(150), 'a note', null);
     await mira.run('ha.remove', guest(101), null);
     assert.deepEqual([(await mira.server.intent.runs({ limit: 5 })).rows, mira.context.plans.all], [[], []]);
+  });
+
+  it('open the page that each link of the navigation row stands for', async () => {
+    const { context, shown } = mira;
+    const page = openOverviewPage('', { ...context, run: async () => {}, copy: async () => {} });
+    const session = new PageSession(context, page, {
+      type: 'proxbox.overview',
+      isVisible: () => true,
+      setTitle: () => {},
+      post: () => {},
+    });
+    for (const [index, { action }] of navigationRow('').entries()) {
+      session.receive({ type: 'action', action });
+      await mira.until(() => shown.pages.length > index);
+      assert.equal(
+        navigationRow(shown.pages[index] ?? '').findIndex(({ isCurrent }) => isCurrent),
+        index,
+      );
+    }
+    session.dispose();
+    assert.deepEqual(shown.prompts, []);
   });
 
   it('show an SSH command as text on a host without terminals', async () => {

@@ -1,20 +1,17 @@
+import { guestLabel } from '../../src/contract/guestName.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 
 /** Returns the label that plans and runs use for a VM. */
 export function vmLabel(vmid: number, name?: string): string {
-  return withName(changeTextMessages.vm({ vmid }), name);
+  return guestLabel({ kind: 'qemu', vmid, name });
 }
 
 /** Returns the label that plans and runs use for a container. */
 export function containerLabel(vmid: number, name?: string): string {
-  return withName(changeTextMessages.container({ vmid }), name);
+  return guestLabel({ kind: 'lxc', vmid, name });
 }
 
 /** Returns the label that approval requests use for a VM. */
 export function vmOnCluster(cluster: string, vmid: number, name?: string): string {
   return changeTextMessages.guestOnCluster({ guest: vmLabel(vmid, name), cluster });
-}
-
-function withName(guest: string, name: string | undefined): string {
-  return name === undefined ? guest : changeTextMessages.guestWithName({ guest, name });
 }

@@ -29,7 +29,7 @@ const row = (id: string, isExpanded: boolean): ListRow => ({
       },
     ],
     [{ coloredText: 'A long explanation. '.repeat(12), tone: 'fail' }],
-    [{ sparkline: wave }, '50%'],
+    [{ meter: 0.5 }, '50%'],
     [{ meter: 0.9, tone: 'warn' }, '90%'],
   ],
 });

@@ -69,7 +69,7 @@ describe('the Overview and the Alarms page in a browser', () => {
     assert.equal(await shown.page.locator('img').count(), 0);
   });
 
-  it('keep the long names of critical clusters within the header at 600 px', async () => {
+  it('keep the long names of critical clusters within the page at 600 px', async () => {
     const sites = Array.from({ length: 12 }, (_, index) =>
       buildSite(`site-${index}`, { hasOfflineNode: true, cluster: { name: `${index} ${longName}` } }),
     );
@@ -84,14 +84,13 @@ describe('the Overview and the Alarms page in a browser', () => {
     assert.equal(await shown.page.locator('#clusters thead th:visible').count(), columnIds.length);
   });
 
-  it('wrap the explanations on the Alarms page instead of cutting them off', async () => {
+  it('show each alarm on one line', async () => {
     await shown.page.setViewportSize({ width: 920, height: 790 });
     await show(openListPage(openAlarmsPage, fixture));
     const heights = await shown.page
-      .locator('.previews .aside')
-      .evaluateAll((asides) => asides.map((aside) => [aside.clientHeight, aside.scrollHeight] as const));
-    assert.ok(heights.some(([visible]) => visible > 30));
-    assert.ok(heights.every(([visible, full]) => visible === full));
+      .locator('.previews tbody tr')
+      .evaluateAll((rows) => rows.map((row) => row.clientHeight));
+    assert.ok(heights.length > 3 && heights.every((height) => height < 30), heights.join());
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

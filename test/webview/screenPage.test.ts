@@ -26,7 +26,7 @@ describe('VM screen page', () => {
   const post = (message: HostToScreenMessage): Promise<void> => harness.post(message);
   const show = async (given: string): Promise<void> => {
     server = null;
-    await post({ type: 'opened', title: '101 web-1 · lab', password: given, hasTerminal: true });
+    await post({ type: 'opened', title: 'VM 101 (web-1) · lab', password: given, hasTerminal: true });
     await harness.page.evaluate(takeSent);
     const framebuffer = new TextScreen();
     const shell = new SimulatedTerminal(
@@ -82,7 +82,7 @@ describe('VM screen page', () => {
       `(() => { const { width, height } = document.querySelector('canvas'); return [width, height]; })()`,
     );
     assert.deepEqual(size, [640, 400]);
-    assert.equal(await harness.page.getByRole('heading').textContent(), '101 web-1 · lab');
+    assert.equal(await harness.page.getByRole('heading').textContent(), 'VM 101 (web-1) · lab');
   });
 
   it('sends Ctrl+Alt+Del', async () => {

@@ -220,17 +220,10 @@ export class ClusterCollector {
   }
 
   /** Sets the state of the rolling update. It persists across rounds. Returns whether it has changed. */
-  setRollingUpdate({
-    blockedRollingUpdate,
-    updatingNode,
-  }: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode'>): boolean {
-    const [cluster] = this.#records.clusters;
-    if (
-      cluster?.updatingNode === updatingNode &&
-      deepEqual(cluster?.blockedRollingUpdate, blockedRollingUpdate)
-    )
-      return false;
-    this.#updateCluster({ blockedRollingUpdate, updatingNode });
+  setRollingUpdate(run: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode' | 'rollingUpdate'>): boolean {
+    const { blockedRollingUpdate, updatingNode, rollingUpdate } = this.#records.clusters[0] ?? {};
+    if (deepEqual({ blockedRollingUpdate, updatingNode, rollingUpdate }, run)) return false;
+    this.#updateCluster(run);
     return true;
   }
 

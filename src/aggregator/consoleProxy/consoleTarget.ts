@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { ConsoleDisplay, consoleRequestSchema } from '../../contract/consoles.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type PveGuestRow, pveNodeRow } from '../../pve/clusterResources.ts';
 import type { ConsoleOptions } from '../../pve/pveConsole.ts';
@@ -72,7 +73,7 @@ async function findGuestTarget(
       'guest_unknown',
       consoleProxyMessages.guestUnknown({ cluster: key, vmid }),
     );
-  const label = guestLabel(key, guest);
+  const label = targetLabel(key, guest);
   if (name != null && name !== guest.name)
     throw new ChangeRejectedError(
       409,
@@ -146,7 +147,7 @@ async function chooseDisplay(
   const serial = serialPort.test(vga) ? vga : ports[0];
   const hasScreen = vga !== 'none' && !serialPort.test(vga);
   const display = requested ?? (hasScreen ? 'screen' : 'terminal');
-  const label = guestLabel(key, guest);
+  const label = targetLabel(key, guest);
   if (display === 'screen' && !hasScreen)
     throw new ChangeRejectedError(
       409,
@@ -164,7 +165,7 @@ async function chooseDisplay(
   return { display, serial: display === 'terminal' ? serial : undefined, hasTerminal: serial !== undefined };
 }
 
-function guestLabel(key: string, { type, vmid, name }: PveGuestRow): string {
-  const guest = `${type === 'lxc' ? 'CT' : 'VM'} ${vmid}${name === null ? '' : ` (${name})`}`;
+function targetLabel(key: string, { type, vmid, name }: PveGuestRow): string {
+  const guest = guestLabel({ kind: type, vmid, name });
   return consoleProxyMessages.guestInCluster({ guest, cluster: key });
 }

@@ -70,6 +70,7 @@ export function buildCluster(
     certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
     certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),
+    ...(previous?.rollingUpdate && { rollingUpdate: previous.rollingUpdate }),
     ...(previous?.updatingNode !== undefined && { updatingNode: previous.updatingNode }),
     thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],

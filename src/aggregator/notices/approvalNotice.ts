@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { ApprovalRequestRow } from '../database/schema.ts';
 import type { Notice } from '../notifications/noticeKinds.ts';
 import { formatTimestamp } from '../notifications/notificationText.ts';

@@ -5,7 +5,7 @@ import type { FleetCollector } from '../collector.ts';
 import type { RollingRecord } from '../store/rollingRepository.ts';
 import { pauseRun } from './advanceRun.ts';
 import { rollingMessages } from './rollingMessages.ts';
-import { parseRunState, updatingNode } from './rollingState.ts';
+import { parseRunState, progressOf, updatingNode } from './rollingState.ts';
 import { toBlockedRollingUpdate } from './rollingView.ts';
 import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 
@@ -81,9 +81,11 @@ export class RollingScheduler {
     }
     for (const { key } of collector.readers) {
       const record = records.find(({ cluster }) => cluster === key);
+      const state = record && parseRunState(record);
       collector.setRollingUpdate(key, {
+        rollingUpdate: state && progressOf(state),
         blockedRollingUpdate: record && toBlockedRollingUpdate(record, clock.now()),
-        updatingNode: (record && updatingNode(parseRunState(record))) ?? undefined,
+        updatingNode: (state && updatingNode(state)) ?? undefined,
       });
     }
     return records.length > 0;

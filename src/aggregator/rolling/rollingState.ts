@@ -1,4 +1,5 @@
 import type { Message } from '../../base/messageCatalog.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import {
   type PlannedGuest,
   type RollingMode,
@@ -6,7 +7,6 @@ import {
   rollingStepKinds,
 } from '../../contract/rolling/rollingPreview.ts';
 import type { Leftover, RollingGuest } from '../../contract/rolling/rollingUpdate.ts';
-import { guestLabel } from '../changes/guestLabel.ts';
 
 /**
  * The stored state of a rolling update. It is one JSON document, so that each transition is one compare-and-set. Later
@@ -110,6 +110,16 @@ export function currentStep({ nodes }: RollingPlan): { node: NodeState; step: St
     if (step !== undefined) return { node, step };
   }
   return null;
+}
+
+/** Returns the mode of a run and the number of its current node. */
+export function progressOf(plan: RollingPlan): { mode: string; position: number; total: number } {
+  const [current, total] = [currentStep(plan), plan.nodes.length];
+  return {
+    mode: plan.mode,
+    position: current === null ? total : plan.nodes.indexOf(current.node) + 1,
+    total,
+  };
 }
 
 /** Returns the node that must not receive guests, from the start of its drain until it has recovered, or `null`. */

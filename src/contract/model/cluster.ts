@@ -248,6 +248,11 @@ export const clusterSchema = z.object({
   configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
   /** `null` if the cluster does not use Ceph. */
   ceph: cephSchema.nullable().catch(null).default(null),
+  /** The unfinished rolling update. `position` is the number of its current node, from 1 to `total`. */
+  rollingUpdate: z
+    .object({ mode: z.string(), position: z.number(), total: z.number() })
+    .optional()
+    .catch(undefined),
   /** The node that a rolling update has taken out of service. */
   updatingNode: z.string().optional().catch(undefined),
   /** Present while a rolling update is paused, or has been waiting for a long time. */

@@ -1,10 +1,10 @@
 import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { AlarmDisplay, AlarmUpdate, StreamedAlarm } from '../../contract/model/alarmUpdate.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
-import { nameText } from '../text/labels.ts';
 import { type Alarm, type AlarmGuest, alarmTextFields } from './alarm.ts';
 import { alarmKind, isAlarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
@@ -143,7 +143,7 @@ function toGuest(
   const guest = source.guest(id);
   return {
     id,
-    ...(guest === undefined ? { label: nameText(`${vmid} ${name}`), name } : namesOf(guest)),
+    ...(guest === undefined ? { label: guestLabel({ vmid, name }), name } : namesOf(guest)),
     ...(isStatusUnknown && { isStatusUnknown }),
   };
 }

@@ -7,9 +7,7 @@ import { combinedImpact, headlineWithAge, staticHeadline } from '../alarms/alarm
 import { allClusters, clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { toTaskReference } from '../model/taskReference.ts';
-import { marginText } from '../states/quorumStates.ts';
 import type { DueTransition } from './clusterTransitions.ts';
-import { recoveryTransitions } from './notificationDismissal.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
 import type { Notification, NotificationButton, TransitionName } from './notificationTypes.ts';
 
@@ -27,7 +25,7 @@ export interface NotificationContent {
 /** The number of subjects that a notification names. The rest are counted. */
 const maxNames = 3;
 
-/** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
+/** Formats a notification as one sentence: the cluster, what happened and the impact on guests. */
 export function notificationText(transition: TransitionName, content: NotificationContent): string {
   return escapeLinks(buildText(transition, content)).trimEnd();
 }
@@ -37,7 +35,7 @@ export function notificationSeverity(
   transition: TransitionName,
   transitions: readonly DueTransition[],
 ): Pick<Notification, 'severity'> {
-  if (recoveryTransitions.has(transition)) return {};
+  if (transition === 'quorumRegained' || transition === 'recoveryFinished') return {};
   const severities = transitions.map(({ alarm }) => severityOf(alarm));
   const severity = (['critical', 'warning'] as const).find((candidate) => severities.includes(candidate));
   return severity === undefined ? {} : { severity };
@@ -49,29 +47,26 @@ function buildText(transition: TransitionName, content: NotificationContent): st
   const [first, ...rest] = transitions;
   if (first === undefined) return cluster;
   const { alarm } = first;
-  const { explanation, nextStep } = alarm;
   const subjects = listText(transitions.flatMap((item) => item.alarm.subject ?? []));
-  if (transition === 'quorumRegained') return quorumRegainedText(cluster, content, first);
-  if (transition === 'recoveryFinished')
-    return messages.recoveryFinished({ cluster, nodes: subjects, details: joinExplanations(transitions) });
+  if (transition === 'quorumRegained') return quorumRegainedText(cluster, first);
+  if (transition === 'recoveryFinished') return messages.recoveryFinished({ cluster, nodes: subjects });
   if (transition === 'disarmedTooLong') {
     const headline =
       alarm.sinceMs === null
         ? staticHeadline(alarm)
         : headlineWithAge(alarm, formatAge(nowMs - alarm.sinceMs));
-    return messages.reminder({ cluster, headline, nextStep });
+    return messages.reminder({ cluster, headline });
   }
   const guests = transitions.flatMap((item) => item.alarm.guests.filter(({ id }) => id === item.subject));
   if (guests.length > 0 || rest.length === 0) {
     const headline = guests.length > 0 ? guestsHeadline(guests, alarm) : staticHeadline(alarm);
-    return messages.alarm({ cluster, headline, details: `${explanation} ${nextStep}` });
+    return messages.alarm({ cluster, headline });
   }
   // The guests of storage and backup alarms are not down and may overlap, so they are not added up.
   if (alarm.kind !== 'nodeLost' && alarm.subject !== null)
     return messages.alarm({
       cluster,
       headline: listText(transitions.map((item) => listItem(item.alarm))),
-      details: nextStep,
     });
   const impact = alarm.kind === 'nodeLost' ? combinedImpact(transitions.map((item) => item.alarm)) : null;
   const headline = staticHeadline({
@@ -79,7 +74,7 @@ function buildText(transition: TransitionName, content: NotificationContent): st
     subject: subjects === '' ? null : subjects,
     impact: impact?.text ?? null,
   });
-  return messages.alarm({ cluster, headline, details: `${joinExplanations(transitions)} ${nextStep}` });
+  return messages.alarm({ cluster, headline });
 }
 
 function guestsHeadline(guests: readonly AlarmGuest[], { condition }: Alarm): string {
@@ -95,25 +90,10 @@ function listItem(alarm: Alarm): string {
   return alarm.impact === null ? headline : messages.withImpact({ headline, impact: alarm.impact });
 }
 
-/** Joins the distinct explanations of several alarms. If any of them affect guests, the others are omitted. */
-function joinExplanations(transitions: readonly DueTransition[]): string {
-  const affectingGuests = transitions.filter(({ alarm }) => alarm.guests.length > 0);
-  const reported = (affectingGuests.length === 0 ? transitions : affectingGuests).slice(0, maxNames);
-  return [...new Set(reported.map(({ alarm }) => alarm.explanation))].join(' ');
-}
-
-function quorumRegainedText(
-  cluster: string,
-  { entries }: NotificationContent,
-  { state }: DueTransition,
-): string {
-  const { votes = null, expectedVotes: expected = null, margin = null } = entries[0]?.record.quorum ?? {};
-  const regained =
-    votes === null || expected === null
-      ? messages.quorumRegained({ cluster })
-      : messages.quorumRegainedWithVotes({ cluster, votes, expected, margin: marginText(margin) });
-  if (state.previousDurationMs === null) return regained;
-  return `${regained} ${messages.quorumOutageDuration({ duration: formatDuration(state.previousDurationMs) })}`;
+function quorumRegainedText(cluster: string, { state: { previousDurationMs } }: DueTransition): string {
+  return previousDurationMs === null
+    ? messages.quorumRegained({ cluster })
+    : messages.quorumRegainedAfter({ cluster, duration: formatDuration(previousDurationMs) });
 }
 
 /** Replaces square brackets, so that a name cannot form a "[text](target)" link in a VS Code notification. */
@@ -126,8 +106,7 @@ function listText(names: readonly string[]): string {
 }
 
 /**
- * Returns the buttons of a notification: the cluster's alarms, and an action if it covers a single alarm. The
- * caller adds the mute button.
+ * Returns the buttons of a notification: the cluster's alarms, and an action if it covers a single alarm.
  */
 export function notificationButtons({
   model,
@@ -143,8 +122,8 @@ export function notificationButtons({
     rest.length === 0 && first.subject.startsWith('guest:') ? model.guest(first.subject) : undefined;
   if (guest !== undefined)
     return [
-      { label: alarmMessages.openGuest(), command: 'proxbox.guest.open', argument: first.subject },
       ...status,
+      { label: alarmMessages.openGuest(), command: 'proxbox.guest.open', argument: first.subject },
     ];
   const actions = first.alarm.actions.flatMap(({ label, action }) => toNotificationButtons(label, action));
   return rest.length === 0 || first.transition === 'unreachable'

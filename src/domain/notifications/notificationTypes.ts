@@ -68,7 +68,7 @@ export interface Notification {
   readonly transition: TransitionName | 'deletion' | 'start';
   /** The severity of the problem. A notification about a recovery or a request has none. */
   readonly severity?: 'critical' | 'warning';
-  /** The event and the next step. Names in it cannot form links. */
+  /** The event, in one sentence. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NotificationButton[];
   /** Returns whether the notification still applies. */

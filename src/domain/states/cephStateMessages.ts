@@ -57,7 +57,7 @@ export const cephStateMessages = defineMessages('cephState', {
   unresponsive: 'not responding',
   unresponsiveExplanation:
     'The monitors have probably lost quorum. Guests on Ceph cannot start or migrate, and running ones may freeze.',
-  unresponsiveNextStep: 'Run "systemctl status ceph-mon@*" on each node, and check the Ceph network.',
+  unresponsiveNextStep: 'Start the Ceph monitors that are stopped, and check the Ceph network.',
   notAvailable: 'health not available',
   grantPrivilege: 'Grant Sys.Audit on / to the API token.',
 

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -202,7 +203,7 @@ function lowMemoryState(
 
 /** Names a resource that would stay down, followed by the reason. */
 function describeResource({ sid, name, reason }: ResourceOutcome): string {
-  return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
+  return plainText(`${sidLabel(sid, name)}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
 function describeImpact({ node, downCount, failedCount, blocksCeph, isUncertain }: FailureImpact): string {

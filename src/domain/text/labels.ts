@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import { guestLabel, sidLabel } from '../../contract/guestName.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { labelMessages } from './labelMessages.ts';
@@ -14,14 +14,11 @@ export function nameText(name: string): string {
   return plainText(name, maxNameLength);
 }
 
-/** Returns the label of an HA resource: "vm:105 db-01". */
-export function resourceLabel(resource: HaResource): string {
-  return withName(resource.sid, resource.name);
-}
+export { guestLabel };
 
-/** Returns the label of a guest: "105 db-01". */
-export function guestLabel(guest: Pick<Guest, 'vmid' | 'name'>): string {
-  return withName(String(guest.vmid), guest.name);
+/** Returns the label of an HA resource, which is that of its guest. */
+export function resourceLabel({ sid, name }: HaResource): string {
+  return sidLabel(sid, name);
 }
 
 /** Returns the label of a storage: "local-lvm on pve1", or only the name if it is shared. */
@@ -29,8 +26,4 @@ export function storageLabel({ name, node }: Pick<ClusterStorage, 'name' | 'node
   return node === null
     ? nameText(name)
     : labelMessages.localStorage({ storage: nameText(name), node: nameText(node) });
-}
-
-function withName(id: string, name: string | null): string {
-  return name === null || name === '' ? nameText(id) : `${nameText(id)} ${nameText(name)}`;
 }

@@ -27,7 +27,7 @@ export function openScreen(
       retainContextWhenHidden: true,
     },
   );
-  panel.iconPath = tabIcon(extensionUri);
+  panel.iconPath = tabIcon('proxbox.guest');
   new ScreenPanel(services, panel, opener, session);
   panel.webview.html = pageHtml(panel.webview, extensionUri, 'screen');
   return panel;

@@ -1,36 +1,39 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
+import { formatTime } from '../../base/formatTime.ts';
 import type { Logger } from '../../base/logger.ts';
-import { waitForDismissal } from '../../domain/notifications/notificationDismissal.ts';
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
-import { editorCommandLink } from '../../ui/text/markdown.ts';
-import { showNotificationUntil } from '../dialogs.ts';
-import { notificationSettingKey } from './notificationSettingKey.ts';
+import { hideToasts, showError, showInfo, showWarning } from '../dialogs.ts';
+
+/** The critical notifications that the user has not closed. VS Code keeps their pop-ups on the screen. */
+const openCritical = new Set<Notification>();
 
 /**
- * Shows a notification until its condition ends or the user dismisses it. It uses a progress notification,
- * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Its icon is
- * always the one for information, so the text starts with the severity. Never rejects.
+ * Shows a notification with the icon of its severity. VS Code cannot withdraw or update it, so the text starts with its
+ * time. Never rejects.
  */
 export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
-  const { transition, kind, severity, text, buttons } = notification;
+  const { transition, severity, text, buttons } = notification;
   logger.info('Notification', { transition, text });
-  const links = [
-    ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
-    editorCommandLink(
-      hostMessages.settings(),
-      'workbench.action.openSettings',
-      `proxbox.${notificationSettingKey(kind)}`,
-    ),
-  ];
+  const show = { critical: showError, warning: showWarning, info: showInfo }[severity ?? 'info'];
+  if (severity === 'critical') openCritical.add(notification);
   try {
-    await showNotificationUntil(
-      severity === undefined ? text : hostMessages[`${severity}Notification`]({ text }),
-      links,
-      waitForDismissal(notification, systemClock, () => vscode.window.state.active),
+    const label = await show(
+      hostMessages.timedNotification({ time: formatTime(systemClock.now()), text }),
+      ...buttons.map((button) => button.label),
     );
+    openCritical.delete(notification);
+    const button = buttons.find((candidate) => candidate.label === label);
+    if (button !== undefined) await vscode.commands.executeCommand(button.command, button.argument);
   } catch (error) {
     logger.error('Failed to show a notification', { error });
   }
+}
+
+/** Moves the pop-ups to the notification center once all their critical alarms have ended or were acknowledged. */
+export function hideEndedNotifications(): void {
+  if (openCritical.size === 0 || [...openCritical].some(({ isRelevant }) => isRelevant())) return;
+  openCritical.clear();
+  void hideToasts();
 }

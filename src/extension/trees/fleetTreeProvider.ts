@@ -82,7 +82,7 @@ function toTreeItem(row: TreeRow): vscode.TreeItem {
   item.contextValue = row.contextValue;
   item.accessibilityInformation = { label: row.accessibleLabel };
   if (row.icon !== null) item.iconPath = new vscode.ThemeIcon(row.icon, iconColor(row.tone));
-  if (row.badgeLetter !== null) item.resourceUri = rowUri(row.id, row.badgeLetter, row.tone);
+  if (row.badgeLetter !== null) item.resourceUri = rowUri(row.id, row.badgeLetter, row.tone, row.alarmCount);
   if (row.open !== null) item.command = openCommand(row.open);
   return item;
 }

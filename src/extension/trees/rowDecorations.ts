@@ -8,8 +8,13 @@ import type { BadgeLetter } from '../../ui/text/rowFormatting.ts';
 const scheme = 'proxbox-row';
 
 /** Returns a URI that encodes a row's badge. A new badge gives a new URI, so no change event is needed. */
-export function rowUri(rowId: string, letter: BadgeLetter, tone: Tone): vscode.Uri {
-  return vscode.Uri.from({ scheme, path: `/${encodeURIComponent(rowId)}`, query: `${letter}${tone}` });
+export function rowUri(rowId: string, letter: BadgeLetter, tone: Tone, alarmCount = 0): vscode.Uri {
+  return vscode.Uri.from({
+    scheme,
+    path: `/${encodeURIComponent(rowId)}`,
+    query: `${letter}${tone}`,
+    fragment: alarmCount === 0 ? '' : String(Math.min(alarmCount, 99)),
+  });
 }
 
 const badgeTooltips: Readonly<Record<BadgeLetter, string>> = {
@@ -28,7 +33,12 @@ export function registerRowDecorations(): vscode.Disposable {
       const tone = tones.find((candidate) => candidate === uri.query.slice(1));
       if (!isBadgeLetter(letter)) return undefined;
       const color = tone === 'fail' ? new vscode.ThemeColor('list.errorForeground') : undefined;
-      return { badge: letter, tooltip: badgeTooltips[letter], ...(color === undefined ? {} : { color }) };
+      const symbol = letter === 'E' || letter === 'W' ? '!' : '?';
+      return {
+        badge: uri.fragment || symbol,
+        tooltip: badgeTooltips[letter],
+        ...(color === undefined ? {} : { color }),
+      };
     },
   });
 }

@@ -4,6 +4,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { parseWire, wireName } from '../../contract/wireNames.ts';
 import type { FlowContext } from '../../ui/flows/flowContext.ts';
 import { PageSession } from '../../ui/flows/pageSession.ts';
+import type { PageType } from '../../ui/host/pageTypes.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { pageHtml } from './html.ts';
 import { tabIcon } from './tabIcon.ts';
@@ -51,7 +52,7 @@ export class PagePanel implements Disposable {
     disposables.add(panel.onDidChangeViewState(() => session.updateVisibility()));
     disposables.add(panel.webview.onDidReceiveMessage((message: unknown) => session.receive(message)));
     disposables.add(panel.onDidDispose(() => disposables.dispose()));
-    panel.iconPath = tabIcon(extensionUri);
+    panel.iconPath = tabIcon(panel.viewType as PageType);
     panel.webview.options = {
       enableScripts: true,
       enableCommandUris: false,

@@ -1,3 +1,4 @@
+import { sidLabel } from '../../contract/guestName.ts';
 import type { CephPrediction, CephStorage, FrozenGuest } from '../../contract/model/ceph.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OutageCheck, OutageRisk } from '../../contract/model/nodeOutage.ts';
@@ -130,7 +131,7 @@ export function describeFrozen(
   format: (params: { count: number; guests: string }) => string = storageOutageMessages.guestsFreeze,
 ): string[] {
   if (frozen.length === 0) return [];
-  const guests = formatNames(frozen.map(({ sid, name }) => (name === null ? sid : `${sid} (${name})`)));
+  const guests = formatNames(frozen.map(({ sid, name }) => sidLabel(sid, name)));
   return [format({ count: frozen.length, guests })];
 }
 

@@ -20,10 +20,8 @@ import { ExpandedRows } from './expandedRows.ts';
 const silenceInput = 'silence';
 
 export interface AlarmListOptions {
-  /** Omits the header row and the Object column, for a table that is embedded in another page. */
+  /** Omits the header row, for a table that is embedded in another page. */
   readonly isCompact: boolean;
-  /** Limits a collapsed row to two lines, so that the rest of the page fits on the screen. */
-  readonly isBrief: boolean;
 }
 
 /** The table of active alarms. A row expands to the guests, the next step and the actions. */
@@ -40,24 +38,22 @@ export class AlarmList {
   }
 
   build(alarms: readonly Alarm[], options: AlarmListOptions): ListBlock {
-    const { isCompact, isBrief } = options;
-    const { severity, cluster, object, summary } = alarmColumns;
+    const { isCompact } = options;
+    const { severity, cluster, summary } = alarmColumns;
     return {
       kind: 'list',
       caption: messages.title(),
       isDense: true,
       hasPreviews: true,
-      isPreviewClamped: isCompact,
       isHeaderHidden: isCompact,
       columns: [
         severity,
         cluster,
-        ...(isCompact ? [] : [object]),
-        { ...summary, isWrapped: !isBrief },
+        summary,
         { title: messages.age(), align: 'end', isTitleRequired: true },
         { title: messages.acknowledgment() },
       ],
-      rows: alarms.map((alarm) => this.#row(alarm, options)),
+      rows: alarms.map((alarm) => this.#row(alarm)),
     };
   }
 
@@ -68,20 +64,16 @@ export class AlarmList {
       await this.#services.run('proxbox.alarm.silence', { alarm: input.value });
   }
 
-  #row(alarm: Alarm, { isCompact, isBrief }: AlarmListOptions): ListRow {
+  #row(alarm: Alarm): ListRow {
     const { model } = this.#services;
     const { clusterId, recordId, subject, acknowledged } = alarm;
     // An alarm that escalates keeps its row.
     const id = baseAlarmId(alarm.id);
     const headline = staticHeadline(alarm);
     const title = headlineWithCluster(model, alarm, headline);
-    const object = recordLink(
-      model,
-      recordId,
-      subject ?? (clusterId === null ? messages.server() : commonMessages.cluster()),
-    );
+    const object = recordLink(model, recordId, subject ?? '');
     const summary =
-      isCompact && subject !== null && headline.startsWith(subject)
+      subject !== null && headline.startsWith(subject)
         ? [object, headline.slice(subject.length)]
         : [headline];
     const expander = this.#expanded.expander(id, title, () => alarmDetails(model, alarm));
@@ -93,21 +85,12 @@ export class AlarmList {
       cells: [
         [severitySpan(severityOf(alarm))],
         [recordLink(model, clusterId, alarmSourceName(model, alarm))],
-        ...(isCompact ? [] : [[object]]),
-        [...summary, ...(expander.details === null ? preview(alarm, isBrief) : [])],
+        summary,
         ageCell(alarm),
         [acknowledgmentSpan(alarm, title)],
       ],
     };
   }
-}
-
-/** Returns what a collapsed row shows after its headline: the next step until it is acknowledged, and the explanation. */
-function preview(alarm: Alarm, isBrief: boolean): Span[] {
-  const { explanation, nextStep: step, acknowledged } = alarm;
-  const hasNextStep = step !== '' && acknowledged === null && severityOf(alarm) !== 'info';
-  const details: Span[] = [' ', { aside: explanation }];
-  return hasNextStep ? [{ note: messages.nextStepLine({ step }) }, ...(isBrief ? [] : details)] : details;
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */
@@ -126,7 +109,7 @@ function ageCell(alarm: Alarm): Line {
   const age = { ageSinceMs: start.atMs };
   return start.isExact
     ? [age]
-    : [{ coloredText: '≥', tone: 'neutral', hint: messages.mayHaveStartedEarlier() }, ' ', age];
+    : [age, { coloredText: '+', tone: 'neutral', hint: messages.mayHaveStartedEarlier() }];
 }
 
 function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {

@@ -29,11 +29,6 @@ import { silenceBlocks } from './silenceBlocks.ts';
 
 const tabNames = ['active', 'history', 'silences'] as const;
 const rowsPerPage = 200;
-/**
- * With more rows than this, explanations are shortened or hidden until a row is expanded, so that an incident's alarms
- * fit on one screen.
- */
-const maxRowsWithExplanations = 4;
 const historyIntervalMs = 15_000;
 const timeframeHours: Readonly<Record<LoadTimeframe, number>> = {
   hour: 1,
@@ -248,7 +243,7 @@ class AlarmsPage extends BasePage implements PageController {
     if (visible.length > 0)
       blocks.push({
         id: 'alarms',
-        ...this.#list.build(visible, { isCompact: false, isBrief: visible.length > maxRowsWithExplanations }),
+        ...this.#list.build(groupByCluster(visible), { isCompact: false }),
       });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
     if (visible.length > 0 && visible.length < alarms.length) {
@@ -259,4 +254,11 @@ class AlarmsPage extends BasePage implements PageController {
       blocks.push({ id: 'more', ...buttons(pageButton('more', messages.showMore())) });
     return blocks;
   }
+}
+
+/** Keeps each cluster's problems together, behind its most urgent one. Notices stay at the end. */
+function groupByCluster(alarms: readonly Alarm[]): Alarm[] {
+  const groupOf = (alarm: Alarm): string => `${needsAttention(alarm)} ${alarm.clusterId}`;
+  const groups = alarms.map(groupOf);
+  return [...alarms].sort((a, b) => groups.indexOf(groupOf(a)) - groups.indexOf(groupOf(b)));
 }

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
@@ -174,7 +175,7 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
     // The VMID may have been reused since.
     return guest !== undefined && namesOf(guest).name === name
       ? { id, label: namesOf(guest).label }
-      : { id: '', label: nameText(`${vmid} ${name}`) };
+      : { id: '', label: guestLabel({ vmid, name }) };
   });
   const { summary, explanation, endedMs, active } = entry;
   const current = active === undefined ? summary : staticHeadline(active);

@@ -2,11 +2,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Labels, counts and confirmations that plans, runs and approval requests share. */
 export const changeTextMessages = defineMessages('changeText', {
-  vm: 'VM {vmid}',
-  container: 'CT {vmid}',
   guest: 'Guest {vmid}',
   missingVmid: 'without VMID',
-  guestWithName: '{guest} ({name})',
   guestOnCluster: '{guest} on {cluster}',
   node: 'Node {name}',
   rule: 'Rule {name}',

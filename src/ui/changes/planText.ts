@@ -1,16 +1,11 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { HaConsequence, PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { RunItem } from '../../contract/intent/run.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Formats the guests, changes and counts of a plan. */
-
-const guestFormats = {
-  qemu: changeTextMessages.vm,
-  lxc: changeTextMessages.container,
-  unknown: changeTextMessages.guest,
-} as const;
 
 /** Formats the guest that a change applies to: "VM 140 (web-4)", "CT 201". */
 export function formatGuestLabel({
@@ -18,12 +13,8 @@ export function formatGuestLabel({
   vmid,
   name,
 }: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
-  const guest = guestFormats[kind]({
-    vmid: vmid === null || vmid === 0 ? changeTextMessages.missingVmid() : vmid,
-  });
-  return name === null || name === ''
-    ? guest
-    : changeTextMessages.guestWithName({ guest, name: plainText(name, 60) });
+  const id = vmid || changeTextMessages.missingVmid();
+  return guestLabel({ kind, vmid: kind === 'unknown' ? changeTextMessages.guest({ vmid: id }) : id, name });
 }
 
 /** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */

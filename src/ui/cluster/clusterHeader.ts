@@ -16,6 +16,7 @@ import { readOnlyState } from '../pages/readOnlyState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { rollingBadge } from '../text/rollingProgress.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import { updateMessages } from '../updates/updateMessages.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
@@ -76,7 +77,9 @@ export function clusterHeader(
     breadcrumb,
     title: cluster,
     subtitle: '',
-    state: states.flatMap((state): Span[] => [{ state }, ' ']).concat(readOnlyState(model, id)),
+    state: states
+      .flatMap((state): Span[] => [{ state }, ' '])
+      .concat(rollingBadge(entry), readOnlyState(model, id)),
     choices: clusterSwitcher(model, id),
     buttons: [
       ...(entry.record.mode === 'cluster'

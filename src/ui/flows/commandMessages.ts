@@ -31,6 +31,13 @@ export const commandMessages = defineMessages('command', {
   selectMaintenanceNode: 'Select a node to check for maintenance readiness',
   nodesNotLoaded: 'Cannot make a prediction because the nodes of {cluster} have not been loaded yet.',
 
+  overviewLink: 'Overview',
+  alarmsLink: 'Alarms',
+  guestsLink: 'Guests',
+  capacityLink: 'Capacity',
+  updatesLink: 'Updates',
+  timelineLink: 'Timeline',
+  failedTasksLink: 'Failed Tasks',
   exportButton: 'Export',
   selectTimelineCluster: 'Select a cluster to export its timeline',
   selectTimelineServer: 'Select a server to export its timeline',

@@ -64,7 +64,7 @@ const commands = {
   removeDemo: 'proxbox.demo.remove',
   acknowledge: 'proxbox.alarm.acknowledge',
   turnOnWrites: 'proxbox.intent.turnOnWrites',
-  manageTrust: 'context.trust.manage',
+  manageTrust: 'workbench.trust.manage',
 } as const satisfies Partial<Record<PageAction['kind'], string>>;
 
 async function openTaskLog(

@@ -9,6 +9,7 @@ import { PageDiffer } from '../pages/pageDiffer.ts';
 import type { PageWatcher } from '../pages/pageUpdates.ts';
 import { watchPage } from '../pages/pageUpdates.ts';
 import type { FlowContext } from './flowContext.ts';
+import { navigationCommand, navigationInput, navigationRow } from './navigation.ts';
 import { runPageAction } from './pageAction.ts';
 
 /** The place where a host draws a page. */
@@ -99,14 +100,16 @@ export class PageSession implements Disposable {
   #send(): void {
     if (!this.#surface.isVisible()) return;
     const nowMs = this.#context.clock.now();
-    const content = this.#page.build(nowMs);
+    const navigation = this.#context.model.connections.length === 0 ? [] : navigationRow(this.#surface.type);
+    const content = { ...this.#page.build(nowMs), navigation };
     this.#surface.setTitle(content.tab);
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);
     if (message !== null && this.#isReady) this.#surface.post(message);
   }
 
   async #handleAction(action: PageAction): Promise<void> {
-    if (action.kind === 'input') await this.#page.handle(action);
-    else await runPageAction(this.#context, action);
+    if (action.kind !== 'input') return runPageAction(this.#context, action);
+    const command = action.name === navigationInput ? navigationCommand(action.value) : undefined;
+    await (command === undefined ? this.#page.handle(action) : this.#context.host.runCommand(command));
   }
 }

@@ -1,6 +1,7 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { hasOldSnapshot } from '../../domain/queries/guestFacets.ts';
@@ -78,19 +79,13 @@ function stateCell(state: StateView, label = shortLabels.get(state.code) ?? stat
   };
 }
 
-/** Returns "VM 101 (web-1)". */
-export function guestTitle({ guest: { kind, vmid, name } }: GuestRow): string {
-  const id = `${kind === 'lxc' ? 'CT' : 'VM'} ${vmid}`;
-  return name === null || name === '' ? id : `${id} (${plainText(name)})`;
-}
-
 export function nameCell(row: GuestRow): GridCell {
   const { vmid, name } = row.guest;
   const line =
     name === null || name === ''
       ? [linkTo(row.id, String(vmid))]
       : [{ muted: `${vmid} ` }, linkTo(row.id, nameText(name))];
-  return { line, hint: guestTitle(row) };
+  return { line, hint: guestLabel(row.guest) };
 }
 
 export function statusCell({ state, wasStopped }: GuestRow): GridCell {

@@ -1,6 +1,7 @@
 import { formatCount } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GridInput } from '../../contract/grid.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
@@ -9,7 +10,6 @@ import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestTitle } from './guestCells.ts';
 import { guestColumns } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
@@ -205,7 +205,7 @@ export class GuestTable implements Disposable {
         const { tone } = worstState(row.state, ...(isProblemTone(row.haState.tone) ? [row.haState] : []));
         return {
           id: row.id,
-          label: guestTitle(row),
+          label: guestLabel(row.guest),
           menuTags: menuTags(model, row.id),
           tone: isProblemTone(tone) ? tone : 'neutral',
           isSelected: rows.selected.has(row),

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { driftByCluster } from './clusterDrift.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
@@ -56,7 +57,7 @@ export function driftDocument(
       );
     }
     for (const { vmid, object } of orphans) {
-      const label = `${vmid} ${plainText(object, 80)}`;
+      const label = guestLabel({ vmid, name: object });
       add(
         `  ${label}: ${netboxViewMessages.deletedInProxmox()}`,
         netboxViewMessages.orphanProblem({ object: label, cluster: name }),

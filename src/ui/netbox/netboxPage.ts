@@ -1,5 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
@@ -217,7 +218,7 @@ class NetBoxPage extends BasePage implements PageController {
             ],
             rows: orphans.map((guest) => ({
               cells: [
-                `${guest.vmid} ${plainText(guest.object, 80)}`,
+                guestLabel({ vmid: guest.vmid, name: guest.object }),
                 guest.isMarked
                   ? `${netboxViewMessages.markedAsOrphaned()} ${deletionText(guest)}`
                   : plainText(guest.status, 40),

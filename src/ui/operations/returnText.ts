@@ -1,5 +1,5 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
-import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -45,7 +45,7 @@ export function returnLines(
 
 /** Returns the VMID and name of a step's guest. */
 export function stepLabel({ vmid, name }: OperationStep): string {
-  return plainText(`${vmid} ${name ?? ''}`, 60).trim();
+  return guestLabel({ vmid: vmid ?? '?', name });
 }
 
 /** Returns the other guests that HA will move to a node because a rule keeps them together with a migrated guest. */

@@ -43,16 +43,8 @@ export const guestInputs = {
 
 const dataAge = timedText((age) => messages.dataAge({ age }));
 
-/** With fewer values, a usage bar is shown instead of a sparkline. */
-const minSparklineValues = 6;
-
-/** @param cpuHistory recent CPU usage from 0 to 1, oldest first. */
-export function clusterRow(
-  model: FleetModel,
-  stats: ClusterStats,
-  cpuHistory: readonly (number | null)[],
-  nowMs: number,
-): ClusterRow {
+/** Builds the row of a cluster. */
+export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number): ClusterRow {
   const { id } = stats.entry;
   const verdicts = {
     backups: backupVerdict(model, stats, nowMs),
@@ -72,7 +64,7 @@ export function clusterRow(
       return tags;
     },
     get cells() {
-      cells ??= clusterCells(model, stats, verdicts, cpuHistory);
+      cells ??= clusterCells(model, stats, verdicts);
       return cells;
     },
   };
@@ -82,7 +74,6 @@ function clusterCells(
   model: FleetModel,
   stats: ClusterStats,
   { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
-  cpuHistory: readonly (number | null)[],
 ): ClusterRow['cells'] {
   const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
@@ -92,14 +83,9 @@ function clusterCells(
         ? (explainHiddenData(record, part) ?? messages.valueUnknown())
         : messages.valueStale(),
     );
-  const usage = (
-    value: Usage | null,
-    toneOf: (ratio: number) => Tone | null,
-    hint: string | null,
-    history = [] as typeof cpuHistory,
-  ) => {
+  const usage = (value: Usage | null, toneOf: (ratio: number) => Tone | null, hint: string | null) => {
     const ratio = value === null ? null : ratioOf(value);
-    return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
+    return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' });
   };
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
@@ -116,7 +102,7 @@ function clusterCells(
             action: runningAction,
           }),
     down: downCell(stats),
-    cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
+    cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu)),
     memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
     storage: storageCell(stats) ?? unknown('storages'),
     ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
@@ -213,18 +199,9 @@ function downCell(stats: ClusterStats): SortableCell {
   };
 }
 
-function usageCell(
-  ratio: number,
-  tone: Tone | null,
-  details: CellDetails,
-  history: readonly (number | null)[] = [],
-): SortableCell {
-  const chart: Span =
-    history.filter((value) => value !== null).length >= minSparklineValues
-      ? { sparkline: history }
-      : usageBar(ratio, tone);
+function usageCell(ratio: number, tone: Tone | null, details: CellDetails): SortableCell {
   return {
-    line: [chart, { coloredText: formatPercent(ratio), tone: tone ?? 'neutral', ...details }],
+    line: [usageBar(ratio, tone), { coloredText: formatPercent(ratio), tone: tone ?? 'neutral', ...details }],
     key: ratio,
   };
 }
@@ -249,7 +226,7 @@ function storageCell({ storage, entry }: ClusterStats): SortableCell | null {
 function alarmsCell(stats: ClusterStats): SortableCell {
   const { alarms, entry } = stats;
   const tone = healthTone(stats);
-  const key = toneRank[tone] * 1e6 + alarms.length;
+  const key = alarms.length;
   const [first] = alarms;
   if (first?.lastProblem !== undefined)
     return {

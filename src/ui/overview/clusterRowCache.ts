@@ -1,27 +1,22 @@
 import type { Clock } from '../../base/clock.ts';
-import { clusterCapacity, ratioOf } from '../../domain/fleet/clusterCapacity.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
 import { clusterStats } from './clusterStats.ts';
 
 /** Caches the cluster rows of the Overview, and rebuilds only those that changed. */
 
-/** The length of the CPU history: five minutes, at one sample per model tick. */
-const maxCpuSamples = 60;
-
 /** Holds the rows of the Overview, and rebuilds only those of clusters that changed. */
 export class ClusterRowCache {
   readonly #model: FleetModel;
   readonly #clock: Clock;
   readonly #rows = new Map<string, ClusterRow>();
-  #cpuHistory = new Map<string, readonly (number | null)[]>();
 
   constructor(model: FleetModel, clock: Clock) {
     this.#model = model;
     this.#clock = clock;
   }
 
-  /** Returns the rows of all clusters, in no particular order. */
+  /** Returns the rows of all clusters, most urgent first. */
   rows(): ClusterRow[] {
     const nowMs = this.#clock.now();
     return this.#model.clusters().flatMap((entry) => this.#row(entry, nowMs) ?? []);
@@ -48,29 +43,13 @@ export class ClusterRowCache {
       }
   }
 
-  /** Appends the current CPU usage of each cluster to its sparkline. */
-  sampleCpu(): void {
-    const model = this.#model;
-    this.#cpuHistory = new Map(
-      model.clusters().map(({ id, record }) => {
-        const isCurrent = model.staleReason(id) === null && record.sections.resources.state === 'read';
-        const cpu = isCurrent ? clusterCapacity(model, id).cpu : null;
-        const ratio = cpu === null ? null : ratioOf(cpu);
-        const sample = ratio === null ? null : Math.round(ratio * 100) / 100;
-        return [id, [...(this.#cpuHistory.get(id) ?? []), sample].slice(-maxCpuSamples)];
-      }),
-    );
-    this.#rows.clear();
-  }
-
   #row(entry: ClusterEntry, nowMs: number): ClusterRow | undefined {
     const model = this.#model;
     const cached = this.#rows.get(entry.id);
     if (cached !== undefined) return cached;
     const context = model.context(entry.id, nowMs);
     if (context === undefined) return undefined;
-    const history = this.#cpuHistory.get(entry.id) ?? [];
-    const row = clusterRow(model, clusterStats(model, entry, context), history, nowMs);
+    const row = clusterRow(model, clusterStats(model, entry, context), nowMs);
     this.#rows.set(entry.id, row);
     return row;
   }

@@ -46,8 +46,8 @@ export interface ClusterOrder {
   readonly isDescending: boolean;
 }
 
-/** Sorts by name, so that rows do not move during an incident. */
-export const defaultOrder: ClusterOrder = { column: 'cluster', isDescending: false };
+/** Clusters with problems come first, and the others by name. */
+export const defaultOrder: ClusterOrder = { column: 'alarms', isDescending: true };
 
 /**
  * Returns the order after a click on a heading. Numeric columns start descending. A second click reverses the order.
@@ -65,6 +65,8 @@ export function clusterTable(
   const sorted = [...rows].sort((a, b) => {
     const byName = compareNatural(a.name, b.name);
     if (column === 'cluster') return sign * byName;
+    // The rows arrive with the most urgent cluster first.
+    if (column === 'alarms') return isDescending ? 0 : rows.indexOf(b) - rows.indexOf(a);
     const [first, second] = [a.cells[column].key, b.cells[column].key];
     if (first === null || second === null) return Number(first === null) - Number(second === null) || byName;
     return sign * (first - second) || byName;

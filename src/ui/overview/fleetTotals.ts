@@ -81,7 +81,12 @@ function totalTile<Key extends string>(
   return {
     label,
     value,
-    detail: [...joinWithCommas(detail), ...(count === 0 ? [] : [{ note: messages.partial({ count }) }])],
+    detail: [
+      ...(count === 0
+        ? []
+        : [{ icon: 'question', tone: 'unknown', label: messages.partial({ count }) } as const, ' ']),
+      ...joinWithCommas(detail),
+    ],
   };
 }
 

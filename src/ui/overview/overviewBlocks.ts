@@ -1,4 +1,4 @@
-import { compareNatural, joinSentences } from '../../base/text.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
@@ -13,54 +13,12 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { noAlarmsLine } from '../alarms/noAlarmsLine.ts';
 import { buttons, pageButton, section, text } from '../pages/blocks.ts';
 import { toneLabels } from '../text/rowFormatting.ts';
-import type { ClusterOrder, ClusterTableRow } from './clusterTable.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The sections of the Overview other than its totals and its cluster table. */
 
 /** The maximum number of alarms listed, so that the clusters stay visible. */
 const maxAlarmRows = 5;
-
-/** If the number of alarms and clusters together exceeds this limit, explanations are shown only in expanded rows. */
-const maxRowsWithExplanations = 10;
-
-/** The number of cluster rows that are visible without scrolling. */
-const maxClustersOnScreen = 10;
-
-/** The maximum number of critical clusters named in the header, so that it does not wrap. */
-const maxCriticalNames = 6;
-
-/** The total length of the names that fit on one line of a narrow page. */
-const maxCriticalNamesLength = 48;
-
-/**
- * Names the critical clusters of a large fleet for the page's header. The table keeps its order during an incident, so
- * their rows may be scrolled out of view.
- */
-export function criticalClusterSpans(rows: readonly ClusterTableRow[], order: ClusterOrder): Span[] {
-  if (rows.length <= maxClustersOnScreen) return [];
-  const critical = rows.filter(({ tone }) => tone === 'fail').sort((a, b) => compareNatural(a.name, b.name));
-  if (critical.length === 0) return [];
-  let length = 0;
-  const listedClusters = critical.slice(0, maxCriticalNames).filter(({ name }, index) => {
-    length += name.length;
-    return index === 0 || length <= maxCriticalNamesLength;
-  });
-  const omittedCount = critical.length - listedClusters.length;
-  const isBySeverity = order.column === 'alarms' && order.isDescending;
-  const spans: Span[] = [
-    { coloredText: messages.criticalClusters(), tone: 'fail' },
-    ...listedClusters.map(
-      ({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } }),
-    ),
-    ...(omittedCount > 0 ? [{ muted: messages.moreClusters({ count: omittedCount }) }] : []),
-    {
-      link: isBySeverity ? messages.sortByName() : messages.sortBySeverity(),
-      action: { kind: 'input', name: 'sort', value: isBySeverity ? 'cluster' : 'alarms' },
-    },
-  ];
-  return spans.flatMap((span) => [span, ' ']);
-}
 
 /** Returns the content for a user who has no connection. */
 export function welcomeSection(): PageBlock {
@@ -85,25 +43,13 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
     ' ',
     { link: messages.showAll({ count: alarms.length }), action: { kind: 'alarms', id: allClusters } },
   ];
-  const omittedCount = urgent.length > maxAlarmRows ? alarms.length - maxAlarmRows : 0;
   return {
     ...section(
       'alarms',
       '',
       urgent.length === 0
         ? text(noAlarmsLine(model, allClusters, alarms))
-        : list.build(urgent.slice(0, maxAlarmRows), {
-            isCompact: true,
-            isBrief: urgent.length + model.clusters().length > maxRowsWithExplanations,
-          }),
-      omittedCount > 0
-        ? text([
-            {
-              link: messages.moreAlarms({ count: omittedCount }),
-              action: { kind: 'alarms', id: allClusters },
-            },
-          ])
-        : null,
+        : list.build(urgent.slice(0, maxAlarmRows), { isCompact: true }),
     ),
     title: [alarmViewMessages.title(), ...(alarms.length === 0 ? [] : counts)],
   };

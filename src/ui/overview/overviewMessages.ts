@@ -6,10 +6,6 @@ export const overviewMessages = defineMessages('overview', {
   filter: 'Filter clusters',
   simulateFailure: 'Simulate Failure',
   staleClusters: 'Stale data from {count} {count:cluster|clusters}',
-  criticalClusters: 'Critical:',
-  moreClusters: 'and {count} more',
-  sortBySeverity: 'Sort by Severity',
-  sortByName: 'Sort by Name',
 
   welcome: 'No clusters are connected.',
   welcomeDetail:
@@ -50,7 +46,6 @@ export const overviewMessages = defineMessages('overview', {
   partial: 'Incomplete for {count} {count:cluster|clusters}',
 
   showAll: 'Show All ({count})',
-  moreAlarms: 'Show {count} More {count:Alarm|Alarms}',
   notices: 'Notices',
   noticeCount: '{count} {count:notice|notices} below',
   noticeActions: 'Actions',

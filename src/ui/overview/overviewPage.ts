@@ -11,18 +11,13 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { matchesWords } from '../text/matchesWords.ts';
+import { rollingBadge } from '../text/rollingProgress.ts';
 import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
 import { nodesOf } from './clusterStats.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
 import { fleetTotals } from './fleetTotals.ts';
-import {
-  alarmSection,
-  criticalClusterSpans,
-  emptyConnectionLine,
-  noticeSection,
-  welcomeSection,
-} from './overviewBlocks.ts';
+import { alarmSection, emptyConnectionLine, noticeSection, welcomeSection } from './overviewBlocks.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The Overview page, which summarizes all clusters. */
@@ -70,12 +65,7 @@ class OverviewPage extends BasePage implements PageController {
     this.#rows = new ClusterRowCache(model, clock);
     this.#rankings = new Rankings(model, rankingOptions);
     this.disposables.add(model.onDidChangeSync((change) => this.#rows.invalidate(change)));
-    this.disposables.add(
-      model.onDidChange(({ ticked }) => {
-        if (ticked) this.#rows.sampleCpu();
-        this.changed.fire();
-      }),
-    );
+    this.disposables.add(model.onDidChange(() => this.changed.fire()));
   }
 
   get pageKey(): string {
@@ -110,7 +100,7 @@ class OverviewPage extends BasePage implements PageController {
     );
     return {
       ...head,
-      state: [...headerState(rows, notices), ...criticalClusterSpans(rows, this.#order)],
+      state: [...headerState(rows, notices), ...rows.flatMap(({ entry, name }) => rollingBadge(entry, name))],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo
@@ -157,7 +147,7 @@ class OverviewPage extends BasePage implements PageController {
     const emptyConnections = this.#services.model.connections.filter(
       ({ connection }) => connection.store.list('clusters').size === 0,
     );
-    const block = section(
+    return section(
       'clusters',
       visibleRows.length === rows.length
         ? messages.clusters()
@@ -166,8 +156,6 @@ class OverviewPage extends BasePage implements PageController {
       visibleRows.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
       ...emptyConnections.map((connection) => text(emptyConnectionLine(connection, nowMs))),
     );
-    // Hide the title, which repeats the first column heading, to make space for one more row.
-    return { ...block, isTitleHidden: visibleRows.length === rows.length && rows.length > 0 };
   }
 }
 

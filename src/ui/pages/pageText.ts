@@ -40,7 +40,7 @@ function spanText(segment: Span): string {
   if ('link' in segment) return segment.link;
   if ('coloredText' in segment) return segment.coloredText;
   if ('icon' in segment || 'statusMarkers' in segment) return segment.label;
-  if ('meter' in segment || 'sparkline' in segment) return '';
+  if ('meter' in segment) return '';
   if ('ageSinceMs' in segment) return commonMessages.since({ time: isoTime(segment.ageSinceMs) });
   if ('sinceMs' in segment) return commonMessages.since({ time: isoTime(segment.sinceMs) });
   return isoTime('atMs' in segment ? segment.atMs : segment.untilMs);

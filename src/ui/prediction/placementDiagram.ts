@@ -1,4 +1,5 @@
 import { compareNatural, plainText } from '../../base/text.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
@@ -96,7 +97,7 @@ export function cellsByNode(
     const predicted = outcomes.get(sid);
     const cell = (): GuestCell => ({
       id: sid,
-      label: cellLabel(sid, name),
+      label: sidLabel(sid, name),
       state: states.get(sid) ?? outcomeState(predicted),
     });
     const lazyCell = { isAffected: predicted !== undefined || states.has(sid), cell };
@@ -107,7 +108,7 @@ export function cellsByNode(
     for (const side of ['before', 'after'] as const)
       addCell(from, side, {
         isAffected: true,
-        cell: () => ({ id, label: cellLabel(id, name), state: states.get(id) ?? state }),
+        cell: () => ({ id, label: sidLabel(id, name), state: states.get(id) ?? state }),
       });
   return new Map(
     [...nodes].map(([node, { before, after }]) => [
@@ -115,10 +116,6 @@ export function cellsByNode(
       { before: limitCells(before), after: limitCells(after) },
     ]),
   );
-}
-
-function cellLabel(sid: string, name: string | null): string {
-  return `${sid.split(':')[1] ?? sid} ${plainText(name ?? '', 40)}`.trim();
 }
 
 interface LazyCell {

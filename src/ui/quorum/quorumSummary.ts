@@ -26,6 +26,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
+import { rollingProgressText } from '../text/rollingProgress.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
 /** Summarizes the alarms and the quorum of all connections for the status bar. */
@@ -47,6 +48,8 @@ export interface QuorumSummary {
   readonly nextTickMs: number | null;
 }
 
+/** Details that would make the item longer are left to the tooltip, because VS Code cuts them off mid-word. */
+const maxTextLength = 66;
 const maxTooltipRows = 12;
 const maxTooltipAlarms = 8;
 const tooltipColumns = [
@@ -70,7 +73,7 @@ export function summarizeQuorum(
   const prominentAlarms = model.alarms.prominentAlarms();
   const statusLabel =
     alarmLabel(model, prominentAlarms, nowMs) ??
-    appendAlarmCounts(healthyLabel(model, nowMs), prominentAlarms);
+    appendAlarmCounts(rollingLabel(model) ?? healthyLabel(model, nowMs), prominentAlarms);
   return {
     ...statusLabel,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
@@ -97,13 +100,18 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
       ? timedHeadline
       : headlineWithCluster(model, first, timedHeadline);
   const isQuorumAtRisk = count > 1 && model.cluster(first.clusterId ?? '')?.quorum.margin === 0;
+  const rolling = rollingProgressText(model.cluster(first.clusterId ?? ''));
   const acknowledged = acknowledgedCountText(alarms);
-  const text = [
-    `${title}${isSingleCluster ? affectedGuestsSuffix(first) : ''}`,
+  const parts = [
+    title,
+    ...(rolling === null ? [] : [rolling]),
     ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
     ...(otherAlarmCount > 0 ? [statusBarMessages.moreAlarms({ count: otherAlarmCount })] : []),
     ...(acknowledged === null ? [] : [acknowledged]),
-  ].join(' · ');
+  ];
+  const text = parts.reduce((shown, part) =>
+    shown.length + part.length > maxTextLength ? shown : `${shown} · ${part}`,
+  );
   return {
     text: `$(${first.icon}) ${escapeIcons(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
     background: backgroundOf(active),
@@ -121,15 +129,6 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
         : { command: 'proxbox.showAlarms', argument: first.clusterId },
     nextTickMs: nextUpdateMs(first, nowMs),
   };
-}
-
-/** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function affectedGuestsSuffix({ tone, kind, impact, guests, headlineIncludesGuest }: Alarm): string {
-  const names = guests.slice(0, 2).map(({ name }) => name);
-  // Omit the names if the guests' status is unknown, because they would appear to be the only ones affected.
-  if (tone === 'unknown' || kind === 'unreachable' || kind === 'connection') return '';
-  if (impact === null || names.length === 0 || headlineIncludesGuest === true) return '';
-  return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
 }
 
 function isAllSimulated({ connections }: FleetModel): boolean {
@@ -157,6 +156,19 @@ function appendAlarmCounts(label: Label, alarms: readonly Alarm[]): Label {
     ...label,
     text: `${label.text.replace('$(pass)', '$(warning)')} · ${counts}`,
     accessibleLabel: `${label.accessibleLabel}, ${counts}`,
+  };
+}
+
+function rollingLabel(model: FleetModel): Label | null {
+  const entry = primaryClusters(model).find(({ record }) => record.rollingUpdate !== undefined);
+  if (entry === undefined) return null;
+  const text = `${clusterDisplayName(model, entry)}: ${rollingProgressText(entry.record)}`;
+  return {
+    text: `$(sync) ${escapeIcons(text)}`,
+    background: 'none',
+    accessibleLabel: text,
+    target: { command: 'proxbox.rollingUpdate.open', argument: entry.id },
+    nextTickMs: null,
   };
 }
 

@@ -4,6 +4,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const clusterLabelMessages = defineMessages('clusterLabel', {
   guestStorage: 'Guest storage',
   tls: 'TLS',
+  rollingReboot: 'Rolling reboot, {position} of {total}',
+  rollingUpdate: 'Rolling update, {position} of {total}',
   quorum: 'Quorum',
   votes: 'Votes',
   quorumDevice: 'Quorum device',

@@ -1,5 +1,6 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
+import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
@@ -39,7 +40,7 @@ export interface RowContext {
   readonly clusterName: string;
   readonly nowMs: number;
   /** Looks up a guest's name for events that do not include it. */
-  readonly nameOf: (vmid: number) => string | null;
+  readonly guestOf: (vmid: number) => NamedGuest | undefined;
   readonly open: PageAction | null;
   /** The record that the row's context menu acts on; `null` if it no longer exists. */
   readonly recordId: string | null;
@@ -51,17 +52,27 @@ export interface RowContext {
   readonly parentId: string | null;
 }
 
-/** Formats the subject of an event: "105 db-01", "Node pve3", "Quorum". */
+/** Labels a guest by its recorded name. Events have no guest type, and a guest with another name may have reused the VMID. */
+export function recordedGuestLabel(
+  vmid: number,
+  name: string | null,
+  current: NamedGuest | undefined,
+): string {
+  return guestLabel(
+    current !== undefined && (name === null || name === current.name) ? current : { vmid, name },
+  );
+}
+
+/** Formats the subject of an event: "VM 105 (db-01)", "Node pve3", "Quorum". */
 export function subjectText(
   event: Pick<FleetEvent, 'subject' | 'kind' | 'vmid' | 'name' | 'node'>,
-  nameOf: RowContext['nameOf'],
+  guestOf: RowContext['guestOf'],
 ): string {
   const { subject, kind, vmid } = event;
   if (kind === 'task' || kind === 'guest' || kind === 'service') {
     if (vmid === null)
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
-    const name = event.name ?? nameOf(vmid);
-    return plainText(name === null || name === '' ? String(vmid) : `${vmid} ${name}`, 80);
+    return recordedGuestLabel(vmid, event.name, guestOf(vmid));
   }
   const [, prefix, name = ''] = /^(node|lrm|restart|rule|group):(.*)$/s.exec(subject) ?? [];
   if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')
@@ -161,14 +172,14 @@ function asUnexpected(state: StateView): StateView {
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function summaryRow(
   event: FleetEvent,
-  { id, recordId, menuTags, open, parentId, nameOf, nowMs, clusterName }: RowContext,
+  { id, recordId, menuTags, open, parentId, guestOf, nowMs, clusterName }: RowContext,
   {
     state,
     change,
     details,
   }: { readonly state: StateView; readonly change: string; readonly details: string },
 ): TableRow {
-  const subject = subjectText(event, nameOf);
+  const subject = subjectText(event, guestOf);
   const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindLabels[event.kind];
   return {
     id,

@@ -89,9 +89,10 @@ export function eventTable(input: TimelineInput): TableModel {
       parentId,
       clusterName: entry === undefined ? event.cluster : clusterDisplayName(model, entry),
       nowMs,
-      nameOf: (vmid) =>
-        formerName(item) ??
-        (entry === undefined ? null : (model.guest(model.guestId(entry.id, vmid))?.name ?? null)),
+      guestOf: (vmid) => {
+        const [name, guest] = [formerName(item), entry && model.guest(model.guestId(entry.id, vmid))];
+        return name == null || name === guest?.name ? guest : { vmid, name };
+      },
       open: entry === undefined ? null : openActionOf(model, entry, item),
       recordId,
       menuTags: recordId === null ? '' : menuTagsOf(recordId),

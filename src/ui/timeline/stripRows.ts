@@ -1,10 +1,10 @@
 import { compareNatural, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { nameText } from '../../domain/text/labels.ts';
 import { currentState } from './currentStates.ts';
 import { subjectText } from './eventRows.ts';
 import { mergeGuestIntervals } from './guestIntervals.ts';
@@ -122,15 +122,16 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
   const guestStrips = (vmid === null ? affectedVmids(model, entry, bySubject) : [vmid]).map((guestVmid) => {
     const sid = sidOf(model, entry, guestVmid, bySubject);
     const powerIntervals = intervalsOf(`guest:${guestVmid}`);
+    const guest = model.guest(model.guestId(entry.id, guestVmid));
     const name =
-      model.guest(model.guestId(entry.id, guestVmid))?.name ??
+      guest?.name ??
       [...eventsOf(`guest:${guestVmid}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
         (event) => event.name !== null,
       )?.name ??
       null;
     return toStrip(
       `guest:${guestVmid}`,
-      name === null ? String(guestVmid) : `${guestVmid} ${nameText(name)}`,
+      guestLabel({ kind: guest?.kind, vmid: guestVmid, name }),
       sid === null ? powerIntervals : mergeGuestIntervals(intervalsOf(sid), powerIntervals),
       vmid === null ? { kind: 'input', name: 'guest', value: String(guestVmid) } : null,
     );
@@ -191,5 +192,5 @@ function sidOf(model: FleetModel, entry: ClusterEntry, vmid: number, events: Eve
 function subjectLabel(subject: string): string {
   return subject.startsWith('node:')
     ? plainText(subject.slice('node:'.length), 63)
-    : subjectText({ subject, kind: 'quorum', vmid: null, name: null, node: null }, () => null);
+    : subjectText({ subject, kind: 'quorum', vmid: null, name: null, node: null }, () => undefined);
 }

@@ -13,7 +13,7 @@ import { buttons, dropdown, liveTable, pageButton, section, text } from '../page
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, TableSource } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { kindLabels } from './eventRows.ts';
+import { kindLabels, recordedGuestLabel } from './eventRows.ts';
 import { eventRowCount, type TimelineInput } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
 import type { TimeSpan } from './strips.ts';
@@ -198,12 +198,10 @@ function guestOptions(
   return [...names]
     .sort(([a], [b]) => a - b)
     .map(([vmid, name]) => {
-      const resolvedName =
-        name ??
-        (firstEntry === undefined ? null : (model.guest(model.guestId(firstEntry.id, vmid))?.name ?? null));
+      const current = firstEntry && model.guest(model.guestId(firstEntry.id, vmid));
       return {
         value: String(vmid),
-        label: resolvedName === null ? String(vmid) : `${vmid} ${nameText(resolvedName)}`,
+        label: recordedGuestLabel(vmid, name, current),
       };
     });
 }

@@ -8,7 +8,7 @@ export type ClusterOrder = 'name' | 'severity';
 
 /** Parses a stored order, falling back to the default for invalid values. */
 export function parseClusterOrder(value: unknown): ClusterOrder {
-  return value === 'severity' ? 'severity' : 'name';
+  return value === 'name' ? 'name' : 'severity';
 }
 
 /** Returns all clusters in the given order. Simulated clusters always follow the real ones. */

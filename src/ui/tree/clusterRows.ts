@@ -3,6 +3,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { formatTimedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgedCountText } from '../../domain/alarms/alarmStatus.ts';
@@ -20,8 +21,9 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { rollingProgressText } from '../text/rollingProgress.ts';
 import { accessibleText } from '../text/rowFormatting.ts';
-import { joinFacts, type RowFact } from './rowDescription.ts';
+import type { RowFact } from './rowDescription.ts';
 import { briefAlarmTexts, stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -57,6 +59,7 @@ export function clusterRow(
       id: entry.id,
       label,
       facts: clusterFacts(model, context, entry.id, nowMs),
+      alarmCount: model.alarms.forCluster(entry.id).filter((alarm) => !alarm.isPlaceholder).length,
       accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
       icon: isHealthyStandalone ? 'pass' : state.icon,
       tone: isHealthyStandalone ? 'ok' : state.tone,
@@ -87,7 +90,7 @@ function screenReaderFact(text: string | null): RowFact {
 }
 
 /**
- * Returns an alarm's headline and the number of other alarms. If space allows, it includes the guests on an offline
+ * Returns an alarm's headline. If space allows, it includes the guests on an offline
  * node, and the age of stale data.
  *
  * @param mergedCount the number of alarms that were merged into `alarm`, out of the cluster's `total`.
@@ -95,17 +98,11 @@ function screenReaderFact(text: string | null): RowFact {
  */
 function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: number | null): RowFact {
   const otherAlarms = { count: total - mergedCount };
-  const appendOtherAlarmCount = (text: string): string =>
-    joinFacts([text, otherAlarms.count > 0 ? treeMessages.moreAlarmsShort(otherAlarms) : null]);
   const condition = { ...alarm, impact: null };
   const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
-    text: appendOtherAlarmCount(
-      nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs),
-    ),
-    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)].map(
-      appendOtherAlarmCount,
-    ),
+    text: nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs),
+    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)],
     accessibleText: accessibleText([
       staticHeadline(alarm),
       otherAlarms.count > 0 ? treeMessages.moreAlarms(otherAlarms) : null,
@@ -140,7 +137,7 @@ function nodeFacts(model: FleetModel, clusterId: string): RowFact[] {
   ];
 }
 
-/** Returns the most severe alarm and the number of other alarms. A healthy cluster shows its quorum and its nodes. */
+/** Returns the most severe alarm. A healthy cluster shows its quorum and its nodes. */
 function clusterFacts(
   model: FleetModel,
   context: ClusterContext,
@@ -156,9 +153,13 @@ function clusterFacts(
       ? label
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm?.isPlaceholder) return [lastProblemFact(alarm)];
+  const rolling = rollingProgressText(cluster);
+  if (rolling !== null && staleReason === null && (alarm === undefined || severityOf(alarm) === 'info'))
+    return [rolling];
   if (alarm !== undefined)
     return [
       alarmFact(alarm, count, alarms.length, staleReason === 'stale' ? nowMs : null),
+      rolling === null ? null : { text: rolling, isOptional: true },
       screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];

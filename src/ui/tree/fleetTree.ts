@@ -345,6 +345,7 @@ function sameRow(a: TreeRow, b: TreeRow): boolean {
     a.description === b.description &&
     a.icon === b.icon &&
     a.tone === b.tone &&
+    a.alarmCount === b.alarmCount &&
     a.badgeLetter === b.badgeLetter &&
     a.contextValue === b.contextValue &&
     a.collapsible === b.collapsible &&

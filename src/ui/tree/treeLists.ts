@@ -45,7 +45,7 @@ export class TreeLists {
   readonly #members: TreeMembers;
   /** A row that is included in its branch even if it is beyond the limit. */
   pinnedRowId: string | null = null;
-  clusterOrder: ClusterOrder = 'name';
+  clusterOrder: ClusterOrder = 'severity';
 
   constructor(model: FleetModel, clock: Clock, matches: TreeMatches, members: TreeMembers) {
     this.#model = model;

@@ -42,7 +42,6 @@ export const treeMessages = defineMessages('tree', {
   reportedBy: 'Reported by {node}',
   subjectDown: '{subject} down',
   moreAlarms: '{count} more {count:alarm|alarms}',
-  moreAlarmsShort: '+{count}',
   nodesOnline: '{online}/{total} {total:node|nodes}',
   nodesInMaintenance: '{count} {count:node|nodes} in maintenance',
   inMaintenance: '{count} in maintenance',

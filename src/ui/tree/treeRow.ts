@@ -20,6 +20,8 @@ export interface TreeRow {
   readonly icon: string | null;
   readonly tone: Tone;
   readonly badgeLetter: BadgeLetter | null;
+  /** For a cluster: the number of alarms, which its badge shows. */
+  readonly alarmCount?: number;
   /**
    * The kind followed by tags for menu conditions: `node+lost`, `ha+error`, `guest+managed`. `!start` marks an
    * operation that does not apply, and `!disabled_start` one that is currently disabled.

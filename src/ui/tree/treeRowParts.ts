@@ -28,6 +28,7 @@ export interface RowParts {
   readonly icon: string | null;
   readonly tone: Tone;
   readonly isStale: boolean;
+  readonly alarmCount?: number;
   readonly contextValue: string;
   readonly collapsible: TreeRow['collapsible'];
   readonly kindLabel: string;
@@ -47,6 +48,7 @@ export function toRow(parts: RowParts): TreeRow {
     icon: parts.icon,
     tone: parts.tone,
     badgeLetter: badge,
+    ...(parts.alarmCount ? { alarmCount: parts.alarmCount } : {}),
     contextValue: parts.contextValue,
     collapsible: parts.collapsible,
     accessibleLabel: accessibleText([

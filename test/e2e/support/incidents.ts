@@ -215,7 +215,7 @@ export const incidents: readonly Incident[] = [
       ),
       messagePattern(dataProtectionAlarmMessages.notBackedUp, { count: 2 }),
     ),
-    explanation: inSequence(/VM is locked/, /\d+ \S+, \d+ \S+/),
+    explanation: inSequence(/VM is locked/, /\d+ \S+, (VM|CT) \d+ \S+/),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
   {

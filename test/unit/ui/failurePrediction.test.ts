@@ -144,7 +144,7 @@ describe('node failure tolerance', () => {
     const stranding = stateOf(snapshotWith({ rules: [strict] }));
     assert.equal(stranding.badge, oneGuestDownBadge);
     assert.deepEqual(stranding.details, [
-      `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
+      `VM 103 (guest-103): ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
     ]);
     const snapshot = snapshotWith();
     const few = {
@@ -368,10 +368,12 @@ describe('the node failure diagram', () => {
       node,
       ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
     ]);
-    const unchanged = `101 guest-101: ${predictionPageMessages.guestUnchanged()}`;
-    const stuck = `103 guest-103: ${predictionPageMessages.guestStuck()}`;
-    const recovered = `104 guest-104: ${predictionPageMessages.guestRecovers({ node: 'pve2' })}`;
-    const down = [105, 200].map((vmid) => `${vmid} guest-${vmid}: ${predictionPageMessages.guestDown()}`);
+    const unchanged = `VM 101 (guest-101): ${predictionPageMessages.guestUnchanged()}`;
+    const stuck = `VM 103 (guest-103): ${predictionPageMessages.guestStuck()}`;
+    const recovered = `VM 104 (guest-104): ${predictionPageMessages.guestRecovers({ node: 'pve2' })}`;
+    const down = [105, 200].map(
+      (vmid) => `VM ${vmid} (guest-${vmid}): ${predictionPageMessages.guestDown()}`,
+    );
     assert.deepEqual(drawn, [
       ['pve1', [unchanged], [unchanged]],
       ['pve2', [], [recovered]],

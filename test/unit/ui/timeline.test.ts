@@ -120,10 +120,10 @@ describe('a guest that was destroyed', () => {
       ]),
     );
     assert.deepEqual([...new Set(table.rows.map(({ groups }) => groups?.subject))].sort(), [
-      '103 old-web',
-      '900 old-db',
+      '103 (old-web)',
+      '900 (old-db)',
     ]);
-    assert.ok(strips.some(({ label }) => label === '900 old-db'));
+    assert.ok(strips.some(({ label }) => label === '900 (old-db)'));
   });
 });
 
@@ -235,8 +235,8 @@ describe('event descriptions', () => {
       `${migrate}: ${guestTaskMessages.failed({ error: 'no such node' })}`,
     );
     assert.equal(
-      subjectText(buildEvent({ ...task, to: null }), () => 'db'),
-      '101 db',
+      subjectText(buildEvent({ ...task, to: null }), (vmid) => ({ kind: 'lxc', vmid, name: 'db' })),
+      'CT 101 (db)',
     );
   });
 
@@ -245,7 +245,7 @@ describe('event descriptions', () => {
       id: 'x',
       clusterName: 'prod',
       nowMs: builtAtMs,
-      nameOf: () => null,
+      guestOf: () => undefined,
       open: null,
       recordId: null,
       menuTags: '',
@@ -394,7 +394,7 @@ describe('timeline page', () => {
         'pve1',
         'pve2',
         'pve3',
-        '101 guest-101',
+        'VM 101 (guest-101)',
       ],
     );
     assert.deepEqual(summarize(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
@@ -406,7 +406,7 @@ describe('timeline page', () => {
       page.guests.map(({ value, label }) => [value, label]),
       [
         ['', timelinePageMessages.allGuests()],
-        ['101', '101 db-01'],
+        ['101', '101 (db-01)'],
       ],
     );
     assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod', tab: 'ha' });
@@ -432,7 +432,7 @@ describe('timeline page', () => {
     const page = await pageOf(fixture);
     const of = (title: string): string[] =>
       summarize(page.strips.find(({ label }) => label === title)?.segments ?? []);
-    assert.deepEqual(of('103 guest-103'), [
+    assert.deepEqual(of('VM 103 (guest-103)'), [
       `${onNode(guestStateMessages.stopped(), 'pve3')} 60-50`,
       `${runningOn('pve3')} 50-40`,
       `${unknown} 40-30`,
@@ -481,8 +481,8 @@ describe('timeline page', () => {
     it('shows guests that have been down since before the time range', async () => {
       const fixture = fixtureWith([]);
       onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
-      assert.deepEqual(await stripOf(fixture, '103 guest-103'), [`${downWith('pve1')} 60-0`]);
-      assert.deepEqual(await stripOf(fixture, '101 guest-101'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(fixture, 'VM 103 (guest-103)'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(fixture, 'VM 101 (guest-101)'), [`${downWith('pve1')} 60-0`]);
     });
   });
 
@@ -541,7 +541,7 @@ describe('timeline page', () => {
     );
     assert.deepEqual(
       page.strips.map(({ label }) => label),
-      [quorumLabel, '101 guest-101'],
+      [quorumLabel, 'VM 101 (guest-101)'],
     );
   });
 

@@ -1,9 +1,9 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { formatNameList } from '../../../base/format.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { readFlag } from '../../../pve/values.ts';
-import { guestLabel } from '../guestLabel.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';

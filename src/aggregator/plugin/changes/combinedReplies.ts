@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
@@ -34,7 +35,7 @@ export function verdictForPlugin(
   cluster: string,
   warnings: readonly PlanFinding[],
 ): PlanVerdict {
-  const label = `${planned.kind === 'lxc' ? 'CT' : 'VM'} ${planned.vmid}${planned.name === null ? '' : ` (${planned.name})`}`;
+  const label = guestLabel({ ...planned, vmid: planned.vmid ?? '?' });
   const guest = branchChangeMessages.guestInCluster({ guest: label, cluster });
   if (planned.op === 'delete' && planned.reason === 'guest_missing') {
     const message = branchChangeMessages.alreadyDeleted({ guest });

@@ -190,7 +190,7 @@ async function showFailure(
   const clusterId = intentDocument.session.plannedCluster()?.id;
   if (choice === 'planAgain') await context.host.runCommand('proxbox.intent.plan', intentDocument.key);
   if (choice === 'openHaStatus') await context.host.runCommand('proxbox.cluster.openHaStatus', clusterId);
-  if (choice === 'manageTrust') await context.host.runCommand('context.trust.manage');
+  if (choice === 'manageTrust') await context.host.runCommand('workbench.trust.manage');
 }
 
 function buttonFor(blocker: ApplyBlocker | undefined): Buttons<'openHaStatus' | 'manageTrust' | 'planAgain'> {

@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -129,7 +130,7 @@ export async function cleanUpNetBox(context: FlowContext, argument: unknown): Pr
       formatList(
         affected.map(
           (guest) =>
-            `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${shouldDelete ? `. ${deletionText(guest)}` : ''}`,
+            `${plainText(guest.cluster, 60)}: ${guestLabel({ vmid: guest.vmid, name: guest.object })}${shouldDelete ? `. ${deletionText(guest)}` : ''}`,
         ),
       ),
       '',

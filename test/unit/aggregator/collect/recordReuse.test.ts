@@ -15,6 +15,15 @@ describe('record reuse across rounds', () => {
     assert.equal(resources[0], before.resources[0]);
   });
 
+  it('keeps the progress of a rolling update', async () => {
+    const cluster = new CollectedCluster();
+    const rollingUpdate = { mode: 'reboot', position: 1, total: 3 };
+    await cluster.round();
+    cluster.collector.setRollingUpdate({ rollingUpdate });
+    await cluster.round();
+    assert.deepEqual(cluster.records.clusters[0]?.rollingUpdate, rollingUpdate);
+  });
+
   it('replaces only the guest that changed', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();

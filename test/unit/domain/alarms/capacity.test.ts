@@ -168,7 +168,7 @@ describe('capacity alarms', () => {
     assertOutOfMemoryForTwoMinutes();
     assert.deepEqual(
       fixture.alarms()[0]?.guests.map(({ label }) => label),
-      ['104 web-2'],
+      ['VM 104 (web-2)'],
     );
     const named = fixture.model.guest(fixture.alarms()[0]?.guests[0]?.id ?? '');
     assert.ok(named);

@@ -40,7 +40,7 @@ describe('data protection alarms', () => {
     assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
     assert.deepEqual(
       fixture.alarms()[0]?.guests.map(({ label }) => label),
-      ['102 cad-licence'],
+      ['VM 102 (cad-licence)'],
     );
     assert.match(
       fixture.alarms()[0]?.explanation ?? '',
@@ -52,7 +52,7 @@ describe('data protection alarms', () => {
     assert.deepEqual(fixture.headlines(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
     await fixture.change({ failedBackups: [{ ...failed, vmid: 105 }] });
     assert.deepEqual(fixture.headlines(), [
-      headline(messages.backupOfGuest({ guest: '105 ci-runner' }), messages.failed()),
+      headline(messages.backupOfGuest({ guest: 'VM 105 (ci-runner)' }), messages.failed()),
     ]);
     assert.deepEqual(fixture.alarms()[0]?.actions.at(-1)?.action, {
       kind: 'operate',
@@ -89,7 +89,7 @@ describe('data protection alarms', () => {
     );
     assert.deepEqual(
       alarm?.guests.map(({ label }) => label),
-      ['102 cad-licence', '105 ci-runner'],
+      ['VM 102 (cad-licence)', 'VM 105 (ci-runner)'],
     );
     await fixture.change({ failedReplications }, { nodes: [buildOfflineNode('pve2', nowMs)] });
     assert.ok(!fixture.kinds().includes('replicationFailed'));

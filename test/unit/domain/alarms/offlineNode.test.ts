@@ -50,7 +50,7 @@ describe('offline node alarm', () => {
     );
     assert.deepEqual(
       alarm.guests.map(({ label }) => label),
-      ['102 cad-licence', '103 web-1', '105 ci-runner'],
+      ['VM 102 (cad-licence)', 'VM 103 (web-1)', 'VM 105 (ci-runner)'],
     );
     fixture.close();
   });
@@ -104,7 +104,7 @@ describe('offline node alarm', () => {
     );
     assert.deepEqual(
       fixture.alarms()[0]?.guests.map(({ label }) => label),
-      ['102 cad-licence', '105 ci-runner'],
+      ['VM 102 (cad-licence)', 'VM 105 (ci-runner)'],
     );
     fixture.close();
   });

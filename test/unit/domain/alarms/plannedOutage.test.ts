@@ -16,7 +16,7 @@ import { fleet, guestNames, openAlarmFixture } from './support.ts';
 const twoVotes = { quorum: { votes: 2, margin: 0 } } as const;
 const nodeId = 'node:c0.prod/pve3';
 const haGuests = [102, 103] as const;
-const labels = ['102 cad-licence', '103 web-1', '105 guest-105'];
+const labels = ['VM 102 (cad-licence)', 'VM 103 (web-1)', 'VM 105 (guest-105)'];
 
 const lrm = (state: Lrm['state']) => ({ lrm: buildLrm({ state }) });
 const guests = (node: string, status: string) =>
@@ -70,7 +70,7 @@ describe('a clean node shutdown', () => {
       resources: resources('pve1', 'started'),
       guests: guests('pve1', 'running'),
     });
-    assert.deepEqual(fixture.shown(), [['plannedOutage', 'warn', ['105 guest-105']]]);
+    assert.deepEqual(fixture.shown(), [['plannedOutage', 'warn', ['VM 105 (guest-105)']]]);
     fixture.close();
   });
 
@@ -89,7 +89,7 @@ describe('a clean node shutdown', () => {
         guests: guests('pve3', 'running'),
       },
     );
-    assert.deepEqual(fixture.shown(), [['guestsStarting', 'warn', ['105 guest-105']]]);
+    assert.deepEqual(fixture.shown(), [['guestsStarting', 'warn', ['VM 105 (guest-105)']]]);
     await fixture.change({}, { guests: [buildGuest(105, { node: 'pve3', haManaged: 'notManaged' })] });
     assert.deepEqual(fixture.shown(), []);
     await fixture.goOffline('active');

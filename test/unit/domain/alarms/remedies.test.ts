@@ -29,7 +29,7 @@ describe('actions of a guest alarm', () => {
       await fixture.clock.advance(25_000);
       const actionsOf = fixture
         .alarms()
-        .filter(({ guests }) => guests.some(({ label }) => label === '105 ci-runner'))
+        .filter(({ guests }) => guests.some(({ label }) => label === 'VM 105 (ci-runner)'))
         .flatMap(({ actions }) => actions)
         .flatMap(({ action }) => (action.kind === 'operate' ? action.operation : []));
       assert.deepEqual(actionsOf, [operation]);

@@ -86,9 +86,6 @@ describe('simulated clusters', () => {
     const { show, demo } = open(null);
     const { labels, bar, badge } = show(demo);
     assert.deepEqual([labels, badge], [['prod'], 1]);
-    assert.equal(
-      bar,
-      `$(debug-disconnect) ${offlineHeadline('pve2', 1, 0)} (guest-102) · ${statusBarMessages.demo()}`,
-    );
+    assert.equal(bar, `$(debug-disconnect) ${offlineHeadline('pve2', 1, 0)} · ${statusBarMessages.demo()}`);
   });
 });

@@ -6,17 +6,12 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
-import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
-import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
-import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
-import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
   buildError,
@@ -37,8 +32,6 @@ const minute = 60_000;
 const lostQuorum = { quorum: { state: 'notQuorate', votes: 2, margin: -1 } } as const;
 const quorate = { quorum: { state: 'quorate', votes: 5, margin: 2 } } as const;
 const notRead = { kind: 'waiting', error: buildError(), retryAtMs: builtAtMs } as const;
-const regained = (votes: number, margin: string) =>
-  notificationMessages.quorumRegainedWithVotes({ cluster: 'prod', votes, expected: 5, margin });
 const noQuorumIn = (cluster: string) => notificationPattern(cluster, noQuorumHeadline(2, 5, 11));
 const nineRestartAt = (atMs: number) =>
   recoveryMessages.willRestartAt({
@@ -61,16 +54,7 @@ describe('quorum notifications', () => {
     assert.equal(fixture.monitor.hasReported('cluster:c0.prod'), true);
     const [lost, ...none] = fixture.takeNotifications();
     assert.deepEqual(none, []);
-    assert.equal(
-      lost?.text,
-      alarmNotification(
-        'prod',
-        noQuorumHeadline(2, 5, 11),
-        quorumAlarmMessages.noQuorumExplanation({ node: 'pve1' }),
-        quorumAlarmMessages.watchdogReset({ nodes: 'pve1, pve2, pve3, pve4, pve5', count: 11 }),
-        quorumStateMessages.noQuorumNextStep(),
-      ),
-    );
+    assert.equal(lost?.text, alarmNotification('prod', noQuorumHeadline(2, 5, 11)));
     assert.deepEqual([lost.kind, lost.severity, lost.isRelevant()], ['quorum', 'critical', true]);
     assert.deepEqual(
       lost.buttons.map(({ label, command, argument }) => [label, command, argument]),
@@ -82,10 +66,7 @@ describe('quorum notifications', () => {
     const [recovery, ...others] = fixture.takeNotifications();
     assert.deepEqual(
       [recovery?.text, others],
-      [
-        `${regained(4, quorumStateMessages.margin({ count: 1 }))} ${notificationMessages.quorumOutageDuration({ duration: '3m 10s' })}`,
-        [],
-      ],
+      [notificationMessages.quorumRegainedAfter({ cluster: 'prod', duration: '3m 10s' }), []],
     );
     assert.equal(recovery?.isRelevant(), true);
     fixture.change(lostQuorum);
@@ -130,7 +111,7 @@ describe('quorum notifications', () => {
       },
     );
     await fixture.advance(minute);
-    assert.deepEqual(fixture.texts(), [regained(3, quorumStateMessages.noMargin())]);
+    assert.deepEqual(fixture.texts(), [notificationMessages.quorumRegained({ cluster: 'prod' })]);
   });
 
   it('report a lost connection once after a minute, and not as a loss of quorum', async () => {
@@ -145,11 +126,7 @@ describe('quorum notifications', () => {
     assert.deepEqual(none, []);
     assert.match(
       only?.text ?? '',
-      notificationPattern(
-        'prod',
-        connectivityAlarmMessages.aggregatorUnreachable(),
-        inOrder('', messagePattern(connectivityAlarmMessages.dataTimestamp, { time: /\d\d:\d\d/ }), ''),
-      ),
+      notificationPattern('prod', connectivityAlarmMessages.aggregatorUnreachable()),
     );
     assert.deepEqual(
       only?.buttons.map(({ label, argument }) => [label, argument]),
@@ -282,8 +259,6 @@ describe('notifications about spare votes and the quorum device', () => {
           quorumAlarmMessages.noMargin(),
           quorumAlarmMessages.votesPresent({ votes: 3, expected: 5 }),
         ),
-        quorumStateMessages.noMarginExplanation(),
-        quorumStateMessages.noMarginNextStep(),
       ),
     ]);
     const small = await openNotificationFixture();
@@ -313,8 +288,6 @@ describe('notifications about spare votes and the quorum device', () => {
       alarmNotification(
         'prod',
         headline(null, quorumAlarmMessages.deviceDisconnected(), quorumStateMessages.noMargin()),
-        quorumStateMessages.deviceDisconnectedExplanation(),
-        quorumStateMessages.deviceDisconnectedNextStep(),
       ),
     ]);
     fixture.change({ quorum: { device: { ...device, state: 'unknown' } } });
@@ -336,17 +309,7 @@ describe('node notifications', () => {
     fixture.change(fourVotes, { nodes: [lost(at)] });
     await fixture.advance(10_000);
     const [notification] = fixture.takeNotifications();
-    assert.equal(
-      notification?.text,
-      alarmNotification(
-        'prod',
-        offlineHeadline('pve4', 11),
-        unmanagedStayDown,
-        nineRestartAt(at + 120_000),
-        nodeAlarmMessages.guestsMayStillBeRunning(),
-        stateMessages.checkPowerAndNetwork(),
-      ),
-    );
+    assert.equal(notification?.text, alarmNotification('prod', offlineHeadline('pve4', 11)));
     assert.equal(notification.buttons[1]?.argument, 'node:c0.prod/pve4');
     await fixture.advance(50_000);
     fixture.change({}, { nodes: [lost(at, { haState: 'fence' })] });
@@ -366,20 +329,20 @@ describe('node notifications', () => {
       notificationMessages.recoveryFinished({
         cluster: 'prod',
         nodes: 'pve4',
-        details: `${unmanagedStayDown} ${recoveryMessages.recovered({ count: 9 })}`,
       }),
     );
+    assert.equal(fixture.explanation(), `${unmanagedStayDown} ${recoveryMessages.recovered({ count: 9 })}`);
     assert.deepEqual([fenced.isRelevant(), fenced.severity, none], [true, undefined, []]);
   });
 
-  it('predict no restart while HA is disarmed, and a later one if the master failed', async () => {
+  it('lead to an alarm that predicts no restart while HA is disarmed, and a later one if the master failed', async () => {
     const disarmed = await openNotificationFixture({
       cluster: { fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }) },
     });
     disarmed.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await disarmed.advance(10_000);
     assert.match(
-      disarmed.texts()[0] ?? '',
+      disarmed.explanation(),
       messagePattern(recoveryMessages.waiting, {
         name: 'guest-101',
         reason: predictionMessages.disarmedNotRecovered(),
@@ -388,7 +351,7 @@ describe('node notifications', () => {
     const master = await openNotificationFixture({ cluster: { master: buildMaster({ node: 'pve4' }) } });
     master.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await master.advance(10_000);
-    assert.ok(master.texts()[0]?.includes(nineRestartAt(builtAtMs + 180_000)));
+    assert.ok(master.explanation().includes(nineRestartAt(builtAtMs + 180_000)));
   });
 
   it('combine nodes that go offline together', async () => {
@@ -398,17 +361,7 @@ describe('node notifications', () => {
       { nodes: [lost(builtAtMs), buildOfflineNode('pve5', builtAtMs)] },
     );
     await fixture.advance(minute);
-    assert.deepEqual(fixture.texts(), [
-      alarmNotification(
-        'prod',
-        offlineHeadline('pve4, pve5', 11),
-        unmanagedStayDown,
-        nineRestartAt(builtAtMs + 120_000),
-        nodeAlarmMessages.guestsMayStillBeRunning(),
-        nodeAlarmMessages.noMarginLeft(),
-        stateMessages.checkPowerAndNetwork(),
-      ),
-    ]);
+    assert.deepEqual(fixture.texts(), [alarmNotification('prod', offlineHeadline('pve4, pve5', 11))]);
   });
 
   it('report the failure and recovery of a node in maintenance mode that was not drained yet', async () => {
@@ -482,7 +435,6 @@ describe('node notifications', () => {
 describe('HA resource notifications', () => {
   const inError = (vmid: number): FleetRecords['resources'][number] =>
     buildResource(vmid, { node: 'pve4', state: 'error', crmState: 'error' });
-  const errorAdvice = [haResourceStateMessages.errorExplanation(), haResourceStateMessages.errorNextStep()];
 
   it('report the first error with a link to its guest, and later ones together after ten minutes', async () => {
     const fixture = await openNotificationFixture();
@@ -491,9 +443,9 @@ describe('HA resource notifications', () => {
     const [first] = fixture.takeNotifications();
     assert.equal(
       first?.text,
-      alarmNotification('prod', headline('vm:101 guest-101', guestAlarmMessages.inError()), ...errorAdvice),
+      alarmNotification('prod', headline('VM 101 (guest-101)', guestAlarmMessages.inError())),
     );
-    assert.deepEqual(first.buttons[0], {
+    assert.deepEqual(first.buttons[1], {
       label: alarmMessages.openGuest(),
       command: 'proxbox.guest.open',
       argument: 'guest:c0.prod/101',
@@ -503,14 +455,13 @@ describe('HA resource notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(6 * minute);
     const names = formatNameList(
-      [102, 103, 104, 105].map((vmid) => `vm:${vmid} guest-${vmid}`),
+      [102, 103, 104, 105].map((vmid) => `VM ${vmid} (guest-${vmid})`),
       3,
     );
     assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
         notificationMessages.severalGuests({ count: 4, condition: guestAlarmMessages.inError(), names }),
-        ...errorAdvice,
       ),
     ]);
   });
@@ -526,12 +477,7 @@ describe('HA resource notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(20_000);
     assert.deepEqual(fixture.texts(), [
-      alarmNotification(
-        'prod',
-        headline('vm:101 guest-101', guestAlarmMessages.noEligibleNode()),
-        haResourceStateMessages.noEligibleNodeExplanation(),
-        haResourceStateMessages.noEligibleNodeNextStep(),
-      ),
+      alarmNotification('prod', headline('VM 101 (guest-101)', guestAlarmMessages.noEligibleNode())),
     ]);
   });
 
@@ -576,8 +522,6 @@ describe('HA stack notifications', () => {
       alarmNotification(
         'prod',
         headline(null, haAlarmMessages.masterUnresponsive(), haAlarmMessages.masterUnresponsiveImpact()),
-        haStackStateMessages.masterUnresponsiveExplanation({ node: 'pve1' }),
-        haStackStateMessages.masterUnresponsiveNextStep(),
       ),
     ]);
     const drifting = await openNotificationFixture();
@@ -594,23 +538,16 @@ describe('HA stack notifications', () => {
       fencing: buildFencing({ state: 'disarmed', resourceMode: 'freeze', sinceMs: fixture.clock.now() }),
     });
     const noFailover = haAlarmMessages.noFailover({ count: 9 });
-    const nextStep = stateMessages.armHaAfterMaintenance();
     fixture.change(disarmed());
     await fixture.advance(20 * minute);
     assert.deepEqual(fixture.texts(), [
-      alarmNotification(
-        'prod',
-        headline(null, haAlarmMessages.disarmed(), noFailover),
-        haAlarmMessages.disarmedExplanation(),
-        nextStep,
-      ),
+      alarmNotification('prod', headline(null, haAlarmMessages.disarmed(), noFailover)),
     ]);
     await fixture.advance(20 * minute);
     assert.deepEqual(fixture.texts(), [
       notificationMessages.reminder({
         cluster: 'prod',
         headline: headline(null, haAlarmMessages.disarmed(), noFailover, 30 * minute),
-        nextStep,
       }),
     ]);
     fixture.change({ fencing: buildFencing() });

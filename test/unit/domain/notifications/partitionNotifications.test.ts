@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildNode, buildOfflineNode, buildQuorumView } from '../../../support/fleetBuilders.ts';
-import { messagePattern } from '../../../support/messagePattern.ts';
 import { openNotificationFixture } from './support.ts';
 
 const minute = 60_000;
-const recoveryPattern = inOrder(
-  messagePattern(recoveryMessages.unmanaged, { count: 2 }),
-  messagePattern(recoveryMessages.willRestartAt, { count: 9 }),
-);
+const affectedGuests = /\b11\b/;
 
 /** Opens a cluster whose node pve4 can be isolated. The partition and the offline node are reported separately. */
 async function openSplit() {
@@ -35,7 +29,7 @@ describe('network partition notifications', () => {
     ['lose', 'split', 4_000, 'partitioned'],
     ['lose', 'split', 20_000, 'nodeLost'],
   ] as const) {
-    it(`are combined into one with the predicted recovery when "${second}" follows "${first}" after ${afterMs} ms`, async () => {
+    it(`are combined into one that counts the guests when "${second}" follows "${first}" after ${afterMs} ms`, async () => {
       const fixture = await openSplit();
       fixture[first]();
       await fixture.advance(afterMs);
@@ -46,7 +40,7 @@ describe('network partition notifications', () => {
         notifications.map((notification) => notification.transition),
         [transition],
       );
-      assert.match(notifications[0]?.text ?? '', recoveryPattern);
+      assert.match(notifications[0]?.text ?? '', affectedGuests);
       fixture.close();
     });
   }
@@ -67,7 +61,7 @@ describe('network partition notifications', () => {
         notifications.map(({ transition }) => transition),
         transitions,
       );
-      for (const { text } of notifications) assert.match(text, recoveryPattern);
+      for (const { text } of notifications) assert.match(text, affectedGuests);
       fixture.close();
     });
   }

@@ -100,6 +100,8 @@ export async function openNotificationFixture({
     },
     /** Returns the texts of the notifications since the last call. */
     texts: (): string[] => notifications.splice(0).map(({ text }) => text),
+    /** Returns the explanation of the most severe alarm, which the notification's button shows. */
+    explanation: (): string => model.alarms.all()[0]?.explanation ?? '',
     /** Returns the notifications since the last call. */
     takeNotifications: (): Notification[] => notifications.splice(0),
     close(): void {
@@ -111,19 +113,14 @@ export async function openNotificationFixture({
 }
 
 /** Builds the expected text of a notification about an alarm. */
-export function alarmNotification(
-  cluster: string,
-  headline: string,
-  ...sentences: readonly string[]
-): string {
-  return notificationMessages.alarm({ cluster, headline, details: sentences.join(' ') });
+export function alarmNotification(cluster: string, headline: string): string {
+  return notificationMessages.alarm({ cluster, headline });
 }
 
 /** Returns a pattern for a notification about an alarm whose headline contains a text. */
-export function notificationPattern(cluster: string, headline: string, details: RegExp = /.*/): RegExp {
+export function notificationPattern(cluster: string, headline: string): RegExp {
   return messagePattern(notificationMessages.alarm, {
     cluster,
     headline: inOrder('', headline, ''),
-    details,
   });
 }

@@ -4,7 +4,6 @@ import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAla
 import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
-import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildLocalResources, buildStorage } from '../../../support/fleetBuilders.ts';
 import { headline } from '../expectedText.ts';
 import { notificationPattern, openNotificationFixture } from './support.ts';
@@ -90,7 +89,6 @@ describe('backup, replication and storage notifications', () => {
           dataProtectionAlarmMessages.failed(),
           dataProtectionAlarmMessages.notReplicated({ count: 1 }),
         ),
-        inOrder(dataProtectionAlarmMessages.neverReplicated(), ''),
       ),
     );
     fixture.close();

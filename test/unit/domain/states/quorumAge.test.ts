@@ -51,7 +51,7 @@ describe('age of the quorum status', () => {
       quorum: lost,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, `$(error) ${noQuorum} (guest-101, guest-102, …)`);
+    assert.equal(bar.text, `$(error) ${noQuorum}`);
     assert.equal(bar.background, 'error');
     assert.equal(context?.staleReason, 'noQuorum');
     assert.deepEqual(

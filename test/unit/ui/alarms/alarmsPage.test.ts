@@ -41,14 +41,12 @@ describe('the active alarms on the Alarms page', () => {
     ]);
   });
 
-  it('show their explanations without being expanded only while they are few', () => {
-    const isExplained = (count: number): boolean => {
-      const sites = Array.from({ length: count }, (_, n) => buildSite(`site-${n}`, { storageRatio: 0.93 }));
-      const view = openAlarms('', openModel({ c0: joinFleets(...sites) }));
-      const { explanation } = view.model.alarms.forCluster('cluster:c0.site-0')[0] ?? assert.fail();
-      return view.column(messages.summary()).some((summary) => summary.includes(explanation));
-    };
-    assert.deepEqual([isExplained(4), isExplained(5)], [true, false]);
+  it('are grouped by cluster, behind the most severe alarm of each', () => {
+    const sites = ['a', 'b'].map((key) =>
+      buildSite(key, { nodeCount: 5, hasOfflineNode: true, storageRatio: 0.93 }),
+    );
+    const view = openAlarms('', openModel({ c0: joinFleets(...sites) }));
+    assert.deepEqual(view.column(commonMessages.cluster()), ['a', 'a', 'b', 'b']);
   });
 
   it('expand to the guests, the next step and the actions', async () => {
@@ -66,15 +64,6 @@ describe('the active alarms on the Alarms page', () => {
     assert.equal(lineText(lines.get(messages.nextStep()) ?? ''), stateMessages.checkPowerAndNetwork());
     await view.click(buttons.buttons.at(-1)?.action);
     assert.deepEqual(view.commands, [['proxbox.alarm.silence', { alarm: 'nodeLost node:c0.prod/pve2' }]]);
-  });
-
-  it('show the next step without being expanded, until they are acknowledged', () => {
-    const view = openAlarms();
-    const hasNextStep = () =>
-      view.column(messages.summary())[0]?.includes(stateMessages.checkPowerAndNetwork());
-    assert.equal(hasNextStep(), true);
-    view.model.alarms.acknowledgements.add(view.model.alarms.all().slice(0, 1), 'mira', builtAtMs);
-    assert.equal(hasNextStep(), false);
   });
 
   it('keep their place and name the user when they are acknowledged', async () => {

@@ -46,13 +46,13 @@ describe('the rows of the Approvals view', () => {
     assert.ok(rows[1]?.children[0]?.tooltip.includes(`${details} · 2h · ${expiration}`));
     assert.deepEqual(outline(rows), [
       `${identity} | prod-api`,
-      [approvalViewMessages.groupMine(), `105 db-01 | ${details}`],
-      [approvalViewMessages.groupOthers(), `106 web | ${details}`],
+      [approvalViewMessages.groupMine(), `VM 105 (db-01) | ${details}`],
+      [approvalViewMessages.groupOthers(), `VM 106 (web) | ${details}`],
       [
         approvalViewMessages.groupApproved(),
-        `107 | prod · ${requestStateMessages.approved({ approver: 'tom' })}`,
+        `VM 107 | prod · ${requestStateMessages.approved({ approver: 'tom' })}`,
       ],
-      [approvalViewMessages.groupClosed(), `108 db-01 | ${details} · ${requestStateMessages.expired()}`],
+      [approvalViewMessages.groupClosed(), `VM 108 (db-01) | prod · ${requestStateMessages.expired()}`],
     ]);
   });
 

@@ -47,7 +47,7 @@ const resources = [
 const modelWith = (overrides: object = {}) =>
   openModel({ c: { ...buildFleet(), nodes, guests, resources, ...overrides } }).model;
 const liveMigration = haImpactMessages.liveMigration({
-  resource: 'vm:101 guest-101',
+  resource: 'VM 101 (guest-101)',
   from: 'pve1',
   to: 'pve3',
 });
@@ -111,7 +111,7 @@ describe('the impact of an HA operation', () => {
     assert.equal(impact(101), liveMigration);
     assert.equal(
       impact(201),
-      haImpactMessages.restartMigration({ resource: 'ct:201 guest-201', from: 'pve1', to: 'pve3' }),
+      haImpactMessages.restartMigration({ resource: 'CT 201 (guest-201)', from: 'pve1', to: 'pve3' }),
     );
   });
 });
@@ -228,7 +228,7 @@ describe('recovery from the HA error state', () => {
     assert.equal(nothingToRecoverText([]), haImpactMessages.nothingToRecover());
     assert.equal(
       nothingToRecoverText([buildResource(109, { name: null, state: 'error' })]),
-      haImpactMessages.guestMissing({ resource: 'vm:109' }),
+      haImpactMessages.guestMissing({ resource: 'VM 109' }),
     );
   });
 

@@ -10,8 +10,10 @@ import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
 import { firstScreenRows } from '../../../../src/ui/pages/firstScreen.ts';
 import { PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
+import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   buildError,
   buildFleet,
@@ -96,10 +98,10 @@ describe('the Overview', () => {
         view.column(title),
       ),
       [
-        ['3/3', '4/5'],
-        ['12', '14'],
-        ['0', '4'],
-        ['25%', '60%'],
+        ['4/5', '3/3'],
+        ['14', '12'],
+        ['4', '0'],
+        ['60%', '25%'],
       ],
     );
     assert.deepEqual(view.tile(messages.nodesOnline()), [
@@ -113,39 +115,15 @@ describe('the Overview', () => {
     assert.deepEqual(view.tile(commonMessages.cpu()), ['45%', messages.ofCores({ cores: 112 })]);
   });
 
-  it('keeps the order by name during an incident, and shows the incident at once', () => {
+  it('sorts healthy clusters by name, and moves a cluster with an incident to the top', () => {
     const view = openOverview(buildSite('site-10'), buildSite('site-2'));
     assert.ok(view.text().includes(alarmViewMessages.allClear()));
-    onlyConnection(view).change(buildSite('site-10', { hasOfflineNode: true }));
     assert.deepEqual(view.order(), ['site-2', 'site-10']);
-    assert.deepEqual(view.column(messages.down()), ['0', '4']);
+    onlyConnection(view).change(buildSite('site-10', { hasOfflineNode: true }));
+    assert.deepEqual(view.order(), ['site-10', 'site-2']);
+    assert.deepEqual(view.column(messages.down()), ['4', '0']);
     assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
     assert.ok(!view.text().includes(alarmViewMessages.allClear()));
-  });
-
-  it('links to the critical clusters of a large fleet in its header, and sorts them first on request', async () => {
-    const view = openOverview(...Array.from({ length: 26 }, (_, n) => buildSite(`site-${n}`)));
-    const actions = () => actionsIn(view.content().state);
-    assert.deepEqual(actions(), []);
-    onlyConnection(view).change(buildSite('site-25', { hasOfflineNode: true }));
-    assert.equal(view.order()?.at(-1), 'site-25');
-    assert.deepEqual(actions(), [
-      { kind: 'open', id: 'cluster:c0.site-25' },
-      { kind: 'input', name: 'sort', value: 'alarms' },
-    ]);
-    await view.input('sort', 'alarms');
-    assert.equal(view.order()?.[0], 'site-25');
-    assert.deepEqual(actions().at(-1), { kind: 'input', name: 'sort', value: 'cluster' });
-  });
-
-  it('names fewer critical clusters in its header if their names are long', () => {
-    const name = (n: number) => `datacenter-frankfurt-production-${n}`;
-    const view = openOverview(
-      ...Array.from({ length: 12 }, (_, n) => buildSite(name(n), { hasOfflineNode: n < 6 })),
-    );
-    const { state } = view.content();
-    assert.equal(actionsIn(state).filter(({ kind }) => kind === 'open').length, 1);
-    assert.ok(JSON.stringify(state).includes(messages.moreClusters({ count: 5 })));
   });
 
   it('sorts by a column with unknown values last, and restores that order', async () => {
@@ -189,9 +167,9 @@ describe('the Overview', () => {
     assert.equal(age.state.sinceMs, builtAtMs - 600_000);
     assert.deepEqual(view.tile(messages.nodesOnline()), [
       messages.onlineOfTotal({ online: 3, total: 6 }),
-      `${messages.unknownCount({ count: 3 })} ${messages.partial({ count: 1 })}`,
+      `${messages.partial({ count: 1 })} ${messages.unknownCount({ count: 3 })}`,
     ]);
-    assert.ok(view.tile(messages.guestsRunning())[1]?.startsWith(messages.unknownCount({ count: 12 })));
+    assert.ok(view.tile(messages.guestsRunning())[1]?.includes(messages.unknownCount({ count: 12 })));
     assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
   });
 
@@ -280,26 +258,25 @@ describe('the Overview', () => {
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
     assert.deepEqual(view.column(messages.tolerance()), [
-      messages.probably(),
       clusterLabelMessages.toleranceUncertain(),
+      messages.probably(),
     ]);
     monitor.dispose();
   });
 
-  it('draws the CPU usage since it was opened', async () => {
-    const view = openOverview(buildSite('a'));
-    await view.clock.advance(32_000);
-    const spans = view.lists()[0]?.rows[0]?.cells.flat();
-    assert.deepEqual(
-      spans?.filter((span) => typeof span === 'object' && 'sparkline' in span),
-      [{ sparkline: Array(6).fill(0.25) }],
-    );
+  it('shows a rolling update, as do the tree and the status bar', () => {
+    const rollingUpdate = { mode: 'reboot', position: 2, total: 3 };
+    const view = openOverview(buildSite('a'), buildSite('b', { cluster: { rollingUpdate } }));
+    const [id, progress] = ['cluster:c0.b', clusterLabelMessages.rollingReboot(rollingUpdate)];
+    assert.deepEqual(actionsIn(view.content().state), [{ kind: 'rollingUpdate', id }]);
+    assert.equal(createFleetTree(view.model, view.clock).row(id)?.description, progress);
+    assert.ok(summarizeQuorum(view.model, builtAtMs).text.includes(progress));
   });
 
   it('lists five alarms and links to the rest', () => {
     const view = openOverview(...[...'abcdefg'].map((key) => buildSite(key, { storageRatio: 0.93 })));
     assert.equal(view.lists()[0]?.rows.length, 5);
-    assert.ok(view.text().includes(messages.moreAlarms({ count: 2 })));
+    assert.ok(view.text().includes(messages.showAll({ count: 7 })));
   });
 
   it('sends the first screen of a large fleet before the rest', () => {

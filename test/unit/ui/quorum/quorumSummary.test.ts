@@ -128,13 +128,13 @@ describe('quorum in the status bar', () => {
     [
       'an offline node',
       () => summarize(lost),
-      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '42s' })} (guest-102)`,
+      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '42s' })}`,
       'error',
     ],
     [
       'an offline node a minute later',
       () => summarize(lost, { atMs: 60_000 }),
-      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '1m 42s' })} (guest-102)`,
+      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '1m 42s' })}`,
       'error',
     ],
     [
@@ -326,7 +326,7 @@ describe('quorum in the status bar', () => {
     onlyConnection(fixture).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
-      ['error', `$(debug-disconnect) ${offlineHeadline('pve2', 2, { age: '42s' })} (guest-102, guest-109)`],
+      ['error', `$(debug-disconnect) ${offlineHeadline('pve2', 2, { age: '42s' })}`],
     );
   });
 

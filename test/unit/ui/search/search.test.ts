@@ -144,7 +144,7 @@ describe('search', () => {
     const [hit] = searchFleet(model, 'state:error is:ha', builtAtMs).hits;
     assert.deepEqual(
       [hit?.label, hit?.description, hit?.icon],
-      ['vm:101 web', `prod · pve2 · ${haResourceStateMessages.error()}`, 'error'],
+      ['VM 101 (web)', `prod · pve2 · ${haResourceStateMessages.error()}`, 'error'],
     );
     assert.match(hit?.detail ?? '', messagePattern(haResourceStateMessages.errorExplanation));
     assert.deepEqual(hit?.target, { kind: 'guest', guestId: 'guest:demo.prod/101' });

@@ -11,7 +11,6 @@ import { parseStartTime } from '../../../../src/ui/silences/startTime.ts';
 import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts';
 import { clusterRow } from '../../../../src/ui/tree/clusterRows.ts';
 import { treeBadge } from '../../../../src/ui/tree/treeHeader.ts';
-import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {
   buildCluster,
   buildGuest,
@@ -99,7 +98,7 @@ describe('the surfaces that show alarms', () => {
   it('count the same alarms in the row and the status bar', () => {
     const { model } = openModel({ a: withPausedGuest(withOutages([1])) });
     const row = clusterRow(model, model.clusters()[0] ?? assert.fail(), 'prod', 'none', builtAtMs)?.row;
-    assert.ok(row?.description.includes(treeMessages.moreAlarmsShort({ count: 1 })), row?.description);
+    assert.equal(row?.alarmCount, 2);
     assert.ok(summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.moreAlarms({ count: 1 })));
   });
 });

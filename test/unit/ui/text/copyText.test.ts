@@ -58,7 +58,7 @@ describe('the copy commands', () => {
 
   it('copy the state, explanation, next step and update time of an object', () => {
     const text = markdownForClipboard(model, 'ha:demo.prod/vm:105', builtAtMs) ?? '';
-    assertStartsWith(text, `**vm:105 db\\_\\[x\\]** (prod/pve2): ${haResourceStateMessages.error()}\n`);
+    assertStartsWith(text, `**VM 105 (db\\_\\[x\\])** (prod/pve2): ${haResourceStateMessages.error()}\n`);
     assertIncludes(
       text,
       `${haResourceStateMessages.errorExplanation()}\n${commonMessages.nextStep({ step: haResourceStateMessages.errorNextStep() })}`,

@@ -7,6 +7,7 @@ import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -194,16 +195,16 @@ describe('clusters tree', () => {
       `prod | ${healthy}`,
       `${treeMessages.nodes()} | 3`,
       `pve1 | ${facts(guestCount(2), treeMessages.master())}`,
-      `101 guest-101 | ${facts(running, treeMessages.haManaged())}`,
-      `103 guest-103 | ${running}`,
+      `VM 101 (guest-101) | ${facts(running, treeMessages.haManaged())}`,
+      `VM 103 (guest-103) | ${running}`,
       `pve2 | ${guestCount(1)}`,
-      `102 guest-102 | ${facts(running, treeMessages.haManaged())}`,
+      `VM 102 (guest-102) | ${facts(running, treeMessages.haManaged())}`,
       `pve3 | ${nodeStateMessages.online()}`,
       `${treeMessages.haRules()} | 1`,
       `db-apart | ${facts(placementStateMessages.keepSeparate(), treeMessages.resourceCount({ count: 2 }))}`,
       `${treeMessages.haResources()} | 2`,
-      `vm:101 guest-101 | ${'pve1'}`,
-      `vm:102 guest-102 | ${'pve2'}`,
+      `VM 101 (guest-101) | ${'pve1'}`,
+      `VM 102 (guest-102) | ${'pve2'}`,
     ]);
     for (const { id, tone, icon, badgeLetter } of rows) {
       assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'neutral' : 'ok', null], id);
@@ -225,9 +226,10 @@ describe('clusters tree', () => {
     assert.notEqual((tree.row('cluster:two.edge') ?? assert.fail()).tone, 'ok');
   });
 
-  it('neither adds nor moves a row during an incident', async () => {
+  it('neither adds nor moves a row during an incident if it is sorted by name', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const { tree } = fixture;
+    tree.clusterOrder = 'name';
     const before = expandAll(tree).map(({ id }) => id);
     onlyConnection(fixture).change({
       nodes: [buildOfflineNode('pve2', builtAtMs - 42_000)],
@@ -314,10 +316,7 @@ describe('clusters tree', () => {
     assert.equal(row()?.description, healthy);
     onlyConnection(fixture).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await fixture.clock.advance(300);
-    assert.equal(
-      row()?.description,
-      facts(treeMessages.subjectDown({ subject: 'guest-102' }), treeMessages.moreAlarmsShort({ count: 1 })),
-    );
+    assert.equal(row()?.description, `guest-102 ${guestAlarmMessages.inError()}`);
     assertIncludes(row()?.accessibleLabel, tolerance(no.label));
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
     await fixture.clock.advance(300);
@@ -644,7 +643,7 @@ describe('clusters tree', () => {
     for (const { label, description, accessibleLabel } of rows)
       assert.doesNotMatch(`${label}${description}${accessibleLabel}`, /[\p{Cc}\p{Cf}]/u);
     const row = rows.find(({ id }) => id === 'ha:demo.prod/vm:101');
-    assert.ok([...(row?.label ?? '')].length <= 'vm:101 '.length + 60);
+    assert.ok([...(row?.label ?? '')].length <= 'VM 101 ()'.length + 60);
     for (const { id } of rows) {
       const { markdown } = await fixture.tree.tooltip(id);
       assert.doesNotMatch(markdown, /\]\(command|<img|\$\(zap\)|https:\/\/evil/, id);
@@ -664,7 +663,7 @@ describe('clusters tree', () => {
     assert.equal(
       fixture.tree.row('ha:demo.prod/vm:105')?.accessibleLabel,
       [
-        'vm:105 db-01',
+        'VM 105 (db-01)',
         treeMessages.haResource(),
         haResourceStateMessages.error(),
         'pve2',
@@ -849,6 +848,7 @@ describe('tree updates', () => {
 
   it('include every visible row of a cluster that lost quorum, and move it only if sorted by severity', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
+    fixture.tree.clusterOrder = 'name';
     const shown = expandAll(fixture.tree).map(({ id }) => id);
     onlyConnection(fixture).change({
       clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })],

@@ -83,10 +83,11 @@ describe('the description of a tree row', () => {
       assertIncludes(tree.row(clusterId)?.accessibleLabel, alarm.condition);
     });
 
-  it('keeps the number of other alarms when it shortens a headline', () => {
-    assert.equal(
-      openTree({ storages }).tree.row(clusterId)?.description,
-      facts(shortAlarmLabel('storageFull', { percent: '100%' }), treeMessages.moreAlarmsShort({ count: 1 })),
+  it('leaves the number of alarms to the badge when it shortens a headline', () => {
+    const row = openTree({ storages }).tree.row(clusterId);
+    assert.deepEqual(
+      [row?.description, row?.alarmCount],
+      [shortAlarmLabel('storageFull', { percent: '100%' }), 2],
     );
   });
 

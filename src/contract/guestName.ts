@@ -1,0 +1,27 @@
+import { plainText } from '../base/text.ts';
+
+const prefixes = new Map([
+  ['qemu', 'VM '],
+  ['vm', 'VM '],
+  ['lxc', 'CT '],
+  ['ct', 'CT '],
+]);
+
+/** A guest in any record. `kind` is Proxmox's type or the prefix of an HA resource. */
+export interface NamedGuest {
+  readonly kind?: string | null | undefined;
+  readonly vmid: number | string;
+  readonly name?: string | null | undefined;
+}
+
+/** Writes a guest as every screen and message does: "VM 101 (web-1)". Parts that are unknown are left out. */
+export function guestLabel({ kind, vmid, name }: NamedGuest): string {
+  const id = `${prefixes.get(kind ?? '') ?? ''}${vmid}`;
+  return name ? `${id} (${plainText(name, 60)})` : id;
+}
+
+/** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */
+export function sidLabel(sid: string, name: string | null): string {
+  const [, kind, vmid = plainText(sid, 60)] = /^(vm|ct):(\d+)$/.exec(sid) ?? [];
+  return guestLabel({ kind, vmid, name });
+}
