@@ -16,9 +16,9 @@ export interface FleetConnection extends FleetSource, Disposable {
   refresh(): Promise<void>;
   /**
    * Cancels current requests and reconnects if the connection is watched, for example after a key change. The data is
-   * kept.
+   * kept. With `needsSnapshot`, the connection is live again only after all data has been replaced.
    */
-  reconnect(): void;
+  reconnect(options?: { readonly needsSnapshot: boolean }): void;
   /** Rejects with a `FleetError` carried by `ClientError`. */
   guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail>;
   /** Calls a read-only route. Rejects with `ClientError`, with the code `unsupported` if the server lacks the route. */

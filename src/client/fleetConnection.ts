@@ -160,8 +160,9 @@ class StreamedConnection implements FleetConnection {
     if (failure !== null) throw new ClientError(failure);
   }
 
-  reconnect(): void {
+  reconnect({ needsSnapshot = false } = {}): void {
     if (this.#disposed) return;
+    this.#needsSnapshot ||= needsSnapshot;
     this.#failures = 0;
     if (this.#watchers > 0) this.#connect();
     else this.#pause();

@@ -30,7 +30,7 @@ import type { PageLoader, PageManager } from '../webviews/pageManager.ts';
 import { PagePanel, restoredPageKey } from '../webviews/pagePanel.ts';
 import { editorPrompts } from './editorPrompts.ts';
 import { NotesEditor } from './notesEditor.ts';
-import { SearchPick } from './searchPick.ts';
+import { showSearchPick } from './searchPick.ts';
 import { TextDocuments } from './textDocuments.ts';
 
 /** Lazy entry point for the flows and pages, with their {@link Host} for VS Code. */
@@ -103,14 +103,14 @@ function createHost(
   texts: TextDocuments,
   notes: NotesEditor,
 ): Host {
-  return {
+  const host: Host = {
     ...editorPrompts,
-    search: (options) => new SearchPick(services.model, options).result,
+    search: (options) => showSearchPick(services.model, options),
     openPage: (type, pageKey, options) => pages.open(type, pageKey, options),
     activePageKey: (type) => pages.activePageKey(type),
     isPageVisible: (type, pageKey) => pages.isVisible(type, pageKey),
     showConsole(opener, session, options) {
-      if (session.display === 'screen') openScreen(services, opener, session);
+      if (session.display === 'screen') openScreen({ ...services, host }, opener, session);
       else openTerminal(opener, session, options);
     },
     async showText(source) {
@@ -146,4 +146,5 @@ function createHost(
     },
     changeConnection: (action) => runConnectionAction(services, action),
   };
+  return host;
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
-import { hostMessages } from '../../ui/host/hostMessages.ts';
+import { checkTypedAnswer } from '../../ui/host/typedAnswer.ts';
 import { setInputBoxText, showModal } from '../dialogs.ts';
 
 /**
@@ -17,7 +17,7 @@ async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'mo
 }
 
 function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
-  const { title, prompt, expected, alternative, mismatchMessage } = confirmation;
+  const { title, prompt } = confirmation;
   const box = vscode.window.createInputBox();
   setInputBoxText(box, { title, prompt });
   box.ignoreFocusOut = true;
@@ -30,12 +30,9 @@ function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>)
       setInputBoxText(box, { validationMessage: '' });
     });
     box.onDidAccept(() => {
-      if ([expected, alternative].includes(box.value.trim())) answer(true);
-      // The error replaces the prompt, so it must repeat what to type.
-      else
-        setInputBoxText(box, {
-          validationMessage: hostMessages.typedConfirmationMismatch({ mismatchMessage, expected }),
-        });
+      const validationMessage = checkTypedAnswer(confirmation, box.value);
+      if (validationMessage === null) answer(true);
+      else setInputBoxText(box, { validationMessage });
     });
     box.onDidHide(() => answer(false));
     box.show();

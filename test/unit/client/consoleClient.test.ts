@@ -61,12 +61,13 @@ describe('the console client', () => {
   });
 
   it('measures input in bytes and splits long input into frames', () => {
-    assert.deepEqual(inputFrames('ä\r').map(String), ['0:3:ä\r']);
-    const pieces = inputFrames('x'.repeat(10_000)).map(String);
+    const decode = (frame: Uint8Array) => Buffer.from(frame).toString();
+    assert.deepEqual(inputFrames('ä\r').map(decode), ['0:3:ä\r']);
+    const pieces = inputFrames('x'.repeat(10_000)).map(decode);
     assert.deepEqual(
       pieces.map((piece) => piece.length),
       [4_103, 4_103, 1_815],
     );
-    assert.equal(String(resizeFrame(80, 24)), '1:80:24:');
+    assert.equal(decode(resizeFrame(80, 24)), '1:80:24:');
   });
 });

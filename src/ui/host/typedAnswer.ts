@@ -1,0 +1,12 @@
+import type { Confirmation } from '../changes/applyConfirmation.ts';
+import { hostMessages } from './hostMessages.ts';
+
+/** Returns why a text does not confirm, or `null` if it does. The error repeats what to type. */
+export function checkTypedAnswer(
+  { expected, alternative, mismatchMessage }: Extract<Confirmation, { kind: 'typed' }>,
+  text: string,
+): string | null {
+  return [expected, alternative].includes(text.trim())
+    ? null
+    : hostMessages.typedConfirmationMismatch({ mismatchMessage, expected });
+}
