@@ -86,6 +86,9 @@ function isDisarmed({ record: { fencing } }: ClusterEntry): boolean {
   return fencing.state === 'disarmed' || fencing.state === 'disarming';
 }
 
+/** A node that booted while its cluster could not be read needs this long to replace its old statistics. */
+const nextReportMs = 30_000;
+
 /**
  * Returns alarms for nodes that are online but unhealthy, such as one that is about to self-fence or whose drain is
  * blocked.
@@ -115,6 +118,9 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
         guests,
         ...(kind === 'nodeFailing' && source.nodeShutdown(id) !== undefined
           ? { delayMs: slowShutdownMs }
+          : {}),
+        ...(state.code === nodeStateMessages.noStatistics.code && node.statistics !== undefined
+          ? { delayMs: nextReportMs }
           : {}),
         ...(isRejoiningHa(node) && node.lrm?.state !== 'unresponsive' ? { delayMs: membershipLagMs } : {}),
         actions: [

@@ -146,7 +146,14 @@ function resourceRow(
   const pairedGuestId = guestInRow(model, rowId);
   const additionalState =
     pairedGuestId === undefined ? undefined : additionalGuestState(model, id, pairedGuestId);
-  const primaryId = additionalState === undefined ? id : primaryRecord(model, id, pairedGuestId);
+  // HA reports a paused or crashed guest as started, so that state alone does not make a row green.
+  const isUnconfirmed =
+    pairedGuestId !== undefined &&
+    model.isStale(pairedGuestId) &&
+    state !== undefined &&
+    rowTone(state) === 'ok';
+  const worseId = additionalState === undefined ? id : primaryRecord(model, id, pairedGuestId);
+  const primaryId = isUnconfirmed ? pairedGuestId : worseId;
   const base = commonRowParts(model, rowId, primaryId, rowContext, primaryId === id ? state : undefined);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
@@ -163,7 +170,8 @@ function resourceRow(
     displayedGuest === undefined
       ? resourceStateFact(state, resource.node !== null)
       : stateFact(state, treeMessages.haState({ state: state.label }));
-  const additionalFact = additionalState === undefined ? null : stateFact(additionalState);
+  const secondState = isUnconfirmed ? base.state : additionalState;
+  const additionalFact = secondState === undefined ? null : stateFact(secondState);
   const isHealthy = displayedGuest !== undefined && base.parts.tone === 'ok' && additionalFact === null;
   const guestState = isHealthy ? displayedState(model, guestId ?? '') : undefined;
   const isRunning = guestState !== undefined && rowTone(guestState) === 'ok';

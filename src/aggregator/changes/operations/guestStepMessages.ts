@@ -6,6 +6,8 @@ export const guestStepMessages = defineMessages('guestStep', {
   wrongState: 'Guest {vmid} is {status}.',
   leftLocked: 'See the task log, then unlock the guest in Proxmox before you try again.',
   shuttingDown: 'Guest {vmid} is shutting down. Wait for it to stop, then start it.',
+  pausedAgain:
+    'It was paused again, because it still cannot write to a disk. Free space on its storage or repair it, and then resume the guest.',
   pausedCannotStart: 'Guest {vmid} is paused. Resume it instead.',
   pausedCannotShutDown: 'Guest {vmid} is paused and cannot shut down. Resume or stop it.',
   startAfterFailedReboot: 'Start the guest again.',

@@ -44,7 +44,7 @@ export class RestartCheck implements BackgroundCheck {
   update({ records: { nodes, clusters }, mayHave }: CheckInput): Promise<void> {
     const seenMs = clusters[0]?.sections.resources.readAtMs ?? 0;
     this.restarts = this.restarts.filter(({ detectedMs }) => Math.abs(seenMs - detectedMs) < reportMs);
-    for (const { name, online, uptimeSeconds } of nodes) {
+    for (const { name, online, uptimeSeconds, statistics } of nodes) {
       // These outages have their own alarms.
       if (online !== true || clusters[0]?.quorum.state === 'notQuorate') {
         this.boots.delete(name);
@@ -53,6 +53,7 @@ export class RestartCheck implements BackgroundCheck {
       }
       // Proxmox briefly repeats the old uptime of a node that has returned.
       if (!uptimeSeconds || Math.abs(seenMs - (this.#returning.get(name) ?? 0)) < shutdownMarginMs) continue;
+      if (statistics?.state === 'stale') continue;
       const last = this.boots.get(name);
       const uptimeMs = uptimeSeconds * 1000;
       const lastUptimeMs = last === undefined ? 0 : last.seenMs - last.bootMs;

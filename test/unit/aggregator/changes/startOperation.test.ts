@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ClusterApi } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { start } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
+import { resume, start } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
 import { guestStepMessages } from '../../../../src/aggregator/changes/operations/guestStepMessages.ts';
 import type { GuestSubject } from '../../../../src/aggregator/changes/operations/guestSubject.ts';
 
@@ -44,5 +44,20 @@ describe('starting a guest that is still running', () => {
       code: 'guest_stopping',
       message: guestStepMessages.shuttingDown({ vmid: 101 }),
     });
+  });
+});
+
+describe('resuming a guest after an I/O error', () => {
+  it('fails at once if the guest is paused again, but not while the call is unconfirmed', async () => {
+    const guest = { ...running(false), status: 'io-error' };
+    const failure = (isConfirmed: boolean) =>
+      resume.findFailure?.(guest, {}, cluster('started'), {
+        elapsedSeconds: 1,
+        statusBefore: 'io-error',
+        newVmid: null,
+        isConfirmed,
+      });
+    assert.deepEqual(await failure(true), { message: guestStepMessages.pausedAgain(), upid: null });
+    assert.equal(await failure(false), null);
   });
 });

@@ -166,4 +166,7 @@ export const suspend = guestOperation(declarations.suspend, {
 export const resume = guestOperation(declarations.resume, {
   isIdempotent: true,
   isInDesiredState: isRunning,
+  // The task succeeds even if QEMU pauses the VM again at its next write.
+  findFailure: ({ status }, _options, _api, { isConfirmed }) =>
+    status === 'io-error' && isConfirmed ? { message: guestStepMessages.pausedAgain(), upid: null } : null,
 });
