@@ -1,15 +1,18 @@
 import type { Clock } from '../base/clock.ts';
+import { hasPermission } from '../contract/access/grants.ts';
 import { canAccessCluster } from '../contract/clusterLimit.ts';
 import { isSameActor } from './actorNames.ts';
 import type { ActorLookup, PermissionCheck } from './changes/intentActor.ts';
 import type { ConfiguredKeys, KeyIdentity } from './identity/apiKeys.ts';
+import type { IdentityProvider } from './identity/identityProvider.ts';
 import { issuerOf, traceIssuers } from './identity/keyIssuers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
-/** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */
+/** Creates a lookup of actors by the ID of a key or person, for runs that continue after the request that started them has ended. */
 export function createActorLookup(
   configured: ConfiguredKeys,
   keys: Pick<KeyRepository, 'list'>,
+  provider: IdentityProvider,
   clock: Clock,
 ): ActorLookup {
   const find = async (id: string): Promise<Omit<KeyIdentity, 'id'> | null> => {
@@ -18,7 +21,7 @@ export function createActorLookup(
     const all = await keys.list();
     const stored = all.find((key) => key.id === id && isUsable(key, clock.now()));
     return stored === undefined
-      ? null
+      ? ((await provider.identities()).find((person) => person.id === id) ?? null)
       : { ...stored, issuedBy: issuerOf(stored), issuers: traceIssuers(stored, all) };
   };
   const findActor: ActorLookup = async (keyId, actor, cluster) => {
@@ -29,7 +32,7 @@ export function createActorLookup(
       keyId,
       keyIssuer: key.issuedBy,
       keyIssuers: key.issuers,
-      has: (permission) => key.permissions.some((granted) => granted === permission),
+      has: (permission) => hasPermission(key, permission, cluster),
       refresh: () => findActor(keyId, actor, cluster),
     };
   };
@@ -40,15 +43,16 @@ export function createActorLookup(
 export function createPermissionCheck(
   configured: ConfiguredKeys,
   keys: Pick<KeyRepository, 'list'>,
+  provider: IdentityProvider,
   clock: Clock,
 ): PermissionCheck {
   return async (actor, permissions, cluster) => {
     const usable = (await keys.list()).filter((key) => isUsable(key, clock.now()));
-    return [...configured.identities, ...usable].some(
+    return [...configured.identities, ...usable, ...(await provider.identities())].some(
       (key) =>
         isSameActor(key.actor, actor) &&
         canAccessCluster(key, cluster) &&
-        key.permissions.some((permission) => permissions.includes(permission)),
+        permissions.some((permission) => hasPermission(key, permission, cluster)),
     );
   };
 }

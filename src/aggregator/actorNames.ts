@@ -1,4 +1,22 @@
-/** Normalizes and compares the user names of API keys. */
+import { toActorName } from '../contract/intent/actorName.ts';
+
+/** Builds, normalizes and compares actor names. */
+
+/**
+ * Returns the actor name of a signed-in person, such as `mira (SSO)`. The name of a key cannot contain parentheses, so
+ * a person never gets the rights that belong to a key's name.
+ *
+ * @param ordinal distinguishes people with the same user name, starting at 1.
+ */
+export function personActorName(userName: string, ordinal: number): string {
+  const name = toActorName(userName, 'user').toLowerCase().replaceAll(' ', '.');
+  return ordinal === 1 ? `${name} (SSO)` : `${name} (SSO ${ordinal})`;
+}
+
+/** Returns the user name from which {@link personActorName} built a name. */
+export function originalUserName(personActor: string): string {
+  return personActor.replace(/ \(.*$/, '');
+}
 
 /**
  * Whether two actor names belong to the same person. Case, whitespace, accents and invisible characters are ignored,

@@ -1,5 +1,7 @@
 import { LineCounter, parseDocument } from 'yaml';
 import type { core } from 'zod';
+import type { OidcConfig, SessionsConfig } from '../contract/access/accessConfig.ts';
+import { expandRoles } from '../contract/access/roles.ts';
 import {
   type AggregatorConfig,
   type ApprovalsConfig,
@@ -15,6 +17,7 @@ import { type FleetThresholds, resolveThresholds } from './collect/fleetThreshol
 import { configFileMessages } from './configFileMessages.ts';
 import { explainConfigIssue } from './configIssues.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
+import { readServerCertificate, type ServerCertificate } from './identity/serverCertificate.ts';
 import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
 import {
   notificationSecrets,
@@ -56,9 +59,14 @@ export interface ResolvedConfig {
   readonly apiKeys: readonly ConfiguredKey[];
   /** `null` makes the aggregator read-only. */
   readonly store: ResolvedStore | null;
-  /** The URL of the TLS reverse proxy in front of the aggregator, or `null`. */
+  /** The URL under which people reach the aggregator, or `null`. */
   readonly publicUrl: string | null;
   readonly allowedHosts: readonly string[];
+  readonly servesTls: boolean;
+  /** The contents of the certificate files. */
+  readonly tls: ServerCertificate | null;
+  readonly oidc: OidcConfig | null;
+  readonly sessions: SessionsConfig;
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
   readonly enforceNodeSafety: boolean;
@@ -189,7 +197,7 @@ export function formatPath(path: readonly PropertyKey[]): string {
 }
 
 /**
- * Substitutes the values of environment variables. Only variables that the configuration names are read.
+ * Substitutes the values of the environment variables that the configuration names, and reads its certificate.
  *
  * @throws ConfigError that lists every missing or invalid variable.
  */
@@ -249,7 +257,7 @@ export function resolveConfig(
       label,
       // The default actor name is stored in approval requests and the journal, so it must not change.
       actor: entry.actor ?? label ?? `key ${index + 1} of the configuration`,
-      permissions: entry.permissions ?? (['view'] as const),
+      permissions: expandRoles({ ...entry, permissions: entry.permissions ?? ['view'] }),
       ...(entry.clusters === undefined ? {} : { clusters: entry.clusters }),
     };
   });
@@ -259,6 +267,9 @@ export function resolveConfig(
     readVariable,
     report: (problem) => problems.push(problem),
   });
+  const oidc = resolveOidc(config, readVariable);
+  const tls =
+    config.tls === undefined ? null : readServerCertificate(config.tls, (problem) => problems.push(problem));
   const pluginEncryptionKey = resolvePluginKey(config, readVariable);
   if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
     problems.push(
@@ -274,6 +285,10 @@ export function resolveConfig(
     store,
     publicUrl: config.publicUrl ?? null,
     allowedHosts: config.allowedHosts,
+    servesTls: tls !== null,
+    tls,
+    oidc,
+    sessions: config.sessions,
     history: config.history,
     approvals: config.approvals,
     enforceNodeSafety: config.enforceNodeSafety,
@@ -309,6 +324,14 @@ function resolvePluginKey(
   ).trim();
 }
 
+function resolveOidc(
+  { oidc }: AggregatorConfig,
+  readVariable: (name: string, path: string) => string,
+): OidcConfig | null {
+  if (oidc?.clientSecretEnv === undefined) return oidc ?? null;
+  return { ...oidc, clientSecret: readVariable(oidc.clientSecretEnv, 'oidc.clientSecretEnv') };
+}
+
 function resolveStore(
   { store }: AggregatorConfig,
   readVariable: (name: string, path: string) => string,
@@ -327,6 +350,7 @@ function resolveStore(
 export function secretsOf(config: ResolvedConfig): string[] {
   return [
     ...config.apiKeys.map(({ key }) => key),
+    ...(config.oidc?.clientSecret === undefined ? [] : [config.oidc.clientSecret]),
     ...notificationSecrets(config.notifications),
     ...(config.netbox === null ? [] : [config.netbox.token]),
     ...(config.pluginEncryptionKey === null ? [] : [config.pluginEncryptionKey]),

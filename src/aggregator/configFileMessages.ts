@@ -37,6 +37,9 @@ export const configFileMessages = defineMessages('configFile', {
     'clusters: Missing or empty. List at least one cluster with a name and an address, or use [] for none.',
   secretsUnreadable:
     'secretsFile: Cannot read {file} ({code}). Check that it exists and that this user can read it.',
+  tlsKeyMismatch: 'tls: the key in keyFile does not belong to the first certificate in certFile',
+  tlsFilesUnusable:
+    'tls: cannot load the certificate ({code}). certFile and keyFile must be readable PEM files, and the key must not have a passphrase.',
   caFileUnusable: '{path}: {file} cannot be read or contains no certificate.',
   invalidSecretLine: 'secretsFile: Line {line} is not in the format NAME=value.',
   variableNotSet: '{path}: Environment variable {name} is not set.',

@@ -1,3 +1,5 @@
+import { Server as TlsServer } from 'node:tls';
+import fastifyCookie from '@fastify/cookie';
 import Fastify, {
   type FastifyError,
   type FastifyInstance,
@@ -21,15 +23,22 @@ import { FleetBackupReader } from './details/fleetBackups.ts';
 import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './identity/apiKeys.ts';
 import type { BootstrapSecret } from './identity/bootstrapSecret.ts';
-import type { KeyRing } from './identity/keyRing.ts';
+import type { PersonAccess } from './identity/revokePerson.ts';
+import type { ServerCertificate } from './identity/serverCertificate.ts';
+import type { Sessions } from './identity/sessions.ts';
+import { SessionVerifier } from './identity/sessionVerifier.ts';
 import type { NotificationService } from './notifications/notificationService.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import type { RollingService } from './rolling/rollingService.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
-import { requireRouteScope } from './serve/access/clusterScope.ts';
+import { requireAccess, requireRouteScope } from './serve/access/clusterScope.ts';
 import { presentedKey } from './serve/access/presentedKey.ts';
+import { type ActorOf, toActor } from './serve/access/requestActor.ts';
 import { type HostPolicy, rejectCrossSiteRequests } from './serve/access/sameSite.ts';
+import { useSecurityHeaders } from './serve/access/securityHeaders.ts';
+import { SessionCookies } from './serve/access/sessionCookies.ts';
+import { registerPeopleRoutes, registerSessionRoutes } from './serve/accessRoutes.ts';
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/alarmRoutes.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
@@ -41,17 +50,18 @@ import { type FleetRoutesOptions, registerFleetRoutes } from './serve/fleetRoute
 import { registerGuidedChangeRoutes } from './serve/guidedChangeRoutes.ts';
 import { registerHaRoutes } from './serve/haRoutes.ts';
 import { registerHistoryRoutes } from './serve/historyRoutes.ts';
-import { registerIdentityRoutes } from './serve/identityRoutes.ts';
+import { identityOf, registerIdentityRoutes } from './serve/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
 import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
 import { registerQueryRoutes } from './serve/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
-import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
+import { notFound, ReplyError, storeFailure } from './serve/replyError.ts';
 import { registerRollingRoutes } from './serve/rollingRoutes.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
+import { registerSignInRoutes } from './serve/signInRoutes.ts';
 import { registerIntentionallyOffRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { OpenResponses } from './serve/stream/openResponses.ts';
@@ -78,7 +88,7 @@ declare module 'fastify' {
     scope?: RouteScope;
   }
   interface FastifyRequest {
-    /** The identity of the request's API key. `null` on public routes. */
+    /** The caller, limited to the clusters in which they have the route's permission. `null` on public routes. */
     identity: KeyIdentity | null;
   }
 }
@@ -101,6 +111,11 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   /** The notification channels, whose state appears in the metrics. */
   readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest'>;
   readonly keys: ApiKeyVerifier;
+  readonly sessions: Sessions;
+  /** Returns the URL under which people reach the aggregator. Default: none. */
+  readonly publicUrl?: () => string | null;
+  /** Without it, the server uses plain HTTP. */
+  readonly tls?: ServerCertificate | null;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
   /** Without it, there are no routes for rolling updates. The caller disposes of it. */
@@ -129,10 +144,9 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
 }
 
 /** The services of an aggregator that has a store. The caller disposes of them. */
-export interface WriteServices {
+export interface WriteServices extends PersonAccess {
   readonly store: Store;
   readonly storeHealth: StoreHealth;
-  readonly keyRing: KeyRing;
   readonly intent: IntentService;
   readonly consoles: ConsoleService;
   /** Exists while there is no API key. `null` if the first key can only be created on the command line. */
@@ -146,6 +160,8 @@ export interface Aggregator {
   setRateLimit(perMinute: number): void;
   /** Changes the accepted host names. */
   setHostPolicy(policy: HostPolicy): void;
+  /** Replaces the certificate for new connections. It cannot turn TLS on or off. */
+  setCertificate(certificate: ServerCertificate | null): void;
   /** Ends streams, waits briefly for running requests, then closes all sockets. It does not dispose of the collector. */
   dispose(): Promise<void>;
 }
@@ -162,7 +178,24 @@ const shutdownGraceMs = 500;
  */
 export function createAggregator(options: AggregatorOptions): Aggregator {
   const { collector, keys, clock, logger, writeServices, plugin } = options;
-  const access = new AccessCheck({ keys, clock, logger, rateLimitPerMinute: options.rateLimitPerMinute });
+  const { sessions, publicUrl = () => null, tls = null } = options;
+  const responses = new OpenResponses();
+  const verifier = new SessionVerifier({
+    sessions,
+    leases: writeServices?.store.leases ?? null,
+    isConnected: (id) => responses.has(id),
+    clock,
+    logger,
+  });
+  const cookies = new SessionCookies(publicUrl);
+  const access = new AccessCheck({
+    keys,
+    verifier,
+    cookies,
+    clock,
+    logger,
+    rateLimitPerMinute: options.rateLimitPerMinute,
+  });
   const views = new FleetViews({
     collector,
     alarms: options.alarms,
@@ -176,16 +209,18 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       : new RunEventStreams({ intent: writeServices.intent, clock, logger, maxStreams: maxRunStreams });
   const storeHealth = writeServices?.storeHealth ?? null;
   let hostPolicy: HostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
-  const responses = new OpenResponses();
-  const revocations = keys.onDidRevoke((keyId) => {
+  const disconnect = (keyId: string): void => {
     views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
     writeServices?.consoles.closeConsolesForKey(keyId);
     // Abort responses last, so that the streams above can close gracefully.
     responses.abortResponsesOfKey(keyId);
-  });
+  };
+  const revocations = keys.onDidRevoke(disconnect);
+  verifier.onDidRevoke(disconnect);
 
-  const app = Fastify({
+  const app: FastifyInstance = Fastify({
+    https: tls,
     logger: false,
     exposeHeadRoutes: false,
     // The time limit for receiving a request. It does not apply to streamed responses.
@@ -201,22 +236,18 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   app.decorateRequest('identity', null);
   useRawBodies(app);
+  useSecurityHeaders(app, tls !== null);
+  void app.register(fastifyCookie);
 
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store');
-    reply.header('x-content-type-options', 'nosniff');
     rejectCrossSiteRequests(request.headers, hostPolicy);
     // Unknown paths also require a key, so 401 takes precedence over 404.
     if (request.routeOptions.config.isPublic === true) return;
-    request.identity = await access.check(
-      request.socket.remoteAddress ?? 'unknown',
-      presentedKey(request.headers, request.routeOptions.config.acceptsBearerToken),
-      request.method !== 'GET',
-    );
-    responses.add(reply.raw, request.identity.id);
+    const identity = await access.check(request);
+    responses.add(reply.raw, identity.id);
     const { permission, scope } = request.routeOptions.config;
-    if (permission != null && !request.identity.permissions.includes(permission))
-      throw permissionMissing(permission);
+    request.identity = permission == null ? identity : requireAccess(identity, permission);
     if (!request.is404) requireRouteScope(request.identity, scope);
   });
   app.addHook('onResponse', async (request, reply) => {
@@ -277,6 +308,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   registerHistoryRoutes(registrar, { recorder: options.history, clusters: collector.readers, clock });
+  registerSignInRoutes(registrar, { sessions, verifier, access, cookies, publicUrl, logger });
+  registerSessionRoutes(registrar, sessions, verifier);
   registerIdentityRoutes(registrar, {
     store: writeServices?.store ?? null,
     keyRing: writeServices?.keyRing ?? null,
@@ -294,24 +327,26 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     intent.readSnapshot = (key, vmids) =>
       readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid));
     registerGuidedChangeRoutes(registrar, intent);
-    const reverifyIdentity = async ({ headers }: FastifyRequest): Promise<KeyIdentity | null> => {
-      const presented = presentedKey(headers);
-      return presented === undefined ? null : options.keys.verify(presented, true);
+    const actorOf: ActorOf = (request, cluster) => {
+      const identity = identityOf(request);
+      const verifyKey = () => keys.verify(presentedKey(request.headers) ?? '', true);
+      return toActor(identity, cluster, identity.owner?.find ?? verifyKey);
     };
+    registerPeopleRoutes(registrar, writeServices, verifier);
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
       readSnapshot: (key, node) => readPredictionSnapshot(snapshotSource, key, [node]),
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
-      reverifyIdentity,
+      actorOf,
     });
     if (options.rolling != null)
       registerRollingRoutes(registrar, {
         rolling: options.rolling,
         store: store.rolling,
         intent,
-        reverifyIdentity,
+        actorOf,
       });
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
@@ -338,6 +373,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   let closing: Promise<void> | null = null;
   const close = async (): Promise<void> => {
     revocations.dispose();
+    verifier.dispose();
     views.dispose();
     addressIndex.dispose();
     backups.dispose();
@@ -354,6 +390,9 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   return {
     app,
     setRateLimit: (perMinute) => access.setRateLimit(perMinute),
+    setCertificate(certificate) {
+      if (certificate !== null && app.server instanceof TlsServer) app.server.setSecureContext(certificate);
+    },
     setHostPolicy(policy) {
       hostPolicy = policy;
     },

@@ -32,7 +32,10 @@ import {
 import { createMemoryHistory } from './history/memoryHistory.ts';
 import { type ConfiguredKeys, combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
+import { IdentityProvider } from './identity/identityProvider.ts';
 import { KeyRing } from './identity/keyRing.ts';
+import { createMemorySessionStore } from './identity/sessionStore.ts';
+import { Sessions } from './identity/sessions.ts';
 import { createFleetAccess } from './netbox/fleetAccess.ts';
 import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
@@ -56,7 +59,6 @@ import { warmUpPrediction } from './serve/warmUpPrediction.ts';
 import { AcknowledgementCleaner } from './silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
 import { openStore } from './store/openStore.ts';
-import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
 import { watchStore } from './store/storeAlarm.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
@@ -134,7 +136,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
   const clusters = new ClusterSet(config, clock, async (key) => store && readWorkInProgress(store, key));
-  let { enforceNodeSafety } = config;
+  let { enforceNodeSafety, publicUrl } = config;
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
   const writeServices =
@@ -258,7 +260,12 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       intent: writeServices.intent,
       store: writeServices.store.rolling,
       journal: writeServices.store.audit,
-      findActorByKey: createActorLookup(configuredKeys, writeServices.store.keys, clock),
+      findActorByKey: createActorLookup(
+        configuredKeys,
+        writeServices.store.keys,
+        writeServices.provider,
+        clock,
+      ),
       clusterOf: createClusterLookup({
         ...{ intent: writeServices.intent, kernels: writeServices.store.kernels, collector, alarms, clock },
         readSnapshot: (key, node) =>
@@ -287,6 +294,16 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     random,
   });
   await notifications.update(config.notifications);
+  const keys =
+    writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing);
+  const sessions = new Sessions({
+    store: store?.sessions ?? createMemorySessionStore(),
+    provider: writeServices?.provider ?? null,
+    journal: store?.audit ?? null,
+    limits: config.sessions,
+    keys,
+    clock,
+  });
   const aggregator = createAggregator({
     ...options,
     rolling,
@@ -304,12 +321,16 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     suppressions,
     alarmRecorder: alarmService.recorder,
-    keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
+    keys,
+    sessions,
+    publicUrl: () => publicUrl,
+    tls: config.tls,
     writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
   const applyHostPolicy = (next: ResolvedConfig): void => {
+    publicUrl = next.publicUrl;
     if (input.hostPolicyOf !== undefined) aggregator.setHostPolicy(input.hostPolicyOf(next));
   };
   const reload = createConfigReload({
@@ -319,6 +340,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     logger,
     apply: {
       apiKeys: (next) => configuredKeys.replace(next.apiKeys),
+      oidc: (next) => writeServices?.provider.configure(next.oidc),
+      sessions: (next) => {
+        sessions.limits = next.sessions;
+      },
+      tls: (next) => aggregator.setCertificate(next.tls),
       enforceNodeSafety: (next) => {
         enforceNodeSafety = next.enforceNodeSafety;
       },
@@ -404,14 +430,15 @@ async function openWriteServices(
   const { clock } = store;
   const keyRing = new KeyRing({ keys: store.keys, clock, logger });
   await keyRing.start();
+  const provider = new IdentityProvider(config.oidc, store.people);
   const intent = new IntentService({
     clusters: clusters.intentClusters,
     store,
     journal: store.audit,
-    settings: readIntentSettings(store.settings, config.approvals, enforcesNodeSafety),
-    hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, clock),
+    settings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
+    hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, provider, clock),
     clock,
-    findActorByKey: createActorLookup(configuredKeys, store.keys, clock),
+    findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
     conflictBlocker: createRollingUpdateBlocker(store.rolling),
     syncClock: () => clock.sync(),
     logger,
@@ -434,7 +461,16 @@ async function openWriteServices(
     config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
   const bootstrapSecret = allowsBootstrap ? createBootstrapSecret(logger, folder) : null;
   keyRing.onDidAdd(() => bootstrapSecret?.dispose());
-  return { store, storeHealth: new StoreHealth(store, clock), keyRing, intent, consoles, bootstrapSecret };
+  return {
+    store,
+    storeHealth: new StoreHealth(store, clock),
+    keyRing,
+    configuredKeys,
+    provider,
+    intent,
+    consoles,
+    bootstrapSecret,
+  };
 }
 
 function createBootstrapSecret(logger: Logger, folder: string | undefined): BootstrapSecret | null {
@@ -455,7 +491,7 @@ function createBootstrapSecret(logger: Logger, folder: string | undefined): Boot
 
 /** Maps the stored settings to the form that the change services use. */
 function readIntentSettings(
-  settings: SettingsRepository,
+  { settings, people }: Store,
   approvals: ApprovalsConfig,
   enforcesNodeSafety: () => boolean,
 ): ReadIntentSettings {
@@ -465,6 +501,7 @@ function readIntentSettings(
       writesEnabled: current.netbox_to_proxmox_enabled,
       selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
       enforcesNodeSafety: enforcesNodeSafety(),
+      people: await people.list(),
       hasStrictApprovals: approvals.strict,
       trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: current.intent_warn_plaintext_password,

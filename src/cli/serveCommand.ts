@@ -165,13 +165,17 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
       cliMessages.cannotListen({ host: startOptions.host, port: startOptions.port, code: codeOf(error) }),
     );
   }
-  const url = urlOf(aggregator.app.server.address() as AddressInfo);
-  if (!isLoopback) {
-    logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', {
+  const url = urlOf(aggregator.app.server.address() as AddressInfo, config.servesTls ? 'https' : 'http');
+  if (!isLoopback && !config.servesTls) {
+    logger.warn('serving plain HTTP on a network address; configure tls or use a TLS reverse proxy', {
       host: startOptions.host,
     });
   }
-  if (config.apiKeys.length === 0 && aggregator.writeServices?.keyRing.isConfigured !== true)
+  if (
+    config.oidc === null &&
+    config.apiKeys.length === 0 &&
+    aggregator.writeServices?.keyRing.isConfigured !== true
+  )
     logger.warn('no API key is configured, so every request will be rejected');
   logger.info('ready', { url, clusters: config.clusters.map(({ name }) => name) });
   process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
@@ -182,9 +186,9 @@ function isLoopbackHost(host: string): boolean {
 }
 
 /** Returns a URL that a client can open, replacing a wildcard address with loopback. */
-function urlOf({ address, family, port }: AddressInfo): string {
+function urlOf({ address, family, port }: AddressInfo, scheme: string): string {
   const host = address === '0.0.0.0' ? '127.0.0.1' : address === '::' ? '::1' : address;
-  return family === 'IPv6' ? `http://[${host}]:${port}` : `http://${host}:${port}`;
+  return family === 'IPv6' ? `${scheme}://[${host}]:${port}` : `${scheme}://${host}:${port}`;
 }
 
 /** Logs uncaught errors and exits. Node's default handler would print them without redaction. */

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createFleetCollector } from '../aggregator/collect/fleetCollector.ts';
 import { type ResolvedConfig, secretsOf } from '../aggregator/config.ts';
 import { createReaders } from '../aggregator/createReaders.ts';
+import { CredentialVault } from '../aggregator/identity/credentialVault.ts';
 import type { SyncProgress } from '../aggregator/netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../aggregator/netbox/fleetAccess.ts';
 import {
@@ -14,7 +15,6 @@ import { openNetBox } from '../aggregator/netbox/openNetBox.ts';
 import { reportLines } from '../aggregator/netbox/reportLines.ts';
 import type { ResolvedNetBox } from '../aggregator/netbox/resolveNetBox.ts';
 import { type SyncLock, SyncLocks } from '../aggregator/netbox/syncLocks.ts';
-import { CredentialVault } from '../aggregator/plugin/credentialVault.ts';
 import { RegistrationError } from '../aggregator/plugin/registrationError.ts';
 import { withRegisteredEndpoints } from '../aggregator/plugin/withRegisteredEndpoints.ts';
 import { type Clock, delay, systemClock } from '../base/clock.ts';

@@ -1,4 +1,11 @@
 import * as z from 'zod';
+import {
+  isSecureUrl,
+  oidcConfigSchema,
+  sessionsConfigSchema,
+  tlsConfigSchema,
+} from './access/accessConfig.ts';
+import { roleListSchema } from './access/roles.ts';
 import { clusterListSchema, clusterNameSchema } from './clusterLimit.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { fingerprintSchema } from './fingerprint.ts';
@@ -102,7 +109,8 @@ export const apiKeyConfigSchema = z
     label: z.string().max(80).optional(),
     /** The user of this key. Two keys of one person have the same actor. Defaults to the label or the key's number. */
     actor: actorSchema.optional(),
-    /** Defaults to `view`. */
+    roles: roleListSchema.optional(),
+    /** Added to those of the roles. Defaults to `view`. */
     permissions: permissionListSchema.optional(),
     /** Limits the key to these clusters. Defaults to all clusters. */
     clusters: clusterListSchema.optional(),
@@ -174,7 +182,7 @@ export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
 /** The host names under which the aggregator is reached. */
 const hostConfigFields = {
-  /** The URL of a TLS reverse proxy in front of the aggregator, such as `https://aggregator.example.net`. */
+  /** The URL under which people reach the aggregator, such as `https://aggregator.example.net`. */
   publicUrl: z.url({ protocol: /^https?$/, error: configSchemaMessages.invalidPublicUrl() }).optional(),
   /** Additional host names to accept, without a scheme or port. */
   allowedHosts: z
@@ -197,6 +205,9 @@ export const aggregatorConfigSchema = z
      */
     secretsFile: z.string().min(1).optional(),
     ...hostConfigFields,
+    tls: tlsConfigSchema.optional(),
+    oidc: oidcConfigSchema.optional(),
+    sessions: sessionsConfigSchema.prefault({}),
     history: historyConfigSchema.prefault({}),
     approvals: approvalsConfigSchema.prefault({}),
     /** Refuses a risky reboot or shutdown of a node even if the request has no `accept_risks`. */
@@ -213,7 +224,7 @@ export const aggregatorConfigSchema = z
     /** Requests per client address in a sliding minute. proxbox-api also allows 300. */
     rateLimitPerMinute: z.number().int().min(1).default(300),
   })
-  .superRefine(({ clusters, apiKeys, netboxPlugin, netbox }, context) => {
+  .superRefine(({ clusters, netbox }, context) => {
     const names = clusters.map(({ name }) => name);
     for (const key of ['sites', 'tenants', 'vrfs', 'mappings'] as const)
       for (const name of Object.keys(netbox?.[key] ?? {}))
@@ -221,15 +232,6 @@ export const aggregatorConfigSchema = z
           context.addIssue({
             code: 'custom',
             path: ['netbox', key, name],
-            message: configSchemaMessages.unknownCluster(),
-          });
-    // The NetBox plugin can register clusters that are not in this file.
-    for (const [index, key] of (netboxPlugin === undefined ? apiKeys : []).entries())
-      for (const [position, name] of (key.clusters ?? []).entries())
-        if (!names.includes(name))
-          context.addIssue({
-            code: 'custom',
-            path: ['apiKeys', index, 'clusters', position],
             message: configSchemaMessages.unknownCluster(),
           });
     for (const [index, name] of names.entries()) {
@@ -242,17 +244,35 @@ export const aggregatorConfigSchema = z
         });
     }
   })
-  .superRefine(({ clusters, notifications, netboxPlugin }, context) => {
+  .superRefine(({ clusters, apiKeys, oidc, notifications, netboxPlugin }, context) => {
     // The NetBox plugin can register clusters that are not in this file.
     if (netboxPlugin !== undefined) return;
-    for (const [index, channel] of notifications.channels.entries())
-      for (const [position, name] of (channel.clusters ?? []).entries())
-        if (!clusters.some((cluster) => cluster.name === name))
-          context.addIssue({
-            code: 'custom',
-            path: ['notifications', 'channels', index, 'clusters', position],
-            message: configSchemaMessages.unknownCluster(),
-          });
+    const limited = [
+      [['apiKeys'], apiKeys],
+      [['oidc', 'groups'], oidc?.groups ?? []],
+      [['notifications', 'channels'], notifications.channels],
+    ] as const;
+    for (const [path, entries] of limited)
+      for (const [index, entry] of entries.entries())
+        for (const [position, name] of (entry.clusters ?? []).entries())
+          if (!clusters.some((cluster) => cluster.name === name))
+            context.addIssue({
+              code: 'custom',
+              path: [...path, index, 'clusters', position],
+              message: configSchemaMessages.unknownCluster(),
+            });
+  })
+  .superRefine((config, context) => {
+    if (config.oidc === undefined) return;
+    for (const key of ['store', 'publicUrl'] as const)
+      if (config[key] === undefined)
+        context.addIssue({ code: 'custom', path: [key], message: configSchemaMessages.requiredForOidc() });
+    if (config.publicUrl !== undefined && !isSecureUrl(config.publicUrl))
+      context.addIssue({
+        code: 'custom',
+        path: ['publicUrl'],
+        message: configSchemaMessages.httpsRequired(),
+      });
   });
 export type AggregatorConfig = z.infer<typeof aggregatorConfigSchema>;
 /** The configuration before defaults are applied. */

@@ -130,7 +130,8 @@ describe('a key that is limited to one cluster', function () {
       .map(({ name }) => name);
     const schema = operation.requestBody?.content['application/json'].schema;
     const fields = Object.keys(schema?.properties ?? {}).filter(
-      (name) => schema?.required?.includes(name) || name === selector || name === 'vmid',
+      (name) =>
+        schema?.required?.includes(name) || name === selector || name === 'vmid' || name === 'permissions',
     );
     const body =
       path === '/intent/settings' && schema
@@ -160,7 +161,12 @@ describe('a key that is limited to one cluster', function () {
           continue;
         }
         // The fleet stream never ends, and has its own tests.
-        if (path === '/fleet/stream' || (method !== 'GET' && operation.security.length === 0)) continue;
+        if (
+          path === '/fleet/stream' ||
+          path.startsWith('/auth/oidc/') ||
+          (method !== 'GET' && operation.security.length === 0)
+        )
+          continue;
         const requests = new Map(
           [null, ...selectors].map((selector) => {
             const pair = [hidden, missing].map((target) => requestFor(path, operation, target, selector));

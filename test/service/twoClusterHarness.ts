@@ -39,6 +39,7 @@ export interface ApiResponse {
 
 export async function startTwoClusters(
   overrides: Partial<AggregatorConfigInput> = {},
+  { clock = systemClock, logger = nullLogger, port = 0 } = {},
 ): Promise<TwoClusterService> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-two-clusters-'));
   const simulator = await startSimulator({
@@ -57,8 +58,8 @@ export async function startTwoClusters(
   const resolve = (input: AggregatorConfigInput) => resolveConfig(parseConfig(input), {});
   const opened = await openAggregator({
     config: resolve(config),
-    clock: systemClock,
-    logger: nullLogger,
+    clock,
+    logger,
     random: () => 0.5,
     allowedHosts: loopbackHosts,
     taskPollIntervalMs: 10,
@@ -72,7 +73,7 @@ export async function startTwoClusters(
     { actor: 'root', keyId: null },
   );
   await opened.collector.refresh();
-  const url = await opened.app.listen({ host: '127.0.0.1', port: 0 });
+  const url = await opened.app.listen({ host: '127.0.0.1', port });
   return {
     simulator,
     opened,

@@ -1,9 +1,10 @@
 import { formatDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 
-/** The actor behind a request, identified only by its API key. */
+/** The actor behind a request, identified only by its API key or session, with their permissions in one cluster. */
 export interface IntentActor {
   /** Name of the person or service the key belongs to. */
   readonly actor: string;
+  /** The ID of the key or of the signed-in person, never that of a session. */
   readonly keyId: string;
   /** The actor who created or last rotated the key, and could therefore use it; `null` when no other key was involved. */
   readonly keyIssuer: string | null;

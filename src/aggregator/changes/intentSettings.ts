@@ -1,3 +1,4 @@
+import type { Person } from '../identity/personRepository.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './clusterAccess.ts';
@@ -14,6 +15,8 @@ export interface IntentSettings {
   readonly hasStrictApprovals?: boolean;
   /** `approvals.trustedNetBoxActors` of the configuration, if it is set. */
   readonly trustedNetBoxActors?: readonly string[] | undefined;
+  /** The people who have used single sign-on, for the two-person rule. Default: none. */
+  readonly people?: readonly Person[];
   /** `enforceNodeSafety` of the configuration. Default: off. */
   readonly enforcesNodeSafety?: boolean;
   readonly warnPlaintextPassword: boolean;

@@ -1,4 +1,5 @@
 import type { ColumnType, Generated, Selectable } from 'kysely';
+import type { PersonLink, SessionClient } from '../../contract/access/accessRoutes.ts';
 import type { ApprovalRequestState, RequestAction } from '../../contract/intent/approvalRequest.ts';
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { GuestKind } from '../../contract/intent/guestPayload.ts';
@@ -41,6 +42,40 @@ export interface KeysTable {
   expires_at_ms: number | null;
   revoked_at_ms: number | null;
   revoked_by: string | null;
+}
+
+/** An account at an identity provider. Rows are never deleted, so that an actor name is never reused. */
+interface PeopleTable {
+  id: string;
+  issuer: Immutable<string>;
+  subject: Immutable<string>;
+  actor: Immutable<string>;
+  /** The current user name at the provider. */
+  user_name: string;
+  /** The groups that the provider last reported. Emptied when an administrator revokes the person's access. */
+  groups_json: string;
+  confirmed_at_ms: number;
+}
+
+/** The session of a key or of a person. Ending it deletes the row. */
+export interface SessionRow {
+  id: string;
+  /** The SHA-256 of the token, in hex. The token itself is never stored. */
+  digest: string;
+  client: SessionClient;
+  actor: string;
+  /** The digest of the key that signed in. Unlike the key's ID, it changes with a rotation and survives a restart. */
+  key_digest: string | null;
+  person_id: string | null;
+  groups_json: string | null;
+  /** The provider's tokens, encrypted with the session token. */
+  sealed_tokens: string | null;
+  /** Set until an editor has redeemed its code. Until then, the session gives no access. */
+  challenge: string | null;
+  created_at_ms: number;
+  last_used_at_ms: number;
+  /** When the provider last confirmed the account. */
+  confirmed_at_ms: number;
 }
 
 export interface SettingsTable {
@@ -213,6 +248,8 @@ export interface ApprovalRequestsTable extends LeaseColumns {
   created_at_ms: Immutable<number>;
   updated_at_ms: number;
   expires_at_ms: number;
+  /** A JSON array of the actors who could know the requester's key. */
+  key_issuers_json: string | null;
   requested_by: Immutable<string>;
   reason: Immutable<string | null>;
   /** The approver. */
@@ -430,6 +467,9 @@ export interface StoreSchema {
   timeline_events: TimelineEventsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
   leases: LeasesTable;
+  people: PeopleTable;
+  person_links: PersonLink & { person_id: string };
+  sessions: SessionRow;
   kernel_observations: {
     cluster: string;
     node: string;

@@ -1,22 +1,37 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
+import type { Access } from '../../contract/access/grants.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 
 /** API key verification, and the keys from the configuration file. */
 
-/** The identity behind an API key. It never includes the key itself. */
-export interface KeyIdentity extends ClusterLimit {
+/** The identity behind an API key or a session. It never includes the secret. */
+export interface KeyIdentity extends Access {
+  /** Identifies the credential, which owns streams and consoles. */
   readonly id: string;
   readonly label: string | null;
   /** The person or service that uses the key. */
   readonly actor: string;
-  readonly permissions: readonly Permission[];
+  /** Set for a session. */
+  readonly owner?: SessionOwner;
   /** Who created or last rotated the key, and therefore saw it. `null` for a configured key. */
   readonly issuedBy: string | null;
   /** Everyone who could have obtained this key: its issuer, the issuer of that person's key, and so on. */
   readonly issuers: readonly string[];
+}
+
+/** The key or person that started a session. Runs and the journal refer to the owner, so they outlive the session. */
+export interface SessionOwner {
+  readonly id: string;
+  /** Returns the owner's current identity, or `null` if they no longer have access. */
+  find(): Promise<KeyIdentity | null>;
+}
+
+/** Returns the ID of the key or person behind a credential. */
+export function ownerIdOf({ id, owner }: KeyIdentity): string {
+  return owner?.id ?? id;
 }
 
 /**
@@ -37,6 +52,8 @@ export interface ApiKeyVerifier {
    * @param bypassCache also reject a key that another process has just revoked. Use it for writes.
    */
   verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null>;
+  /** Like {@link verify}, for the digest of a key that was verified earlier. */
+  findByDigest(digest: string, bypassCache: boolean): Promise<KeyIdentity | null>;
   /** Fires with the ID of a key that became invalid, so that its streams can be closed. */
   readonly onDidRevoke: Event<string>;
 }
@@ -97,6 +114,8 @@ export function createConfiguredKeys(keys: readonly ConfiguredKey[]): Configured
       }
       return match;
     },
+    findByDigest: async (digest) =>
+      stored.find((key) => key.digest.toString('hex') === digest)?.identity ?? null,
     replace,
     onDidRevoke: revoked.event,
   };
@@ -114,6 +133,9 @@ export function combineVerifiers(first: ApiKeyVerifier, second: ApiKeyVerifier):
     },
     async verify(presented, bypassCache) {
       return (await first.verify(presented, bypassCache)) ?? second.verify(presented, bypassCache);
+    },
+    async findByDigest(digest, bypassCache) {
+      return (await first.findByDigest(digest, bypassCache)) ?? second.findByDigest(digest, bypassCache);
     },
     onDidRevoke: (listener) => {
       const subscriptions = [first.onDidRevoke(listener), second.onDidRevoke(listener)];

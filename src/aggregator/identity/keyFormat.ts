@@ -11,8 +11,18 @@ export interface GeneratedKey {
   readonly key: string;
 }
 
+/** Generates the public ID of a key, a session or a person. */
+export function generateId(): string {
+  return randomBytes(6).toString('hex');
+}
+
+/** Generates a session token with 256 random bits. It starts like a key, so that it is redacted like one. */
+export function generateSessionToken(id: string): string {
+  return `pbx_${id}_session-${randomBytes(32).toString('base64url')}`;
+}
+
 /** Generates a key `pbx_<id>_<secret>` with 256 random bits. A rotated key keeps its ID. */
-export function generateApiKey(id: string = randomBytes(6).toString('hex')): GeneratedKey {
+export function generateApiKey(id: string = generateId()): GeneratedKey {
   return { id, key: `pbx_${id}_${randomBytes(32).toString('base64url')}` };
 }
 

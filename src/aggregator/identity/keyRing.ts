@@ -75,9 +75,21 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     }
     const stored = this.#keysById.get(id);
     if (stored === undefined || !matchesDigest(presented, stored.digest)) return null;
+    const identity = this.#identityOf(stored);
+    if (identity !== null) this.#usedIds.add(id);
+    return identity;
+  }
+
+  async findByDigest(digest: string, bypassCache: boolean): Promise<KeyIdentity | null> {
+    const find = () => [...this.#keysById.values()].find((key) => key.digest === digest);
+    if (bypassCache || find() === undefined) await this.#reload();
+    const stored = find();
+    return stored === undefined ? null : this.#identityOf(stored);
+  }
+
+  #identityOf(stored: StoredKey): KeyIdentity | null {
     if (!isUsable(stored, this.#options.clock.now())) return null;
-    this.#usedIds.add(id);
-    const { label, actor, permissions, clusters } = stored;
+    const { id, label, actor, permissions, clusters } = stored;
     const all = this.#keysById;
     return {
       id,

@@ -7,6 +7,7 @@ import {
 } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { FleetCollector } from '../collector.ts';
+import type { CredentialVault } from '../identity/credentialVault.ts';
 import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
 import {
   type AddedClusters,
@@ -15,7 +16,6 @@ import {
   resolveClusterKey,
 } from './addedClusters.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
-import type { CredentialVault } from './credentialVault.ts';
 import { hostOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';

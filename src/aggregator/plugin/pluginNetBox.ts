@@ -4,9 +4,9 @@ import {
   type PluginNetBoxEndpoint,
   pluginNetBoxEndpointSchema,
 } from '../../contract/plugin/pluginEndpoints.ts';
+import type { CredentialVault } from '../identity/credentialVault.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
 import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
-import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { RegistrationError } from './registrationError.ts';

@@ -1,7 +1,7 @@
 import type { ResolvedConfig } from '../config.ts';
+import type { CredentialVault } from '../identity/credentialVault.ts';
 import type { PluginRepository } from '../store/pluginRecord.ts';
 import { decryptSecrets, isActiveAddedCluster, toCluster } from './addedClusters.ts';
-import type { CredentialVault } from './credentialVault.ts';
 import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 
 /**

@@ -9,11 +9,11 @@ import {
 import { type GuestOperation, guestOperations } from '../../contract/operate/guest/guestOperations.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { guestPath, type IntentCluster } from '../changes/clusterAccess.ts';
-import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { readGuestSubject } from '../changes/operations/guestSubject.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
+import type { ActorOf } from './access/requestActor.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { idempotentRunId } from './idempotentRunId.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -26,7 +26,7 @@ import { watchRun } from './stream/watchRun.ts';
 export interface CompatOperationsOptions {
   readonly intent: IntentService;
   readonly streams: RunEventStreams;
-  readonly actorOf: (request: FastifyRequest) => IntentActor;
+  readonly actorOf: ActorOf;
   /** Resolves the cluster of a request from the IDs that its sender uses. */
   readonly chooseCluster: (
     selector: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
@@ -87,7 +87,7 @@ function registerRoutesFor(
     translateErrors(async ({ params, query, body }: typeof input): Promise<DispatchedOperation> => {
       const { verb: operation, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
-      const actor = actorOf(request);
+      const actor = actorOf(request, cluster.key);
       // If the guest cannot be read, the step reports that.
       const guest = await readGuestSubject(cluster.api, vmid).catch(() => null);
       if (guest !== null && guest.kind !== kind)
@@ -153,8 +153,8 @@ function registerRoutesFor(
   registrar.route(
     routes.cancelMigration,
     translateErrors(async ({ params }, request) => {
-      const actor = actorOf(request);
       const found = await findRunByTask(params.upid, request);
+      const actor = actorOf(request, found.run.cluster);
       requireRunPermissions(actor, found);
       await intent.runs.cancel(found.run.run_uuid, actor);
       return { cancelled: true };

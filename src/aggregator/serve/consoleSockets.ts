@@ -1,5 +1,6 @@
 import { type IncomingMessage, type Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/consoles.ts';
@@ -43,6 +44,8 @@ export class ConsoleSockets {
     if (pendingUpgrade === undefined) return false;
     const { socket, head, response } = pendingUpgrade;
     response.detachSocket(socket as Parameters<ServerResponse['detachSocket']>[0]);
+    // A detached response would otherwise count as open forever.
+    socket.once('close', () => response.emit('close'));
     this.#server.handleUpgrade(request, socket, head, onOpen);
     return true;
   }
@@ -84,5 +87,5 @@ function serveWithoutUpgrade(server: Server, request: IncomingMessage, socket: D
       lines.push(`${name}: ${rawHeaders[index + 1]}`);
   }
   socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
-  server.emit('connection', socket);
+  server.emit(socket instanceof TLSSocket ? 'secureConnection' : 'connection', socket);
 }

@@ -1,17 +1,19 @@
 import type { FastifyRequest } from 'fastify';
+import { expandRoles } from '../../contract/access/roles.ts';
 import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
 import { requestActions } from '../../contract/intent/approvalRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
-import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
+import { type ApiKeyVerifier, isPluginKey, type KeyIdentity, ownerIdOf } from '../identity/apiKeys.ts';
 import type { BootstrapSecret } from '../identity/bootstrapSecret.ts';
 import { type AuditActor, isUsable, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
+import { requireAccess } from './access/clusterScope.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
-import { permissionMissing, ReplyError } from './replyError.ts';
+import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { sendJson } from './sendJson.ts';
 
@@ -34,14 +36,16 @@ const dayMs = 24 * 3600_000;
 export function registerIdentityRoutes(registrar: RouteRegistrar, options: IdentityRoutesOptions): void {
   const { store } = options;
   registrar.route(identityRoutes.me, async (_input, request) => {
-    const { id, actor, label, permissions, clusters } = identityOf(request);
+    const { id, actor, label, permissions, clusters, grants, owner } = identityOf(request);
     const settings = store === null ? null : await store.settings.read();
     return {
       actor,
-      key_id: id,
+      key_id: owner?.id ?? id,
+      session_id: owner && id,
       label,
       permissions,
       clusters,
+      grants,
       intent_available: store !== null,
       four_eyes: store !== null,
       guarded_actions: store === null ? [] : [...requestActions],
@@ -63,11 +67,11 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
     // The plugin expects its own row format, which is not part of this route's schema.
     if (isPluginKey(identity))
       return sendJson(request, reply, { keys: [await toPluginRow(identity, store)] });
-    if (!identity.permissions.includes('admin')) throw permissionMissing('admin');
+    const administrator = requireAccess(identity, 'admin');
     const stored = (await store?.keys.list()) ?? [];
     return {
       keys: stored
-        .filter((key) => coversClusters(identity, key))
+        .filter((key) => coversClusters(administrator, key))
         .map((key) => toRow(key, store?.clock.now() ?? 0)),
     };
   });
@@ -129,7 +133,8 @@ function registerKeyRoutes(
   });
 
   registrar.route(identityRoutes.createKey, async ({ body }, request, reply) => {
-    const { actor, permissions, label, expires_in_days: days } = body;
+    const { actor, label, expires_in_days: days } = body;
+    const permissions = expandRoles(body);
     const caller = identityOf(request);
     const available = clusters.map(({ key }) => key).filter((key) => canAccessCluster(caller, key));
     const unknown = body.clusters?.find((name) => !available.includes(name));
@@ -180,8 +185,8 @@ export function identityOf(request: FastifyRequest): NonNullable<FastifyRequest[
 
 /** Returns the caller as the audit journal records it. */
 export function auditActorOf(request: FastifyRequest): AuditActor {
-  const { actor, id } = identityOf(request);
-  return { actor, keyId: id };
+  const identity = identityOf(request);
+  return { actor: identity.actor, keyId: ownerIdOf(identity) };
 }
 
 /** Converts key errors to the format of proxbox-api: a code and a message. */

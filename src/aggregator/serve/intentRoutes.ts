@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
+import { canAccessCluster } from '../../contract/clusterLimit.ts';
 import type {
   ApprovalRequest,
   ConfirmedTarget,
@@ -22,9 +22,10 @@ import { defaultConcurrency } from '../changes/operations/concurrency.ts';
 import { diffsHash } from '../changes/plan/planHash.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
 import { toWireRun } from '../changes/runs/runView.ts';
-import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
+import { isPluginKey } from '../identity/apiKeys.ts';
 import type { ApprovalRequestRecord } from '../store/approvalRequestRepository.ts';
 import { requireRouteScope } from './access/clusterScope.ts';
+import type { ActorOf } from './access/requestActor.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { registerCompatOperationRoutes } from './compatOperationRoutes.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -53,8 +54,7 @@ export interface IntentRoutesOptions {
   readonly streams: RunEventStreams;
   /** Returns the current records of a cluster, or `null` if it has none. */
   readonly readSnapshot: (clusterKey: string, node: string) => Promise<ClusterSnapshot | null>;
-  /** Verifies the request's key again. Returns `null` if it is no longer valid. */
-  readonly reverifyIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
+  readonly actorOf: ActorOf;
   /** Handles the changes that the NetBox plugin sends. Omit it if there is no plugin support. */
   readonly pluginChanges?: PluginChanges | undefined;
   /** Handles the deletions that were requested in NetBox, which have NetBox's request IDs. */
@@ -73,11 +73,16 @@ const maxApplyWaitMs = 120_000;
  * writes.
  */
 export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentRoutesOptions): void {
-  const { intent, streams, reverifyIdentity } = options;
-  const actorOf = (request: FastifyRequest): IntentActor =>
-    toActor(identityOf(request), () => reverifyIdentity(request));
+  const { intent, streams, actorOf } = options;
   const clusterOf = (selector: ClusterSelector, request: FastifyRequest): IntentCluster =>
     intent.resolveCluster(selector, identityOf(request));
+  const clusterAndActor = (
+    selector: ClusterSelector,
+    request: FastifyRequest,
+  ): [IntentCluster, IntentActor] => {
+    const cluster = clusterOf(selector, request);
+    return [cluster, actorOf(request, cluster.key)];
+  };
   /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
   const findPluginHandler = (
     selector: ClusterSelector,
@@ -90,9 +95,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intent.approvals.find(id, identityOf(request));
   const normalizedDiffs = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(normalizeNetBoxDiff) : diffs;
-  const toWire = async (record: ApprovalRequestRecord, actor: IntentActor): Promise<ApprovalRequest> =>
+  const toWire = async (record: ApprovalRequestRecord, request: FastifyRequest): Promise<ApprovalRequest> =>
     toWireApprovalRequest(record, await intent.store.approvalRequests.history(record.id), {
-      actor,
+      actor: actorOf(request, record.cluster),
       settings: await intent.settings(),
       cluster: intent.clusterOf(record.cluster),
     });
@@ -101,8 +106,8 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.plan,
     translateErrors(
       async ({ body }, request) =>
-        findPluginHandler(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
-        intent.plan(clusterOf(body, request), actorOf(request), normalizedDiffs(body, request)),
+        findPluginHandler(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request, null)) ??
+        intent.plan(...clusterAndActor(body, request), normalizedDiffs(body, request)),
     ),
   );
 
@@ -116,11 +121,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     return translateErrors(async () => {
       const plugin = findPluginHandler(query, request);
       if (plugin !== undefined) {
-        const run = await plugin.apply(body, query.wait !== 'false', actorOf(request));
+        const run = await plugin.apply(body, query.wait !== 'false', actorOf(request, null));
         if (run.state === 'running') reply.code(202);
         return run;
       }
-      const started = await intent.apply.start(clusterOf(query, request), actorOf(request), {
+      const started = await intent.apply.start(...clusterAndActor(query, request), {
         runUuid,
         diffs,
         planHash: body.plan_hash ?? null,
@@ -139,7 +144,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(operationRoutes.operate, async ({ body }, request, reply) =>
     translateErrors(async () => {
-      const started = await intent.operate.start(clusterOf(body, request), actorOf(request), {
+      const started = await intent.operate.start(...clusterAndActor(body, request), {
         runUuid: body.run_uuid,
         steps: body.steps,
         concurrency: body.at_once ?? defaultConcurrency(body.steps),
@@ -166,7 +171,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     operationRoutes.check,
     translateErrors(async ({ body }, request) => ({
-      results: await intent.operate.check(clusterOf(body, request), actorOf(request), body.steps),
+      results: await intent.operate.check(...clusterAndActor(body, request), body.steps),
     })),
   );
 
@@ -260,8 +265,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     registrar.route(
       route,
       translateErrors(async ({ params }, request) => {
-        const actor = actorOf(request);
-        requireRunPermissions(actor, await findRun(params.run_uuid, request));
+        const found = await findRun(params.run_uuid, request);
+        const actor = actorOf(request, found.run.cluster);
+        requireRunPermissions(actor, found);
         return toWireRun(await intent.runs[change](params.run_uuid, actor));
       }),
     );
@@ -269,7 +275,6 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     intentRoutes.approvalRequests,
     translateErrors(async ({ query }, request) => {
-      const actor = actorOf(request);
       const limit = query.limit ?? defaultLimit;
       const records = await intent.store.approvalRequests.list({
         limit,
@@ -281,7 +286,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         ...(query.before === undefined ? {} : { beforeId: query.before }),
       });
       return {
-        requests: await Promise.all(records.map((record) => toWire(record, actor))),
+        requests: await Promise.all(records.map((record) => toWire(record, request))),
         next_before: records.length < limit ? null : (records.at(-1)?.id ?? null),
       };
     }),
@@ -290,8 +295,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     intentRoutes.createApprovalRequest,
     translateErrors(async ({ body }, request) => {
-      const actor = actorOf(request);
-      const record = await intent.approvals.request(clusterOf(body, request), actor, {
+      const record = await intent.approvals.request(...clusterAndActor(body, request), {
         vmid: body.vmid,
         node: body.node,
         kind: body.kind,
@@ -302,22 +306,21 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         ...(body.backup === undefined ? {} : { backup: body.backup }),
         ...(body.storage === undefined ? {} : { storage: body.storage }),
       });
-      return toWire(record, actor);
+      return toWire(record, request);
     }),
   );
 
   registrar.route(
     intentRoutes.previewApprovalRequest,
     translateErrors(async ({ body }, request) =>
-      intent.approvals.preview(clusterOf(body, request), actorOf(request), body),
+      intent.approvals.preview(...clusterAndActor(body, request), body),
     ),
   );
 
   registrar.route(
     intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
-      const actor = actorOf(request);
-      return toWire(await findRequest(params.id, request), actor);
+      return toWire(await findRequest(params.id, request), request);
     }),
   );
 
@@ -331,29 +334,26 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(
     intentRoutes.approveRequest,
     translateErrors(async ({ params, body }, request) => {
-      const actor = actorOf(request);
-      const { id } = await findRequest(params.id, request);
-      return toWire(await intent.approvals.approve(id, actor, body), actor);
+      const { id, cluster } = await findRequest(params.id, request);
+      return toWire(await intent.approvals.approve(id, actorOf(request, cluster), body), request);
     }),
   );
 
   registrar.route(
     intentRoutes.rejectRequest,
     translateErrors(async ({ params, body }, request) => {
-      const actor = actorOf(request);
-      const { id } = await findRequest(params.id, request);
-      return toWire(await intent.approvals.reject(id, actor, body.reason), actor);
+      const { id, cluster } = await findRequest(params.id, request);
+      return toWire(await intent.approvals.reject(id, actorOf(request, cluster), body.reason), request);
     }),
   );
 
   registrar.route(
     intentRoutes.executeRequest,
     translateErrors(async ({ params, body }, request) => {
-      const actor = actorOf(request);
       if (options.pluginDeletions !== undefined && isFromPlugin(request))
-        return options.pluginDeletions.execute(params.id, body, actor);
-      const { id } = await findRequest(params.id, request);
-      const record = await intent.executor.execute(id, actor, body);
+        return options.pluginDeletions.execute(params.id, body, actorOf(request, null));
+      const { id, cluster } = await findRequest(params.id, request);
+      const record = await intent.executor.execute(id, actorOf(request, cluster), body);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }),
   );
@@ -368,7 +368,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         route,
         translateErrors(async ({ body: { vmid, node, kind } }, request) => ({
           ok: true,
-          deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request)),
+          deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request, null)),
         })),
       );
 
@@ -397,27 +397,6 @@ function isFromPlugin(request: FastifyRequest): boolean {
   if (!isPluginKey(identity)) return false;
   requireRouteScope(identity, 'fleet');
   return true;
-}
-
-/** Builds the actor from the API key alone. Nothing else in a request affects it. */
-export function toActor(identity: KeyIdentity, reverify: () => Promise<KeyIdentity | null>): IntentActor {
-  const { actor, id, permissions, issuedBy, issuers } = identity;
-  return {
-    actor,
-    keyId: id,
-    keyIssuer: issuedBy,
-    keyIssuers: issuers,
-    has: (permission) => permissions.some((granted) => granted === permission),
-    refresh: async () => {
-      const current = await reverify();
-      return current === null ||
-        current.id !== id ||
-        current.actor !== actor ||
-        !coversClusters(current, identity)
-        ? null
-        : toActor(current, reverify);
-    },
-  };
 }
 
 /** Converts a rejected write to its response: `{reason, detail}` and any extra fields. */

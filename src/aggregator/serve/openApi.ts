@@ -123,12 +123,13 @@ const successDescriptions = {
   201: openApiMessages.created,
   202: openApiMessages.accepted,
   204: openApiMessages.noContent,
+  303: openApiMessages.seeOther,
   503: openApiMessages.unavailable,
 } as const;
 
 function successResponse(status: keyof typeof successDescriptions, route: AnyRoute): JsonSchema {
   const description = successDescriptions[status]();
-  if (status === 101 || status === 204) return { description };
+  if (status === 101 || status === 204 || status === 303) return { description };
   const content = (route.mediaTypes ?? ['application/json']).map((type) => [
     type,
     { schema: type === 'application/json' ? toSchema(route.reply) : { type: 'string' } },

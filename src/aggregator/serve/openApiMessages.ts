@@ -10,6 +10,7 @@ export const openApiMessages = defineMessages('openApi', {
   created: 'Created',
   accepted: 'Accepted. Processing continues in the background.',
   unavailable: 'Service unavailable',
+  seeOther: 'See Other',
   noContent: 'Completed. The response has no body.',
   unauthorized: 'Missing or invalid API key (header {header})',
   forbidden: 'Missing permission',

@@ -1,13 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import { rollingRoutes } from '../../contract/rolling/rollingRoutes.ts';
 import type { IntentService } from '../changes/intentService.ts';
-import type { KeyIdentity } from '../identity/apiKeys.ts';
 import type { RollingControl } from '../rolling/rollingControl.ts';
 import type { RollingService } from '../rolling/rollingService.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
 import type { RollingStore } from '../store/rollingRepository.ts';
+import type { ActorOf } from './access/requestActor.ts';
 import { identityOf } from './identityRoutes.ts';
-import { toActor, translateErrors } from './intentRoutes.ts';
+import { translateErrors } from './intentRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** The HTTP handlers that preview, start and control rolling updates. */
@@ -16,8 +16,7 @@ export interface RollingRoutesOptions {
   readonly rolling: RollingService;
   readonly store: Pick<RollingStore, 'list'>;
   readonly intent: Pick<IntentService, 'resolveCluster'>;
-  /** Verifies the request's key again. Returns `null` if it is no longer valid. */
-  readonly reverifyIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
+  readonly actorOf: ActorOf;
 }
 
 const defaultLimit = 20;
@@ -25,26 +24,25 @@ const defaultLimit = 20;
 /** Registers the routes for rolling updates. The service checks the permissions for writes. */
 export function registerRollingRoutes(
   registrar: RouteRegistrar,
-  { rolling, store, intent, reverifyIdentity }: RollingRoutesOptions,
+  { rolling, store, intent, actorOf }: RollingRoutesOptions,
 ): void {
-  const actorOf = (request: FastifyRequest) => toActor(identityOf(request), () => reverifyIdentity(request));
-  const control = async (uuid: string, request: FastifyRequest, change: RollingControl) =>
-    toWireRollingUpdate(
-      await rolling.control(await rolling.find(uuid, identityOf(request)), actorOf(request), change),
-    );
+  const control = async (uuid: string, request: FastifyRequest, change: RollingControl) => {
+    const record = await rolling.find(uuid, identityOf(request));
+    return toWireRollingUpdate(await rolling.control(record, actorOf(request, record.cluster), change));
+  };
 
   registrar.route(
     rollingRoutes.preview,
     translateErrors(async ({ body }, request) => {
       intent.resolveCluster(body, identityOf(request));
-      return rolling.preview(actorOf(request), body);
+      return rolling.preview(actorOf(request, body.cluster), body);
     }),
   );
 
   registrar.route(rollingRoutes.start, ({ body }, request, reply) =>
     translateErrors(async () => {
       intent.resolveCluster(body, identityOf(request));
-      const record = await rolling.start(actorOf(request), body);
+      const record = await rolling.start(actorOf(request, body.cluster), body);
       if (record.ended_at_ms === null) reply.code(202);
       return toWireRollingUpdate(record);
     })(body, request),

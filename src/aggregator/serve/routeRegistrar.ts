@@ -84,8 +84,7 @@ export class RouteRegistrar {
         query: readInput(route.query, 'query', request.query) as z.output<Query>,
         body: readBody(route.body, request) as z.output<Body>,
       };
-      if (request.identity !== null)
-        requireClusterAccess(request.identity, route.scope, Object.values(input));
+      if (request.identity !== null) requireClusterAccess(request.identity, route, Object.values(input));
       return handler(input, request, reply);
     });
   }

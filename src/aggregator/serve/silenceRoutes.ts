@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
+import { hasPermission } from '../../contract/access/grants.ts';
 import {
   acknowledgementRoutes as routes,
   type SilenceRequest,
@@ -32,7 +33,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
   }));
 
   registrar.route(routes.silence, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request);
+    requirePermission(request, cluster);
     const { silences } = await readSuppressions(options, cluster);
     const silence = toSilence(options, body, auditActorOf(request).actor, clock.now());
     const firstWindow = withCurrentWindow(silence, silence.atMs);
@@ -62,7 +63,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
   });
 
   registrar.route(routes.removeSilence, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request);
+    requirePermission(request, cluster);
     const silence = (await readSuppressions(options, cluster)).silences.find(({ id }) => id === body.id);
     if (silence === undefined) return { ended: false };
     const action = silenceAction('alarm_silence_end', cluster, silence);
@@ -86,7 +87,7 @@ export function registerIntentionallyOffRoutes(
   }));
 
   registrar.route(routes.markIntentionallyOff, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request);
+    requirePermission(request, cluster);
     const { intentionallyOff: marks } = await readSuppressions(options, cluster);
     const { type, name } = body;
     const atMs = clock.now();
@@ -118,7 +119,7 @@ export function registerIntentionallyOffRoutes(
   });
 
   registrar.route(routes.unmarkIntentionallyOff, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request);
+    requirePermission(request, cluster);
     const mark = findEditableMark((await readSuppressions(options, cluster)).intentionallyOff, body);
     if (mark === undefined) return { ended: false };
     const action = markAction('unmark_intentionally_off', cluster, mark);
@@ -130,9 +131,9 @@ export function registerIntentionallyOffRoutes(
   });
 }
 
-function requirePermission(request: FastifyRequest): void {
-  const { permissions } = identityOf(request);
-  if (silencePermissions.some((permission) => permissions.includes(permission))) return;
+function requirePermission(request: FastifyRequest, cluster: string): void {
+  if (silencePermissions.some((permission) => hasPermission(identityOf(request), permission, cluster)))
+    return;
   const detail = messages.permissionMissing({ permissions: silencePermissions.join(', ') });
   throw ReplyError.rejection(403, 'permission_missing', detail);
 }

@@ -29,6 +29,7 @@ import { leaseTable } from './migrations/024Leases.ts';
 import { nodeOutageTable } from './migrations/025NodeOutages.ts';
 import { channelCoverage } from './migrations/026ChannelCoverage.ts';
 import { repeatingSilences } from './migrations/027RepeatingSilences.ts';
+import { sessionTables } from './migrations/028Sessions.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -62,6 +63,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '025NodeOutages': { up: nodeOutageTable },
     '026ChannelCoverage': { up: channelCoverage },
     '027RepeatingSilences': { up: repeatingSilences },
+    '028Sessions': { up: sessionTables },
   };
 }
 

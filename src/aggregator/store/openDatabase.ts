@@ -5,6 +5,8 @@ import { AuditJournal } from '../audit/auditJournal.ts';
 import { scrubComment, scrubText } from '../audit/scrub.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import { KeyRepository } from '../identity/keyRepository.ts';
+import { PersonRepository } from '../identity/personRepository.ts';
+import { sessionRepository } from '../identity/sessionStore.ts';
 import { acknowledgementRepository } from './acknowledgementRepository.ts';
 import { alarmRepository } from './alarmRepository.ts';
 import { approvalRequestRepository } from './approvalRequestRepository.ts';
@@ -67,6 +69,8 @@ export async function openDatabase(
     audit,
     redact,
     keys: new KeyRepository({ db, dialect, clock, audit, redact }),
+    people: new PersonRepository(db, clock, audit),
+    sessions: sessionRepository(db),
     settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
     outbox: outboxRepository(db, clock),
     plans: planRepository(db),

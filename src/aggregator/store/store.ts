@@ -7,6 +7,8 @@ import type { Dialect } from '../database/dialect.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import type { HistoryStore } from '../history/historyStore.ts';
 import type { KeyRepository } from '../identity/keyRepository.ts';
+import type { PersonRepository } from '../identity/personRepository.ts';
+import type { SessionStore } from '../identity/sessionStore.ts';
 import type { OutboxStore } from '../notifications/outboxStore.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
 import type { KernelObservationStore } from '../updates/pinnedKernel.ts';
@@ -41,6 +43,8 @@ export interface Store extends IntentStore {
   /** The clock for all stored timestamps and for comparisons with them. */
   readonly clock: StoreClock;
   readonly keys: KeyRepository;
+  readonly people: PersonRepository;
+  readonly sessions: SessionStore;
   readonly settings: SettingsRepository;
   readonly audit: AuditJournal;
   readonly history: HistoryStore;

@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { grantSchema } from '../access/grants.ts';
+import { roleListSchema } from '../access/roles.ts';
 import { clusterListSchema } from '../clusterLimit.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
@@ -18,6 +20,14 @@ export const meSchema = z.object({
   /** Permissions that this version does not know are dropped, because it has no features that use them. */
   permissions: lenientRows(permissionSchema),
   clusters: keyClusters,
+  grants: z
+    .array(grantSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      "A signed-in person's permissions by cluster. `permissions` lists only those that apply to all of their clusters.",
+    ),
+  session_id: z.string().optional().catch(undefined).describe('Present if the caller uses a session.'),
   /** Whether the aggregator has a store, which all changes require. Defaults to false. */
   intent_available: z.boolean().catch(false).default(false),
   /** Whether the aggregator enforces the two-person rule: requester and approver must differ. Defaults to false. */
@@ -63,14 +73,21 @@ export const newKeyReplySchema = z.object({
   note: lenientText,
 });
 
-export const newKeySchema = z.strictObject({
-  actor: actorSchema,
-  permissions: permissionListSchema,
-  /** Limits the key to these clusters. Defaults to the clusters of the calling key. */
-  clusters: clusterListSchema.optional(),
-  label: z.string().max(80).optional(),
-  expires_in_days: z.number().int().min(1).max(3_650).optional(),
-});
+export const newKeySchema = z
+  .strictObject({
+    actor: actorSchema,
+    roles: roleListSchema.optional(),
+    /** Added to those of the roles. */
+    permissions: permissionListSchema.optional(),
+    /** Limits the key to these clusters. Defaults to the clusters of the calling key. */
+    clusters: clusterListSchema.optional(),
+    label: z.string().max(80).optional(),
+    expires_in_days: z.number().int().min(1).max(3_650).optional(),
+  })
+  .refine((key) => key.roles !== undefined || key.permissions !== undefined, {
+    path: ['permissions'],
+    error: intentValidationMessages.rolesOrPermissions(),
+  });
 
 const keyId = z.strictObject({
   id: z.string().regex(/^[0-9a-f]{12}$/, intentValidationMessages.invalidKeyId()),
@@ -84,7 +101,7 @@ export const identityRoutes = {
     isPublic: false,
     permission: null,
     scope: 'filtered',
-    summary: 'Returns the identity and permissions of the calling key',
+    summary: 'Returns the identity and permissions of the caller',
     params: noParams,
     query: noQuery,
     reply: meSchema,

@@ -21,6 +21,7 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   invalidKeyId: 'must be a valid key ID',
   invalidActor: 'must contain only ASCII letters, digits, spaces and the characters . - _ @ +',
   invalidActorStartOrEnd: 'must start and end with a letter or digit',
+  rolesOrPermissions: 'roles or permissions is required',
   duplicatePermission: 'must not list a permission twice',
   viewPermissionMissing:
     'This key lacks the `view` permission, which all other permissions require. Create a new key that includes `view`.',

@@ -8,6 +8,9 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'audit_open',
     'kernel_observations',
     'leases',
+    'people',
+    'person_links',
+    'sessions',
     'node_outages',
     'plugin_endpoints',
     'acknowledgements',
@@ -30,7 +33,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     keys: ['earlier_rotations_json', 'clusters_json'],
     intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
     intent_run_items: ['outcome', 'options_json', 'sent_json'],
-    deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],
+    deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running', 'key_issuers_json'],
   };
   for (const [table, columns] of Object.entries(later))
     for (const column of columns) await db.schema.alterTable(table).dropColumn(column).execute();

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { AccessCheck } from '../../../src/aggregator/serve/access/accessCheck.ts';
-import { ReplyError } from '../../../src/aggregator/serve/replyError.ts';
-import { nullLogger } from '../../../src/base/logger.ts';
 import { errorFromResponse } from '../../../src/client/clientError.ts';
 import { clientMessages } from '../../../src/client/clientMessages.ts';
 import type { FleetError } from '../../../src/contract/model/fleetError.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
 import { formatFleetError } from '../../../src/domain/text/errorText.ts';
-import { FakeClock } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
+import { startTestServer } from '../aggregator/serve/harness.ts';
 
 function failureOf(status: number, body: unknown, headers: Record<string, string> = {}): FleetError {
   const text = typeof body === 'string' ? body : JSON.stringify(body);
@@ -108,21 +105,14 @@ describe('a lockout after wrong keys', () => {
   });
 
   it('is reported as a wrong key on our aggregator, which still accepts the correct one', async () => {
-    const check = new AccessCheck({
-      keys: {
-        isConfigured: true,
-        verify: () => Promise.resolve(null),
-        onDidRevoke: () => ({ dispose: () => undefined }),
-      },
-      clock: new FakeClock(),
-      logger: nullLogger,
-      rateLimitPerMinute: 100,
-    });
-    const send = () => check.check('127.0.0.1', 'x', false).catch((error: unknown) => error);
+    const { aggregator } = startTestServer();
+    const send = () => aggregator.app.inject({ url: '/me', headers: { 'x-proxbox-api-key': 'x' } });
     for (let tries = 0; tries < 5; tries += 1) await send();
     const reply = await send();
-    assert.ok(reply instanceof ReplyError);
-    const failure = failureOf(reply.status, reply.body, reply.headers);
+    await aggregator.dispose();
+    const failure = failureOf(reply.statusCode, reply.json(), {
+      'retry-after': String(reply.headers['retry-after']),
+    });
     assert.deepEqual([failure.httpStatus, failure.code], [429, 'unauthorized']);
     const { keyRejected, keyRejectedRepeatedly, keyRejectedNextStep } = connectionErrorMessages;
     for (const message of [keyRejected, keyRejectedRepeatedly, keyRejectedNextStep])

@@ -10,6 +10,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   requesterUnknown:
     'The NetBox user who requested this deletion is unknown, so the approver could be the same person. Reject this request and request the deletion with your own key. To identify future requesters, allow the NetBox token to view branches, apply jobs, deletion requests and users.',
   ownRequest: 'You created this request, so another person must approve it.',
+  commonKeyHolder:
+    '{person} issued the key that created this request, and could therefore be both requester and approver. Ask another approver to sign in and review it.',
   keyIssuedByRequester:
     'Your key was issued by the requester. Ask another administrator to rotate it, or use a different key.',
   keyIndirectlyIssuedByRequester:

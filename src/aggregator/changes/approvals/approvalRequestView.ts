@@ -49,7 +49,7 @@ export function toWireApprovalRequest(
     })),
     allowedActions: {
       approve: withBlocker(canApprove(record, actor, settings)),
-      reject: canReject(record, actor),
+      reject: canReject(record, actor, settings),
       execute: withBlocker(canExecute(record, actor, settings)),
     },
   };

@@ -5,7 +5,13 @@ import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
-import { isRequester, isRequesterUnknown, type RequestOrigin } from './requester.ts';
+import {
+  findCommonKeyHolder,
+  isLinkedToRequester,
+  isRequesterUnknown,
+  mayBeRequester,
+  type RequestOrigin,
+} from './requester.ts';
 
 /** The rules for who may approve, reject and execute a request. */
 
@@ -17,7 +23,7 @@ export const decidePermission = 'authorize_deletion_request';
 
 /**
  * Returns whether an actor may decide a request, regardless of its state. The requester may not, unless self-approval
- * is enabled. The actor's identity comes from their key.
+ * is enabled. The actor's identity comes from their key or session.
  */
 export function canDecide(
   record: ApprovalRequestRecord,
@@ -26,18 +32,26 @@ export function canDecide(
 ): ActionPermission {
   if (!actor.has(decidePermission))
     return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
-  if (!settings.selfApprovalAllowed && isRequester(actor.actor, record))
+  if (!settings.selfApprovalAllowed && mayBeRequester(actor.actor, record, settings.people))
     return deny('self_approval_not_allowed', approvalRequestMessages.ownRequest());
   if (!settings.selfApprovalAllowed && isRequesterUnknown(actor.actor, record))
     return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
   // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.
-  if (!settings.selfApprovalAllowed && actor.keyIssuers.some((issuerName) => isRequester(issuerName, record)))
+  if (
+    !settings.selfApprovalAllowed &&
+    actor.keyIssuers.some((issuerName) => mayBeRequester(issuerName, record, settings.people))
+  )
     return deny(
       'key_made_by_requester',
-      actor.keyIssuer !== null && isRequester(actor.keyIssuer, record)
+      actor.keyIssuer !== null && mayBeRequester(actor.keyIssuer, record, settings.people)
         ? approvalRequestMessages.keyIssuedByRequester()
         : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyIssuer) }),
     );
+  const holder = settings.selfApprovalAllowed
+    ? undefined
+    : findCommonKeyHolder(actor, record, settings.people);
+  if (holder !== undefined)
+    return deny('key_made_by_requester', approvalRequestMessages.commonKeyHolder({ person: holder.actor }));
   const keyRejection = sharedKeyRejection(actor, settings);
   return keyRejection === null ? allowed : deny(keyRejection.reason, keyRejection.detail);
 }
@@ -55,8 +69,12 @@ export function canApprove(
 }
 
 /** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
-export function canReject(record: ApprovalRequestRecord, actor: IntentActor): ActionPermission {
-  if (!actor.has(decidePermission) && !isRequester(actor.actor, record))
+export function canReject(
+  record: ApprovalRequestRecord,
+  actor: IntentActor,
+  settings: IntentSettings,
+): ActionPermission {
+  if (!actor.has(decidePermission) && !isLinkedToRequester(actor.actor, record, settings.people))
     return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
   if (record.state === 'executing' || record.state === 'succeeded')
     return deny('wrong_state', approvalRequestMessages.notRejectable({ state: record.state }));
@@ -86,7 +104,7 @@ export function hasApproval(
   settings: IntentSettings,
 ): ActionPermission {
   if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());
-  if (!settings.selfApprovalAllowed && isRequester(record.authorizer, record))
+  if (!settings.selfApprovalAllowed && mayBeRequester(record.authorizer, record, settings.people))
     return deny('self_approval_not_allowed', approvalRequestMessages.selfApprovalRevoked());
   if (!settings.selfApprovalAllowed && isRequesterUnknown(record.authorizer, record))
     return deny('requester_unknown', approvalRequestMessages.requesterUnknown());

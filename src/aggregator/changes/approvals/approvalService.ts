@@ -154,14 +154,15 @@ export class ApprovalService {
   async reject(id: number, actor: IntentActor, reason: string): Promise<ApprovalRequestRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
-    const permission = canReject({ ...record, state: 'pending' }, actor);
+    const settings = await this.#options.settings();
+    const permission = canReject({ ...record, state: 'pending' }, actor, settings);
     if (!permission.allowed)
       throw new ChangeRejectedError(
         403,
         permission.code ?? 'forbidden',
         permission.message ?? approvalRequestMessages.notAllowed(),
       );
-    const state = canReject(record, actor);
+    const state = canReject(record, actor, settings);
     if (!state.allowed)
       throw new ChangeRejectedError(
         409,

@@ -140,6 +140,7 @@ export async function createRequest(
       updated_at_ms: nowMs,
       expires_at_ms: expiryTimeMs(nowMs, settings),
       requested_by: actor.actor,
+      key_issuers_json: JSON.stringify(actor.keyIssuers),
       reason: request.reason,
       run_uuid: request.runUuid,
       snapshot: live.snapshot,

@@ -1,13 +1,26 @@
+import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import type { SessionClient } from '../../../contract/access/accessRoutes.ts';
+import {
+  sessionIdOf,
+  sessionRequestHeader,
+  signInRequiredReason,
+} from '../../../contract/access/signInRoutes.ts';
 import type { ApiKeyVerifier, KeyIdentity } from '../../identity/apiKeys.ts';
+import type { SessionVerifier } from '../../identity/sessionVerifier.ts';
 import { ReplyError } from '../replyError.ts';
 import { clientGroup } from './clientGroup.ts';
 import { Lockout } from './lockout.ts';
+import { presentedKey } from './presentedKey.ts';
 import { RateLimit } from './rateLimit.ts';
+import type { SessionCookies } from './sessionCookies.ts';
+import { sessionMessages } from './sessionMessages.ts';
 
 export interface AccessCheckOptions {
   readonly keys: ApiKeyVerifier;
+  readonly verifier: SessionVerifier;
+  readonly cookies: SessionCookies;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly rateLimitPerMinute: number;
@@ -20,12 +33,16 @@ export interface AccessCheckOptions {
  */
 export class AccessCheck {
   readonly #keys: ApiKeyVerifier;
+  readonly #verifier: SessionVerifier;
+  readonly #cookies: SessionCookies;
   readonly #logger: Logger;
   readonly #rateLimit: RateLimit;
   readonly #lockout: Lockout;
 
   constructor(options: AccessCheckOptions) {
     this.#keys = options.keys;
+    this.#verifier = options.verifier;
+    this.#cookies = options.cookies;
     this.#logger = options.logger;
     this.#rateLimit = new RateLimit(options.clock, options.rateLimitPerMinute);
     this.#lockout = new Lockout(options.clock);
@@ -35,22 +52,24 @@ export class AccessCheck {
     this.#rateLimit.perMinute = perMinute;
   }
 
-  /**
-   * Returns the identity of the key, or throws a 401 or 429.
-   *
-   * @param address the client's address. IPv6 clients are grouped by their /64.
-   * @param isWrite whether the request changes something, in which case revocation is checked in the store.
-   */
-  async check(address: string, presented: string | undefined, isWrite: boolean): Promise<KeyIdentity> {
+  /** Returns the identity of a request's key or session, or throws its rejection. A key takes precedence over a cookie. */
+  async check(request: FastifyRequest): Promise<KeyIdentity> {
+    const key = presentedKey(request.headers, request.routeOptions.config.acceptsBearerToken);
+    if (key)
+      return sessionIdOf(key) === null
+        ? this.checkKey(request, key)
+        : this.#checkSession(request, key, 'editor');
+    const token = this.#cookies.readSession(request);
+    const isFromConsole = token !== undefined || request.headers[sessionRequestHeader] !== undefined;
+    return isFromConsole ? this.#checkSession(request, token, 'browser') : this.checkKey(request, null);
+  }
+
+  /** Returns the identity of a key, or throws a 401 or 429. For a write, revocation is checked in the store. */
+  async checkKey(request: FastifyRequest, key: string | null): Promise<KeyIdentity> {
+    const address = addressOf(request);
     const client = clientGroup(address);
-    const key = presented === undefined || presented === '' ? null : presented;
-    const identity = key === null ? null : await this.#keys.verify(key, isWrite);
-    const waitSeconds = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
-    if (waitSeconds !== null) {
-      throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitSeconds} s.`, {
-        'retry-after': String(waitSeconds),
-      });
-    }
+    const identity = key === null ? null : await this.#keys.verify(key, request.method !== 'GET');
+    this.#count(client, identity);
     if (identity !== null) {
       this.#lockout.recordSuccess(client);
       return identity;
@@ -70,4 +89,35 @@ export class AccessCheck {
     const reason = key === null ? 'API key required in header X-Proxbox-API-Key' : 'Invalid API key';
     throw ReplyError.detail(401, `${reason}. ${remaining} attempts remaining before this address is locked.`);
   }
+
+  /** An ended session is normal and a token cannot be guessed, so failures do not count toward the lockout. */
+  async #checkSession(
+    request: FastifyRequest,
+    token: string | undefined,
+    kind: SessionClient,
+  ): Promise<KeyIdentity> {
+    const verdict =
+      token === undefined ? null : await this.#verifier.verify(token, kind, request.method !== 'GET');
+    if (verdict === 'unconfirmed')
+      throw ReplyError.rejection(503, 'session_unconfirmed', sessionMessages.unconfirmed());
+    this.#count(clientGroup(addressOf(request)), verdict);
+    if (verdict !== null) return verdict;
+    throw ReplyError.rejection(
+      401,
+      signInRequiredReason,
+      token === undefined ? sessionMessages.notSignedIn() : sessionMessages.ended(),
+    );
+  }
+
+  #count(client: string, identity: KeyIdentity | null): void {
+    const waitSeconds = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
+    if (waitSeconds === null) return;
+    throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitSeconds} s.`, {
+      'retry-after': String(waitSeconds),
+    });
+  }
+}
+
+function addressOf(request: FastifyRequest): string {
+  return request.socket.remoteAddress ?? 'unknown';
 }

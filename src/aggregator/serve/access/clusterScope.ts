@@ -1,13 +1,22 @@
+import { type Access, narrowAccess } from '../../../contract/access/grants.ts';
 import { type ClusterLimit, canAccessCluster, limitedKeyReason } from '../../../contract/clusterLimit.ts';
+import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { RouteScope } from '../../../contract/routes.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
-import { ReplyError, unknownCluster } from '../replyError.ts';
+import { permissionMissing, ReplyError, unknownCluster } from '../replyError.ts';
 
 /** Enforces the {@link RouteScope} of a route for keys that are limited to clusters. */
 
 /** Returns the 403 for a request that affects all clusters. */
 export function fleetAccessRequired(): ReplyError {
   return ReplyError.rejection(403, limitedKeyReason, apiErrorMessages.fleetAccessRequired());
+}
+
+/** Limits a caller to the clusters in which they have a permission. Throws a 403 if there are none. */
+export function requireAccess<Caller extends Access>(caller: Caller, permission: Permission): Caller {
+  const narrowed = narrowAccess(caller, permission);
+  if (narrowed === null) throw permissionMissing(permission);
+  return narrowed;
 }
 
 /** Rejects a limited key on a route that is fleet-wide or declares no scope. */
@@ -22,8 +31,8 @@ export function requireRouteScope(key: ClusterLimit, scope: RouteScope = 'fleet'
  * @param inputs the parsed path, query and body.
  */
 export function requireClusterAccess(
-  key: ClusterLimit,
-  scope: RouteScope | undefined,
+  key: Access,
+  { scope, permission }: { readonly scope?: RouteScope; readonly permission?: Permission | null },
   inputs: readonly unknown[],
 ): void {
   if (key.clusters === null) return;
@@ -33,5 +42,8 @@ export function requireClusterAccess(
       : [],
   );
   if (scope === 'cluster' && clusterNames.length === 0) throw fleetAccessRequired();
-  if (!clusterNames.every((cluster) => canAccessCluster(key, cluster))) throw unknownCluster();
+  const refused = clusterNames.find((cluster) => !canAccessCluster(key, cluster));
+  if (refused === undefined) return;
+  const isVisible = key.grants?.some((grant) => canAccessCluster(grant, refused));
+  throw isVisible && permission != null ? permissionMissing(permission) : unknownCluster();
 }

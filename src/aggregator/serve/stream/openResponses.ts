@@ -11,6 +11,11 @@ export class OpenResponses {
     response.once('close', () => this.#keyIds.delete(response));
   }
 
+  /** Whether a key or session has an unfinished response. */
+  has(keyId: string): boolean {
+    return [...this.#keyIds.values()].includes(keyId);
+  }
+
   /**
    * Aborts the responses that a key is receiving, which also stops the work behind them. That includes reads that have
    * not started, because they may become streams. Writes that have not responded yet are left alone, because one of

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { CredentialVault } from '../../../../src/aggregator/plugin/credentialVault.ts';
+import { CredentialVault } from '../../../../src/aggregator/identity/credentialVault.ts';
 import { hostOf, originOf } from '../../../../src/aggregator/plugin/endpointAddress.ts';
 import { credentialOf } from '../../../../src/aggregator/plugin/pveCredential.ts';
 

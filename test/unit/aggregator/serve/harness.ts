@@ -10,6 +10,8 @@ import {
   type ConfiguredKey,
   createConfiguredKeys,
 } from '../../../../src/aggregator/identity/apiKeys.ts';
+import { createMemorySessionStore } from '../../../../src/aggregator/identity/sessionStore.ts';
+import { Sessions } from '../../../../src/aggregator/identity/sessions.ts';
 import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import { loopbackHosts } from '../../../../src/aggregator/serve/access/sameSite.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -48,6 +50,7 @@ export function startTestServer(
 ): TestServer {
   const collector = new FakeCollector(readers);
   const clock = new FakeClock();
+  const keys = overrides.keys ?? createConfiguredKeys([configuredKey(testKey)]);
   const aggregator = createAggregator({
     readOutageInputs: async (key) => {
       const snapshot = toClusterSnapshot(collector.records(key));
@@ -61,7 +64,15 @@ export function startTestServer(
       flush: () => Promise.resolve(),
       dispose: () => Promise.resolve(),
     },
-    keys: createConfiguredKeys([configuredKey(testKey)]),
+    keys,
+    sessions: new Sessions({
+      store: createMemorySessionStore(),
+      provider: null,
+      journal: null,
+      limits: { idleHours: 1, maxHours: 3 },
+      keys,
+      clock,
+    }),
     writeServices: null,
     clock,
     logger: nullLogger,

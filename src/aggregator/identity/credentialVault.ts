@@ -4,16 +4,15 @@ const ivBytes = 12;
 const tagBytes = 16;
 
 /**
- * Encrypts the credentials that NetBox sends, so that they can be stored. They cannot be hashed, because they are
- * needed to log in to Proxmox, and the configuration file may be read-only. The store holds the ciphertext and the
- * configuration holds the key, so a copy or backup of the database gives no access to a cluster.
+ * Encrypts credentials that cannot be hashed, because the aggregator has to send them. The secret is never in the
+ * store, so a copy or backup of the database gives no access.
  */
 export class CredentialVault {
   readonly #key: Buffer;
 
-  /** @param secret a long random value from the configuration */
-  constructor(secret: string) {
-    this.#key = Buffer.from(hkdfSync('sha256', secret, '', 'proxbox netbox plugin credentials', 32));
+  /** @param secret a long random value */
+  constructor(secret: string, purpose: 'netbox plugin' | 'session' = 'netbox plugin') {
+    this.#key = Buffer.from(hkdfSync('sha256', secret, '', `proxbox ${purpose} credentials`, 32));
   }
 
   /**

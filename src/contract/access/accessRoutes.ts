@@ -1,0 +1,109 @@
+import * as z from 'zod';
+import { lenientRows, openEnum } from '../lenient.ts';
+import { noParams, noQuery, route } from '../routes.ts';
+import { grantSchema } from './grants.ts';
+
+/** The administrator's routes for sessions and people. */
+
+const sessionClients = ['browser', 'editor'] as const;
+export type SessionClient = (typeof sessionClients)[number];
+
+const sessionSchema = z.object({
+  id: z.string(),
+  actor: z.string(),
+  client: openEnum(sessionClients),
+  keyId: z.string().nullable().describe('The key that signed in, or null for single sign-on.'),
+  grants: lenientRows(grantSchema),
+  createdAtMs: z.number(),
+  lastUsedAtMs: z.number().describe('Accurate to about a minute.'),
+  expiresAtMs: z.number().describe('When the session will end unless it is used again.'),
+});
+export type SessionSummary = z.infer<typeof sessionSchema>;
+
+export const personLinkSchema = z.strictObject({
+  type: z.enum(['key', 'netbox']),
+  name: z
+    .string()
+    .trim()
+    .regex(/^[^()\p{C}]{1,150}$/u)
+    .describe("The actor name of the person's keys, or their user name in NetBox."),
+});
+export type PersonLink = z.infer<typeof personLinkSchema>;
+
+const personSchema = z.object({
+  id: z.string(),
+  actor: z.string().describe('The name in runs, requests and the journal. It is unique and never changes.'),
+  issuer: z.string(),
+  subject: z.string(),
+  grants: lenientRows(grantSchema),
+  links: lenientRows(z.object(personLinkSchema.shape)),
+  confirmedAtMs: z.number().describe('When the identity provider last confirmed the account.'),
+});
+export type PersonSummary = z.infer<typeof personSchema>;
+
+const idParams = z.strictObject({ id: z.string().regex(/^[0-9a-f]{12}$/) });
+
+export const accessRoutes = {
+  sessions: route({
+    method: 'GET',
+    path: '/auth/sessions',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Lists the active sessions, newest first',
+    params: noParams,
+    query: noQuery,
+    permission: 'admin',
+    reply: z.object({ sessions: lenientRows(sessionSchema) }),
+  }),
+  revokeSession: route({
+    method: 'DELETE',
+    path: '/auth/sessions/{id}',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Ends a session, with its streams and consoles',
+    params: idParams,
+    query: noQuery,
+    permission: 'admin',
+    statuses: [204],
+    reply: z.unknown(),
+  }),
+  people: route({
+    method: 'GET',
+    path: '/auth/people',
+    isPublic: false,
+    scope: 'fleet',
+    summary: 'Lists the people who have used single sign-on',
+    params: noParams,
+    query: noQuery,
+    permission: 'admin',
+    reply: z.object({ people: lenientRows(personSchema) }),
+  }),
+  linkPerson: route({
+    method: 'POST',
+    path: '/auth/people/{id}/links',
+    isPublic: false,
+    scope: 'fleet',
+    summary: 'Links keys or a NetBox user to a person, for the two-person rule',
+    params: idParams,
+    query: noQuery,
+    permission: 'admin',
+    body: personLinkSchema,
+    statuses: [204],
+    reply: z.unknown(),
+  }),
+  revokePerson: route({
+    method: 'POST',
+    path: '/auth/people/{id}/revoke',
+    isPublic: false,
+    scope: 'fleet',
+    summary: "Ends a person's sessions, revokes their linked keys, and stops their runs before the next step",
+    params: idParams,
+    query: noQuery,
+    permission: 'admin',
+    reply: z.object({
+      remainingKeys: lenientRows(z.string()).describe(
+        'The IDs of linked keys that are still valid: those in the configuration file, and the last admin key.',
+      ),
+    }),
+  }),
+} as const;
