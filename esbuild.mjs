@@ -40,6 +40,7 @@ const activationEntry = 'src/extension/extension.ts';
 
 const programEntries = {
   aggregator: 'src/cli/aggregator.ts',
+  proxbox: 'src/cli/proxbox.ts',
   simulator: 'src/simulator/cli.ts',
   demo: 'src/extension/demo/cli.ts',
 };
@@ -152,11 +153,10 @@ const unusedPackages = [
   // Optional native addons of ssh2, which falls back to Node's own crypto without them.
   'cpu-features',
   '*/sshcrypto.node',
-  // Fastify's JSON Schema compilers, its logger, and its request injection for tests.
+  // Fastify's JSON Schema compilers and its logger.
   '@fastify/ajv-compiler',
   '@fastify/fast-json-stringify-compiler',
   'pino',
-  'light-my-request',
   // All of undici, which only the extension's WebSockets need.
   'undici/index.js',
 ];
@@ -344,10 +344,10 @@ export async function build(options = {}) {
   return { missing, activationBytes, files };
 }
 
-/** Builds only the aggregator and the simulator, for the npm package. */
+/** Builds only the programs of the npm package. */
 export async function buildPrograms(outdir) {
   const { list } = configurations({ production: true, tests: false, outdir });
-  const programs = list.filter(({ name }) => name === 'aggregator' || name === 'simulator');
+  const programs = list.filter(({ name }) => ['aggregator', 'proxbox', 'simulator'].includes(name));
   await Promise.all(programs.map(({ options }) => esbuild.build(options)));
 }
 

@@ -1,4 +1,4 @@
-// Builds the two programs in the npm package. npm runs this before packing and when it installs from Git.
+// Builds the programs in the npm package. npm runs this before packing and when it installs from Git.
 import { spawnSync } from 'node:child_process';
 import { lstatSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-// Runs the aggregator or the simulator from source: `npm run aggregator`, `npm run simulator`.
+// Runs a program from source: `npm run aggregator`, `npm run proxbox`, `npm run simulator`.
 import '../bin/nodeVersion.cjs';
 
 const { runMain } = await import('./lib/base.mjs');

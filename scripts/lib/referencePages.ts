@@ -8,6 +8,7 @@ import { serverMetrics } from '../../src/aggregator/metrics/serverMetrics.ts';
 import { storageMetrics } from '../../src/aggregator/metrics/storageMetrics.ts';
 import { formatDuration } from '../../src/base/format.ts';
 import { subcommands as aggregatorCommands } from '../../src/cli/commands.ts';
+import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
@@ -147,18 +148,20 @@ async function cliPage(): Promise<string[]> {
   const section = (command: readonly string[], help: string): string =>
     `## ${command.join(' ')}\n\n\`\`\`\n${help.trim()}\n\`\`\``;
   const sections: string[] = [];
+  for (const args of [[], ...[...operatorCommands.keys()].map((name) => [name])])
+    sections.push(section(['proxbox', ...args], await helpOf(runOperatorCommandLine, args)));
   for (const args of [[], ...[...aggregatorCommands.keys()].map((name) => [name])])
-    sections.push(section(['proxbox-aggregator', ...args], await aggregatorHelp(args)));
+    sections.push(section(['proxbox-aggregator', ...args], await helpOf(runCommandLine, args)));
   const simulator = fileURLToPath(new URL('src/simulator/cli.ts', root));
   const { stdout } = await promisify(execFile)(process.execPath, [simulator, '--help']);
   return ['# Command line', ...sections, section(['proxbox-simulator'], stdout)];
 }
 
 /** Returns the help of a command. It runs in this process, because starting the aggregator takes seconds. */
-async function aggregatorHelp(args: readonly string[]): Promise<string> {
+async function helpOf(run: typeof runCommandLine, args: readonly string[]): Promise<string> {
   const write = mock.method(process.stdout, 'write', () => true);
   try {
-    await runCommandLine([...args, '--help']);
+    await run([...args, '--help']);
     return write.mock.calls.map((call) => call.arguments[0]).join('');
   } finally {
     write.mock.restore();

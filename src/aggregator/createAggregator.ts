@@ -52,6 +52,7 @@ import { registerHaRoutes } from './serve/haRoutes.ts';
 import { registerHistoryRoutes } from './serve/historyRoutes.ts';
 import { identityOf, registerIdentityRoutes } from './serve/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/intentRoutes.ts';
+import { registerMcpRoutes } from './serve/mcp/mcpRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
 import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
@@ -296,6 +297,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
   if (alarms !== undefined)
     registerQueryRoutes(registrar, { alarms, clock, readBackups: (keys) => backups.read(keys, {}) });
+  if (alarms !== undefined) registerMcpRoutes(registrar);
   const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
   registerDetailRoutes(registrar, {
     collector,

@@ -48,6 +48,11 @@ export const cliMessages = defineMessages('cli', {
   sweepWithDryRun: '--sweep cannot be combined with --dry-run.',
   deleteRequiresSweep: '--delete requires --sweep CODE. Run with --dry-run to get the code.',
   invalidAdopt: '--adopt must be NAME, NAME=ID (the ID of the object in NetBox), NAME=new or all.',
+  invalidDuration: '"{text}" is not a duration. Use a number and a unit, such as 90s, 15m, 2h or 7d.',
+  confirmationRequired:
+    'Cannot prompt for confirmation without a terminal. Nothing was changed. Use {option} to continue.',
+  continuePrompt: 'Continue? [y/N]',
+  notConfirmed: 'Nothing was changed.',
   invalidTimeout: '--timeout must be a number of seconds from 1 to 999999.',
   netboxMissing: '{file} has no netbox section.',
   unknownCluster: '{file} has no cluster named {cluster}.',

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import { capitalize } from '../base/text.ts';
+import { capitalize, plainText } from '../base/text.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 
@@ -39,7 +39,8 @@ export function parseOptions<Options extends object>(
     if (error.exitCode === 0) return null;
     throw new UsageError(capitalize(error.message.replace(/^error: /, '').replaceAll('\n', ' ')));
   }
-  const argument = command.args[command.registeredArguments.length];
+  const declared = command.registeredArguments;
+  const argument = declared.at(-1)?.variadic ? undefined : command.args[declared.length];
   if (argument !== undefined) throw new UsageError(cliMessages.unexpectedArgument({ argument }));
   return command.opts() as Options;
 }
@@ -58,6 +59,15 @@ export function collect(value: string, previous: readonly string[] = []): string
   return [...previous, value];
 }
 
+const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Parses an option value such as `90s` or `2h` into milliseconds. @throws UsageError */
+export function parseDuration(text: string): number {
+  const [, count, unit = 's'] = /^([1-9]\d{0,5})([smhd])?$/.exec(text) ?? [];
+  if (count === undefined) throw new UsageError(cliMessages.invalidDuration({ text: plainText(text, 40) }));
+  return Number(count) * (unitsMs[unit] ?? 0);
+}
+
 /** Formats a help section with a heading and one row per name. */
 export function helpSection(heading: string, rows: Readonly<Record<string, string>>): string {
   const width = Math.max(10, ...Object.keys(rows).map(({ length }) => length));
@@ -68,6 +78,26 @@ export function helpSection(heading: string, rows: Readonly<Record<string, strin
 /** Writes a line to standard output. */
 export function print(text: string): void {
   process.stdout.write(`${text}\n`);
+}
+
+/** Writes lines that can contain text from a server, without their control characters. */
+export function printLines(lines: readonly string[], stream: NodeJS.WritableStream = process.stdout): void {
+  stream.write(lines.map((line) => `${plainText(line, Number.POSITIVE_INFINITY)}\n`).join(''));
+}
+
+/** Like {@link printLines}, but for remarks that are not part of the result. */
+export function printNotes(...lines: readonly string[]): void {
+  printLines(lines, process.stderr);
+}
+
+/** Writes one line of JSON. It also escapes the control characters that JSON allows, which a terminal would interpret. */
+export function printJson(value: unknown): void {
+  const toEscape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  print(
+    JSON.stringify(value).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) =>
+      character.split('').map(toEscape).join(''),
+    ),
+  );
 }
 
 /** Writes a warning or an error to standard error. */

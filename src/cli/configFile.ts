@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import {
   ConfigError,
-  decodeConfig,
   parseConfig,
   parseConfigText,
   type ResolvedConfig,
@@ -14,6 +13,7 @@ import { plainText } from '../base/text.ts';
 import type { AggregatorConfig } from '../contract/aggregatorConfig.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, warn } from './commandLine.ts';
+import { decodeConfig } from './decodeConfig.ts';
 import { parseSecrets } from './secretsFile.ts';
 
 /** Reads the configuration file and its secrets. All functions throw a CommandError or a ConfigError. */

@@ -1,8 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { ConfigError, decodeConfig } from '../aggregator/config.ts';
+import { ConfigError } from '../aggregator/config.ts';
 import { configFileMessages } from '../aggregator/configFileMessages.ts';
-import { cliMessages } from './cliMessages.ts';
-import { CommandError, codeOf } from './commandLine.ts';
 
 /** Parses and formats secrets files, which have one `NAME=value` per line like systemd's `EnvironmentFile`. */
 
@@ -30,13 +27,4 @@ export function formatSecrets(secrets: Readonly<Record<string, string>>): string
   return Object.entries(secrets)
     .map(([name, value]) => `${name}='${value}'\n`)
     .join('');
-}
-
-/** Reads a file that contains one secret, or standard input for `-`. The error omits the path, which may be the secret. */
-export function readSecretFile(file: string): string {
-  try {
-    return decodeConfig(readFileSync(file === '-' ? 0 : file)).trim();
-  } catch (error) {
-    throw new CommandError(cliMessages.secretUnreadable({ code: codeOf(error) }));
-  }
 }

@@ -1,20 +1,23 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { parseStoredJson } from '../aggregator/store/storedJson.ts';
-import type { Disposable } from '../base/lifecycle.ts';
+import { systemClock } from '../base/clock.ts';
+import { nullLogger } from '../base/logger.ts';
 import { plainText } from '../base/text.ts';
-import { apiKeyHeader } from '../contract/routes.ts';
+import { type ApiCaller, createApiCaller, ServerRejectionError } from '../client/apiCaller.ts';
+import { ClientError, toFleetError } from '../client/clientError.ts';
+import type { HttpClient } from '../client/httpClient.ts';
+import { createHttpTransport } from '../client/httpTransport.ts';
+import { createIntentClient, type IntentClient } from '../client/intentClient.ts';
 import { loadCaFile } from '../http/caFile.ts';
-import { HttpConnection } from '../http/httpConnection.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
-import { isJsonObject } from '../pve/values.ts';
-import { CommandError, UsageError } from './commandLine.ts';
-import { readSecretFile } from './secretsFile.ts';
+import { CommandError, printNotes, UsageError } from './commandLine.ts';
+import { readSecretFile } from './readSecretFile.ts';
+import { retryDuringOutage } from './retryDuringOutage.ts';
 import { serverConnectionMessages as messages } from './serverConnectionMessages.ts';
 
-/** The connection of a command to a running aggregator. */
+/** Connects a command to a running aggregator. */
 
-const apiKeyEnvVariable = 'PROXBOX_API_KEY';
+export const apiKeyEnvVariable = 'PROXBOX_API_KEY';
 
 /** The maximum response size. The snapshot of 100,000 guests is about 100 MiB. */
 const maxBodyBytes = 400 * 1024 * 1024;
@@ -26,13 +29,13 @@ export interface ServerOptions {
   readonly caFile?: string;
 }
 
-export interface ServerReply {
-  readonly status: number;
-  readonly json: unknown;
+export interface ServerConnection extends IntentClient, ApiCaller {
+  readonly origin: string;
+  /** Describes a failed request. */
+  explain(error: unknown): string;
+  /** Repeats an idempotent request while the aggregator is down. */
+  retry<T>(request: () => Promise<T>): Promise<T>;
 }
-
-/** No response was received, so the request may or may not have been processed. */
-export class ServerUnreachableError extends CommandError {}
 
 /** Adds `--url`, `--key-file` and `--ca-file`. */
 export function addServerOptions(command: Command): Command {
@@ -42,75 +45,65 @@ export function addServerOptions(command: Command): Command {
     .option('--ca-file <FILE>', messages.caFileOption());
 }
 
-export class ServerConnection implements Disposable {
-  readonly origin: string;
-  /** May include the path under which a reverse proxy serves the aggregator. */
-  readonly #url: URL;
-  readonly #key: string;
-  readonly #caFile: string | undefined;
-  #connection: HttpConnection | undefined;
-
-  /** @throws UsageError if the URL or the key is missing or invalid. */
-  constructor({ url = '', keyFile, caFile }: ServerOptions) {
-    if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new UsageError(messages.invalidUrl());
-    this.#key =
-      keyFile === undefined ? (process.env[apiKeyEnvVariable]?.trim() ?? '') : readSecretFile(keyFile);
-    if (!/^[ -~]+$/.test(this.#key))
-      throw new UsageError(messages.keyRequired({ variable: apiKeyEnvVariable }));
-    this.#url = new URL(url);
-    this.origin = this.#url.origin;
-    this.#caFile = caFile;
+/** Runs a command with a connection. A failed request becomes a CommandError, and a missing URL or key a UsageError. */
+export async function withServer<T>(
+  options: ServerOptions,
+  run: (server: ServerConnection) => Promise<T>,
+): Promise<T> {
+  const { url = process.env.PROXBOX_URL ?? '' } = options;
+  if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new UsageError(messages.invalidUrl());
+  const { origin } = new URL(url);
+  const explain = (error: unknown): string => explainFailure(error, origin);
+  const onOutage = (error: unknown): void => printNotes(messages.reconnecting({ reason: explain(error) }));
+  try {
+    const http = openTransport(new URL(url), options);
+    const client = async (): Promise<HttpClient> => http;
+    return await run({
+      ...createIntentClient(client),
+      ...createApiCaller(client),
+      origin,
+      explain,
+      retry: (request) => retryDuringOutage(request, onOutage, systemClock),
+    }).finally(() => http.dispose());
+  } catch (error) {
+    const isRequestError = [ServerRejectionError, ClientError, HttpFailure].some(
+      (type) => error instanceof type,
+    );
+    throw isRequestError ? new CommandError(explain(error)) : error;
   }
+}
 
-  /** Sends a request and returns any response. @throws ServerUnreachableError */
-  async request(
-    method: 'GET' | 'POST',
-    path: string,
-    timeoutMs: number,
-    body?: unknown,
-  ): Promise<ServerReply> {
-    try {
-      this.#connection ??= this.#open();
-      const reply = await this.#connection.request({
-        method,
-        path: `${this.#url.pathname.replace(/\/$/, '')}${path}`,
-        headers: {
-          [apiKeyHeader]: this.#key,
-          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-        },
-        timeoutMs,
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      });
-      return { status: reply.status, json: parseStoredJson(reply.body) };
-    } catch (error) {
-      if (!(error instanceof HttpFailure)) throw error;
-      throw new ServerUnreachableError(
-        messages.unreachable({ server: this.origin, reason: error.message.replace(/\.$/, '') }),
-      );
-    }
-  }
+function openTransport(url: URL, { keyFile, caFile }: ServerOptions): HttpClient {
+  const key =
+    keyFile === undefined ? (process.env[apiKeyEnvVariable]?.trim() ?? '') : readSecretFile(keyFile);
+  if (!/^[ -~]+$/.test(key)) throw new UsageError(messages.keyRequired({ variable: apiKeyEnvVariable }));
+  const ca =
+    caFile === undefined
+      ? null
+      : { name: caFile, bytes: Buffer.from(loadCaFile(caFile, readFileSync, url.host)) };
+  const transport = createHttpTransport({
+    baseUrl: url.origin,
+    apiKey: async () => key,
+    tls: { verify: true, fingerprint: null, caFile: ca },
+    maxBodyBytes,
+    clock: systemClock,
+    logger: nullLogger,
+  });
+  // A reverse proxy can serve the aggregator under a path.
+  const prefix = url.pathname.replace(/\/$/, '');
+  return {
+    ...transport,
+    request: (request) => transport.request({ ...request, path: prefix + request.path }),
+  };
+}
 
-  /** Describes an error response. */
-  rejectionText({ status, json }: ServerReply): string {
-    const text = isJsonObject(json) ? (json.message ?? json.detail) : null;
-    const reason = typeof text === 'string' ? plainText(text).replace(/\.$/, '') : messages.noReason();
-    return messages.rejected({ server: this.origin, status, reason });
-  }
-
-  dispose(): void {
-    this.#connection?.dispose();
-  }
-
-  #open(): HttpConnection {
-    const caFile = this.#caFile;
-    return new HttpConnection({
-      origin: this.origin,
-      trust:
-        caFile === undefined
-          ? { mode: 'verified' }
-          : { mode: 'customCa', caPem: loadCaFile(caFile, readFileSync, this.#url.host) },
-      maxSockets: 1,
-      maxBodyBytes,
-    });
-  }
+function explainFailure(error: unknown, server: string): string {
+  if (error instanceof ServerRejectionError) return error.message;
+  const { code, httpStatus: status, message } = toFleetError(error);
+  if (code === 'unsupported') return messages.notSupported({ server });
+  if (code === 'unexpectedShape') return messages.invalidReply({ server });
+  const reason = plainText(message).replace(/\.$/, '');
+  return status === null
+    ? messages.unreachable({ server, reason })
+    : messages.rejected({ server, status, reason });
 }

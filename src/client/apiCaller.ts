@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
-import { type Route, routePath } from '../contract/routes.ts';
+import { parseErrorBody } from '../contract/errorBody.ts';
+import { type AnyRoute, type CallOptions, type RouteCaller, toRouteRequest } from '../contract/routeCall.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
@@ -29,15 +30,6 @@ export class ServerRejectionError extends Error {
 const shortTimeoutMs = 15_000;
 export const longTimeoutMs = 60_000;
 
-type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
-
-interface CallOptions {
-  readonly params?: Readonly<Record<string, string | number>>;
-  readonly query?: Readonly<Record<string, string | number | undefined>>;
-  readonly body?: unknown;
-  readonly timeoutMs?: number;
-}
-
 /** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
 export function isUnsupportedRoute(error: unknown): boolean {
   if (error instanceof ServerRejectionError) return error.status === 404;
@@ -45,13 +37,10 @@ export function isUnsupportedRoute(error: unknown): boolean {
 }
 
 /** Calls the routes of the HTTP contract. See {@link createApiCaller}. */
-interface ApiCaller {
+export interface ApiCaller {
+  readonly call: RouteCaller;
   /** Returns the raw response body. */
-  callText(route: AnyRoute, options: CallOptions): Promise<string>;
-  call<Reply extends z.ZodType>(
-    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    options?: CallOptions,
-  ): Promise<z.output<Reply>>;
+  callText<Called extends AnyRoute>(route: Called, options?: CallOptions<Called>): Promise<string>;
 }
 
 /**
@@ -61,32 +50,28 @@ interface ApiCaller {
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
 export function createApiCaller(client: () => Promise<HttpClient>): ApiCaller {
-  const callText = async (route: AnyRoute, options: CallOptions): Promise<string> => {
-    if (route.method === 'DELETE') throw new Error('this client does not support DELETE routes');
-    const http = await client();
-    const reply = await http.request({
-      method: route.method,
-      path: routePath(route.path, options.params),
-      query: toQueryParams(options.query),
-      timeoutMs: options.timeoutMs ?? shortTimeoutMs,
-      ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
-    });
+  const callText: ApiCaller['callText'] = async (route, options = {}) => {
+    const reply = await sendRequest(await client(), route, options);
     if (reply.status < 200 || reply.status > 299) throw toRequestError(reply);
-    return reply.body;
+    return reply.status === 204 ? 'null' : reply.body;
   };
-  const call = async <Reply extends z.ZodType>(
-    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    options: CallOptions = {},
-  ): Promise<z.output<Reply>> => parse(route.reply, await callText(route, options));
-  return { call, callText };
+  return {
+    callText,
+    call: async (route, options) =>
+      parse<(typeof route)['reply']>(route.reply, await callText(route, options)),
+  };
 }
 
-function toQueryParams(query: CallOptions['query'] = {}): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(query).flatMap(([name, value]) =>
-      value === undefined || value === '' ? [] : [[name, String(value)]],
-    ),
-  );
+/** Calls a route and returns any response. */
+export function sendRequest(
+  client: HttpClient,
+  route: AnyRoute,
+  options: CallOptions<AnyRoute>,
+): Promise<HttpReply> {
+  return client.request({
+    ...toRouteRequest(route, options),
+    timeoutMs: options.timeoutMs ?? shortTimeoutMs,
+  });
 }
 
 /** Parses a JSON response with a schema. Throws `ClientError` if it does not match. */
@@ -115,31 +100,4 @@ function toRequestError(reply: HttpReply): Error {
   return new ClientError(
     failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),
   );
-}
-
-/**
- * Parses an error body: `{reason, detail}` for a rejection, `{detail: […]}` for a validation error, or `{message,
- * detail}` for a server error.
- */
-function parseErrorBody(body: string): { readonly reason: string | null; readonly detail: string } | null {
-  let value: unknown;
-  try {
-    value = JSON.parse(body);
-  } catch {
-    return null;
-  }
-  if (typeof value !== 'object' || value === null) return null;
-  const { reason, detail, message } = value as Readonly<Record<string, unknown>>;
-  const code = typeof reason === 'string' ? reason : null;
-  if (typeof detail === 'string' && code !== null) return { reason: code, detail };
-  if (typeof message === 'string')
-    return { reason: null, detail: typeof detail === 'string' ? `${message}. ${detail}` : `${message}.` };
-  if (!Array.isArray(detail)) return null;
-  const issues = detail.flatMap((problem: unknown): string[] => {
-    if (typeof problem !== 'object' || problem === null) return [];
-    const { loc, msg } = problem as Readonly<Record<string, unknown>>;
-    const fieldPath = Array.isArray(loc) ? loc.slice(1).join('.') : '';
-    return typeof msg === 'string' ? [fieldPath === '' ? msg : `${fieldPath}: ${msg}`] : [];
-  });
-  return issues.length === 0 ? null : { reason: 'request_invalid', detail: issues.join('; ') };
 }

@@ -4,7 +4,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 
 /** A request to the aggregator. Paths are relative to the connection's base URL. */
 export interface HttpRequest {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   /** The serialized JSON body. */

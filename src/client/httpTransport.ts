@@ -28,6 +28,8 @@ export interface HttpTransportOptions {
   };
   /** Defaults to the environment of this process. */
   readonly proxy?: ProxyVariables;
+  /** The maximum response size. Default: 64 MiB. */
+  readonly maxBodyBytes?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -45,7 +47,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
     trust: toTlsTrust(options.tls),
     proxy: options.proxy,
     maxSockets: 6,
-    maxBodyBytes,
+    maxBodyBytes: options.maxBodyBytes ?? maxBodyBytes,
   });
   const secure = options.baseUrl.startsWith('https:');
   let requestNumber = 0;

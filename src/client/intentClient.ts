@@ -67,6 +67,7 @@ import type {
   RestorePreview,
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
+import type { RouteCaller } from '../contract/routeCall.ts';
 import { routePath } from '../contract/routes.ts';
 import { createApiCaller, longTimeoutMs, parse, ServerRejectionError } from './apiCaller.ts';
 import { EventStreamParser } from './eventStream.ts';
@@ -96,6 +97,8 @@ export interface Page<T> {
  * response is invalid.
  */
 export interface IntentClient {
+  /** Calls any route. */
+  readonly call: RouteCaller;
   readonly rolling: RollingClient;
   me(): Promise<Me>;
   /** Acknowledges an alarm for all users of this server. `cluster` is `null` for an alarm about the aggregator. */
@@ -196,6 +199,7 @@ export interface IntentClient {
 export function createIntentClient(client: () => Promise<HttpClient>): IntentClient {
   const { call, callText } = createApiCaller(client);
   return {
+    call,
     rolling: createRollingClient(client),
     me: () => call(identityRoutes.me),
     acknowledge: (cluster, body) =>

@@ -1,12 +1,11 @@
 import type * as z from 'zod';
-import { type Route, routePath } from '../contract/routes.ts';
-import { parse } from './apiCaller.ts';
+import type { AnyRoute, CallOptions } from '../contract/routeCall.ts';
+import type { Route } from '../contract/routes.ts';
+import { parse, sendRequest } from './apiCaller.ts';
 import { ClientError, errorFromResponse } from './clientError.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /** Calls the aggregator's GET routes and parses their responses. */
-
-const readTimeoutMs = 15_000;
 
 /**
  * Returns the raw body of a GET route. Rejects with `ClientError`, with the code `unsupported` if the route does not
@@ -14,11 +13,10 @@ const readTimeoutMs = 15_000;
  */
 export async function readText(
   client: HttpClient,
-  path: string,
-  query: Readonly<Record<string, string>> = {},
-  timeoutMs = readTimeoutMs,
+  route: AnyRoute,
+  options: CallOptions<AnyRoute>,
 ): Promise<string> {
-  const reply = await client.request({ method: 'GET', path, query, timeoutMs });
+  const reply = await sendRequest(client, route, options);
   const failure = errorFromResponse(reply, '');
   if (failure !== null) throw new ClientError(failure);
   return reply.body;
@@ -31,5 +29,5 @@ export async function readRoute<Reply extends z.ZodType>(
   params: Readonly<Record<string, string | number>> = {},
   query: Readonly<Record<string, string>> = {},
 ): Promise<z.output<Reply>> {
-  return parse(route.reply, await readText(client, routePath(route.path, params), query));
+  return parse(route.reply, await readText(client, route, { params, query }));
 }

@@ -46,12 +46,10 @@ export function exportEvents(
   filter: EventsFilter,
   format: 'json' | 'csv',
 ): Promise<string> {
-  return readText(
-    client,
-    routes.fleetEventsExport.path,
-    { ...toQueryParams(filter), format },
-    exportTimeoutMs,
-  );
+  return readText(client, routes.fleetEventsExport, {
+    query: { ...toQueryParams(filter), format },
+    timeoutMs: exportTimeoutMs,
+  });
 }
 
 function toQueryParams(filter: EventsFilter): Record<string, string> {

@@ -77,7 +77,7 @@ export interface Route<
   /** Maximum body size, in bytes. The default is enough for a form but not for a document. */
   readonly maxBodyBytes?: number;
   /** The status codes that come with `reply`. Defaults to 200. */
-  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204 | 303 | 503)[];
+  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204 | 303 | 405 | 503)[];
   /** Media types of the response. Defaults to JSON. */
   readonly mediaTypes?: readonly (
     | 'application/json'

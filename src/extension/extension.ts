@@ -16,6 +16,7 @@ import { SettingProblemReporter } from './settings/settingProblems.ts';
 import { openStartPage } from './startPage.ts';
 import { persistAcknowledgements } from './status/persistAcknowledgements.ts';
 import { QuorumStatusBarItem } from './status/quorumStatusBarItem.ts';
+import { registerLanguageModelTools } from './tools/registerTools.ts';
 import { FleetTreeView } from './trees/fleetTreeView.ts';
 import { registerRowDecorations } from './trees/rowDecorations.ts';
 import { PageManager } from './webviews/pageManager.ts';
@@ -66,6 +67,7 @@ export function activate(context: vscode.ExtensionContext): TestApi | undefined 
   const host: HostFeature = disposables.add(
     new HostFeature(services, { pages, treeView, intent, changes, netbox }, context.extension.packageJSON),
   );
+  disposables.add(registerLanguageModelTools(services, context.extension.packageJSON));
   const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
     applyConnections(services);

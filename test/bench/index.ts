@@ -10,6 +10,7 @@ import { combineRuns, type Figure, formatFigure } from './figure.ts';
 const benchmarks = {
   sizes: async () => (await import('./sizeBench.ts')).measureSizes(),
   aggregator: async () => (await import('./aggregatorBench.ts')).measureAggregator(),
+  cli: async () => (await import('./cliBench.ts')).measureCli(),
   failover: async () => (await import('./failoverBench.ts')).measureFailover(),
   connections: async () => (await import('./connectionBench.ts')).measureConnections(),
   intent: async () => (await import('./intentBench.ts')).measureIntent(),

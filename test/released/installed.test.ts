@@ -1,10 +1,21 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { cacheDir, cleanNpmEnv, rootDir } from '../../scripts/lib/base.mjs';
+import type { GuestQueryResult } from '../../src/contract/model/fleetQueries.ts';
+import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { startProgram } from '../support/processes.ts';
 
@@ -23,6 +34,18 @@ const commandIn = (folder: string, name: string): string => path.join(folder, 'n
 function sourceIn(folder: string): readonly string[] {
   const files = readdirSync(path.join(folder, 'node_modules'), { recursive: true, encoding: 'utf8' });
   return files.filter((name) => /\.ts$|\btest\b|\bextension\b/.test(name));
+}
+
+async function assertClientsAgree(folder: string, url: string, key: string): Promise<void> {
+  const client = await connectMcp(url, key);
+  const { result } = JSON.parse(await callTool(client, 'search_guests').finally(() => client.close()));
+  const listed = run(process.execPath, [commandIn(folder, 'proxbox'), 'guests', '--json'], folder, {
+    PROXBOX_URL: url,
+    PROXBOX_API_KEY: key,
+  });
+  const states = ({ guests }: GuestQueryResult) => guests.map(({ vmid, state }) => [vmid, state]);
+  assert.ok(result.total > 0);
+  assert.deepEqual(states(JSON.parse(listed)), states(result));
 }
 
 /** Runs the installed simulator and aggregator, creates a key, and returns the quorum state that the API reports. */
@@ -56,6 +79,7 @@ async function quorumReadIn(folder: string, store: object): Promise<boolean | un
       headers: { 'x-proxbox-api-key': created.stdout.trim() },
     });
     const rows = (await response.json()) as { type: string; quorate: boolean }[];
+    await assertClientsAgree(folder, url, created.stdout.trim());
     return rows.find(({ type }) => type === 'quorum')?.quorate;
   } finally {
     await aggregator.stop();
@@ -88,8 +112,15 @@ describe('the npm package, installed in an empty folder', () => {
     );
   });
 
+  it('keeps the server out of the proxbox command', () => {
+    const programs = path.join(folder, 'node_modules', manifest.name, 'dist', 'programs');
+    const hasServer = (name: string) =>
+      /fastify|kysely/.test(readFileSync(path.join(programs, name), 'utf8'));
+    assert.deepEqual(['aggregator.js', 'proxbox.js'].map(hasServer), [true, false]);
+  });
+
   it('prints its version', () => {
-    for (const name of ['proxbox-aggregator', 'proxbox-simulator']) {
+    for (const name of ['proxbox', 'proxbox-aggregator', 'proxbox-simulator']) {
       const { stdout } = spawnSync(process.execPath, [commandIn(folder, name), '--version'], {
         encoding: 'utf8',
       });
@@ -108,7 +139,7 @@ describe('the npm package, installed in an empty folder', () => {
 
   it('reports the required Node version on an older one', () => {
     const old = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '14.21.3' } });`;
-    for (const name of ['aggregator', 'simulator']) {
+    for (const name of ['proxbox', 'aggregator', 'simulator']) {
       const file = path.join(folder, 'node_modules', 'proxbox-operator-console', 'bin', `${name}.cjs`);
       const result = spawnSync(process.execPath, ['-e', `${old} require(${JSON.stringify(file)})`], {
         encoding: 'utf8',

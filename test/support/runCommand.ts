@@ -23,15 +23,16 @@ export async function captureOutput<T>(run: () => Promise<T>): Promise<Output & 
   }
 }
 
-/** Runs a command of `proxbox-aggregator` in this process, with additional environment variables. */
+/** Runs a command of a program in this process, with additional environment variables. */
 export async function runCommand(
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
+  program = runCommandLine,
 ): Promise<Output & { readonly code: number | null }> {
   const original = process.env;
   process.env = { ...original, ...environment };
   try {
-    const { result: code, ...output } = await captureOutput(() => runCommandLine(args));
+    const { result: code, ...output } = await captureOutput(() => program(args));
     return { code, ...output };
   } finally {
     process.env = original;

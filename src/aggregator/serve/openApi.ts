@@ -124,6 +124,7 @@ const successDescriptions = {
   202: openApiMessages.accepted,
   204: openApiMessages.noContent,
   303: openApiMessages.seeOther,
+  405: openApiMessages.methodNotAllowed,
   503: openApiMessages.unavailable,
 } as const;
 

@@ -9,6 +9,7 @@ export const openApiMessages = defineMessages('openApi', {
   ok: 'Successful response',
   created: 'Created',
   accepted: 'Accepted. Processing continues in the background.',
+  methodNotAllowed: 'Method not allowed',
   unavailable: 'Service unavailable',
   seeOther: 'See Other',
   noContent: 'Completed. The response has no body.',

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { canAccessCluster } from '../../contract/clusterLimit.ts';
+import type { AnyRoute, DeepReadonly } from '../../contract/routeCall.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import { toWire } from '../../contract/wireNames.ts';
@@ -24,10 +25,7 @@ const ignoredBodyLimitBytes = 16 * 1024;
 /** The limit for routes that do not declare one. */
 const defaultBodyLimitBytes = 256 * 1024;
 
-/** Any entry of the route table. */
-export type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
-
-type DeepReadonly<T> = T extends object ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> } : T;
+export type { AnyRoute };
 
 /** The response body with the code's names, or nothing if the handler has responded itself. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that streams its response has no return statement

@@ -18,7 +18,7 @@ import {
   withEndpoint,
 } from '../check/probeEndpoint.ts';
 import { CommandError, UsageError, warn } from '../commandLine.ts';
-import { readSecretFile } from '../secretsFile.ts';
+import { readSecretFile } from '../readSecretFile.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter, printInfo } from './prompter.ts';

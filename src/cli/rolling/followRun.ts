@@ -1,29 +1,27 @@
 import { type Clock, delay } from '../../base/clock.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
-import { ServerUnreachableError } from '../serverConnection.ts';
-import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 import { stepLine } from './rollingLines.ts';
 
 /** Follows a rolling update from the command line until it ends. */
 
 const intervalMs = 2_000;
-/** How long to wait for an unreachable aggregator. It is long enough for the aggregator's own host to reboot. */
-const maxOutageMs = 10 * 60_000;
 
 export interface FollowOptions {
   readonly read: () => Promise<RollingUpdate>;
   readonly statusLines: (run: RollingUpdate) => readonly string[];
   /** Called with the lines that describe what has changed. */
   readonly onChange: (lines: readonly string[], run: RollingUpdate) => void;
-  readonly onOutage: (text: string) => void;
+  /** Performs the manual steps. If it is set, no user is watching, so following also ends at a pause. */
+  readonly attend?: ((run: RollingUpdate) => Promise<void>) | undefined;
   readonly clock: Clock;
 }
 
-/** Reports each change of a run, and resolves when it has ended. It waits for an aggregator that restarts. */
+/** Reports each change of a run, and resolves when it has ended. */
 export async function followRun(first: RollingUpdate, options: FollowOptions): Promise<RollingUpdate> {
   const shownSteps = new Map<string, string>();
+  const isUnattended = options.attend !== undefined;
   let shownStatus = '';
-  for (let run = first; ; run = await readNext(options)) {
+  for (let run = first; ; run = await options.read()) {
     const lines: string[] = [];
     for (const node of run.nodes)
       for (const step of node.steps) {
@@ -33,24 +31,16 @@ export async function followRun(first: RollingUpdate, options: FollowOptions): P
         shownSteps.set(key, line);
       }
     // The steps already show what a running or waiting run is doing.
-    const status = run.state === 'running' || run.state === 'waiting' ? [] : options.statusLines(run);
+    const isBusy =
+      run.state === 'running' ||
+      run.state === 'waiting' ||
+      (isUnattended && run.state === 'waiting_for_user');
+    const status = isBusy ? [] : options.statusLines(run);
     if (status.join('\n') !== shownStatus) lines.push(...status);
     shownStatus = status.join('\n');
     if (lines.length > 0) options.onChange(lines, run);
-    if (run.ended_at !== null) return run;
-  }
-}
-
-async function readNext({ read, onOutage, clock }: FollowOptions): Promise<RollingUpdate> {
-  const startedMs = clock.monotonicMs();
-  for (let attempt = 0; ; attempt += 1) {
-    await delay(clock, intervalMs);
-    try {
-      return await read();
-    } catch (error) {
-      if (!(error instanceof ServerUnreachableError) || clock.monotonicMs() - startedMs > maxOutageMs)
-        throw error;
-      if (attempt === 0) onOutage(messages.reconnecting({ reason: error.message }));
-    }
+    if (run.ended_at !== null || (isUnattended && run.state === 'paused')) return run;
+    await options.attend?.(run);
+    await delay(options.clock, intervalMs);
   }
 }

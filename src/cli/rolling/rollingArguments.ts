@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { rollingStepKinds } from '../../contract/rolling/rollingPreview.ts';
 import {
   type RollingPreviewRequest,
@@ -6,23 +7,35 @@ import {
 } from '../../contract/rolling/rollingRoutes.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
-import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
+import {
+  CommandError,
+  collect,
+  createCommand,
+  helpSection,
+  parseDuration,
+  parseOptions,
+  UsageError,
+} from '../commandLine.ts';
 import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 /** The arguments of the `rolling-update` command. */
 
 const previewOptions = ['rebootOnly', 'alwaysReboot', 'acceptRisks', 'node'];
+const execOptions = ['exec', 'execTimeout'];
 
 /** The help text and the action-specific options of each action. */
 const actions = {
   preview: { help: messages.previewAction, options: previewOptions },
-  start: { help: messages.startAction, options: [...previewOptions, 'allowShutdown', 'yes', 'detach'] },
+  start: {
+    help: messages.startAction,
+    options: [...previewOptions, ...execOptions, 'allowShutdown', 'yes', 'detach'],
+  },
   list: { help: messages.listAction, options: [] },
   show: { help: messages.showAction, options: [] },
-  follow: { help: messages.followAction, options: [] },
+  follow: { help: messages.followAction, options: execOptions },
   pause: { help: messages.pauseAction, options: [] },
-  resume: { help: messages.resumeAction, options: [] },
+  resume: { help: messages.resumeAction, options: execOptions },
   cancel: { help: messages.cancelAction, options: ['detach'] },
   confirm: { help: messages.confirmAction, options: ['node', 'step'] },
   skip: { help: messages.skipAction, options: ['node', 'step'] },
@@ -37,20 +50,26 @@ interface Options extends ServerOptions {
   readonly node?: string[];
   readonly step?: string;
   readonly allowShutdown?: string;
+  readonly exec?: string;
+  readonly execTimeout?: number;
   readonly yes?: true;
   readonly detach?: true;
   readonly json?: true;
 }
 
 export interface RollingArguments extends Options {
+  /** The program's name, for the commands that are suggested. */
+  readonly program: string;
   readonly action: Action;
   readonly run: string | undefined;
 }
 
-/** Returns `null` if the help was printed. @throws UsageError */
-export function parseRollingArguments(args: readonly string[]): RollingArguments | null {
+export const rollingActions = Object.keys(actions);
+
+/** Declares the command's arguments and help. */
+export function createRollingCommand(program: string): Command {
   const help = Object.fromEntries(Object.entries(actions).map(([name, action]) => [name, action.help()]));
-  const command = addServerOptions(createCommand('proxbox-aggregator rolling-update', messages.description()))
+  return addServerOptions(createCommand(`${program} rolling-update`, messages.description()))
     .usage('ACTION [RUN] --url URL [options]')
     .argument('[ACTION]', messages.actionArgument())
     .argument('[RUN]', messages.runArgument())
@@ -62,14 +81,21 @@ export function parseRollingArguments(args: readonly string[]): RollingArguments
     .option('--allow-shutdown <VMIDS>', messages.allowShutdownOption())
     .option('--yes', messages.yesOption())
     .option('--detach', messages.detachOption())
+    .option('--exec <COMMAND>', messages.execOption())
+    .option('--exec-timeout <DURATION>', messages.execTimeoutOption(), parseDuration)
     .option('--step <STEP>', messages.stepOption())
     .option('--json', cliHelpMessages.jsonLines())
     .addHelpText('after', `${helpSection(messages.actionsHeading(), help)}\n\n${messages.exitCodes()}`);
+}
+
+/** Returns `null` if the help was printed. @throws UsageError */
+export function parseRollingArguments(program: string, args: readonly string[]): RollingArguments | null {
+  const command = createRollingCommand(program);
   const options = parseOptions<Options>(command, args);
   if (options === null) return null;
   const [action = '', run] = command.args;
   if (!isAction(action))
-    throw new UsageError(messages.actionRequired({ actions: Object.keys(actions).join(', ') }));
+    throw new UsageError(messages.actionRequired({ actions: rollingActions.join(', ') }));
   if (run !== undefined && ['preview', 'start', 'list'].includes(action))
     throw new UsageError(cliMessages.unexpectedArgument({ argument: run }));
   const actionSpecificOptions = Object.values(actions).flatMap((entry): string[] => entry.options);
@@ -80,7 +106,9 @@ export function parseRollingArguments(args: readonly string[]): RollingArguments
   });
   if (inapplicableOption !== undefined)
     throw new UsageError(messages.optionNotApplicable({ option: inapplicableOption.long ?? '', action }));
-  return { ...options, action, run };
+  if (options.exec !== undefined && (options.detach === true || options.exec.trim() === ''))
+    throw new UsageError(messages.execNeedsFollowing());
+  return { ...options, program, action, run };
 }
 
 function isAction(name: string): name is Action {
@@ -118,4 +146,10 @@ export function allowedShutdowns({ allowShutdown }: Options): number[] {
   if (allowShutdown === undefined) return [];
   if (!/^[1-9]\d{0,8}(?:,[1-9]\d{0,8})*$/.test(allowShutdown)) throw new UsageError(messages.invalidVmids());
   return allowShutdown.split(',').map(Number);
+}
+
+/** Fails unless the user has allowed the shutdown of each of these guests. */
+export function requireShutdownConsent(vmids: readonly number[], allowed: readonly number[]): void {
+  if (vmids.some((vmid) => !allowed.includes(vmid)))
+    throw new CommandError(messages.consentRequired({ count: vmids.length, vmids: vmids.join() }));
 }

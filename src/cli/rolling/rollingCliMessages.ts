@@ -27,8 +27,11 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   yesOption: 'start without asking for confirmation',
   detachOption: 'exit after starting or canceling, instead of following the run',
   stepOption: 'the step to confirm or skip, such as update',
+  execOption:
+    'shell command to run on this machine at each manual step, with PROXBOX_CLUSTER, PROXBOX_NODE, PROXBOX_STEP and PROXBOX_RUN in its environment',
+  execTimeoutOption: 'time limit for each run of the --exec command (default: 2h)',
   exitCodes:
-    'Exit codes:\n  0  success\n  1  unexpected error\n  2  invalid arguments, or the request failed\n  3  the preview has blockers\n  4  the run was canceled or left changes that were not reverted',
+    'Exit codes:\n  0  success\n  1  unexpected error\n  2  invalid arguments, or the request failed\n  3  the preview has blockers\n  4  the run was canceled or left changes that were not reverted, or it was paused with --exec',
 
   actionRequired: 'Specify one of these actions: {actions}.',
   optionNotApplicable: '{option} does not apply to {action}.',
@@ -38,13 +41,19 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   invalidVmids: '--allow-shutdown must be a list of VMIDs, such as 101,102.',
   consentRequired:
     'The run must shut down {count} {count:guest|guests}. To allow this, add --allow-shutdown {vmids}.',
-  yesRequired: 'Cannot prompt for confirmation without a terminal. Use --yes to start the rolling update.',
   confirmPrompt: 'Type {cluster} to start:',
-  confirmationMismatch: 'The cluster name did not match. The rolling update was not started.',
+  confirmationMismatch: 'The cluster name did not match.',
   noRunOnCluster: 'No rolling update was found for {cluster}.',
-  notSupported:
-    '{server} does not support rolling updates. Check the address, and make sure that the aggregator is up to date and has a store.',
   startResultUnknown: '{reason} The run may have started as {run}. Use the "show" action to check.',
+
+  execNeedsFollowing: '--exec needs a command, and cannot be combined with --detach.',
+  execRunning: 'Running the --exec command for {step} on {node}.',
+  execFailed: 'The --exec command failed with {status}.',
+  execTimedOut: 'The --exec command was terminated after {duration}. It may still be running on the node.',
+  execInterrupted: 'The --exec command was interrupted. It may still be running on the node.',
+  execUnverified: 'The --exec command succeeded, but the aggregator could not verify its result.',
+  execUnsupported: 'The --exec command was not run, because the step or the node name was not recognized.',
+  execPausing: '{reason} Pausing the run at {step} on {node}.',
 
   problem: 'Problem: {text}',
   warning: 'Warning: {text}',
@@ -64,5 +73,4 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   thenConfirm: 'When the command has finished, run:',
   toSkip: 'To skip this step, run:',
   toResume: 'To continue, run:',
-  reconnecting: '{reason} Retrying.',
 });

@@ -4,67 +4,91 @@ import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import { rollingRoutes } from '../../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
-import { CommandError, print, UsageError, warn } from '../commandLine.ts';
-import { openTerminalPrompter, printInfo } from '../init/prompter.ts';
-import { ServerConnection, ServerUnreachableError } from '../serverConnection.ts';
+import { CommandError, printJson, printLines, printNotes, UsageError } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { printInfo } from '../init/prompter.ts';
+import { isTransient } from '../retryDuringOutage.ts';
+import { type ServerConnection, withServer } from '../serverConnection.ts';
 import { followRun } from './followRun.ts';
-import { createRollingApi, type RollingApi } from './rollingApi.ts';
 import {
   allowedShutdowns,
   parseRollingArguments,
   type RollingArguments,
+  requireShutdownConsent,
   toPreviewRequest,
   toStepRequest,
 } from './rollingArguments.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 import { detailLines, previewLines, stateLine, statusLines } from './rollingLines.ts';
+import { runStepCommand } from './runStepCommand.ts';
+import { createStepAutomation } from './stepAutomation.ts';
 
 /** The `rolling-update` command, a client of a running aggregator. */
 
-const exitCodes = { ok: 0, blocked: 3, incomplete: 4 } as const;
-
-/** Runs `aggregator rolling-update …` and returns the exit code. */
-export async function runRollingUpdateCommand(args: readonly string[]): Promise<number> {
-  const options = parseRollingArguments(args);
+/** Runs `rolling-update …` and returns the exit code. */
+export async function runRollingUpdateCommand(
+  args: readonly string[],
+  program = 'proxbox-aggregator',
+): Promise<number> {
+  const options = parseRollingArguments(program, args);
   if (options === null) return exitCodes.ok;
-  const connection = new ServerConnection(options);
-  try {
-    return await runAction(createRollingApi(connection), options);
-  } finally {
-    connection.dispose();
-  }
+  return withServer(options, (server) => runAction(server, options));
 }
 
-async function runAction(api: RollingApi, options: RollingArguments): Promise<number> {
+async function runAction(server: ServerConnection, options: RollingArguments): Promise<number> {
   const { action, cluster } = options;
-  if (action === 'preview' || action === 'start') return previewAndStart(api, options);
+  if (action === 'preview' || action === 'start') return previewAndStart(server, options);
   if (action === 'list') {
-    const reply = await api(rollingRoutes.list, cluster === undefined ? {} : { query: { cluster } });
+    const reply = await server.call(rollingRoutes.list, { query: { cluster } });
     const lines = reply.rolling_updates.map((run) => `${plainText(run.run_uuid)}  ${stateLine(run)}`);
     output(options, reply, lines.length === 0 ? [messages.noRuns()] : lines);
     return exitCodes.ok;
   }
-  const body = action === 'confirm' || action === 'skip' ? toStepRequest(options) : undefined;
-  const route = rollingRoutes[action === 'show' || action === 'follow' ? 'get' : action];
-  const run = await api(route, { runUuid: await findRun(api, options), body });
-  if (action === 'follow') return exitCodeOf(await follow(api, options, run));
+  const run = await control(server, options, action);
+  if (action === 'follow' || options.exec !== undefined)
+    return exitCodeOf(await follow(server, options, run));
   // Follow a canceled run to its end. Only then is it known which changes were not reverted.
-  if (action === 'cancel' && options.detach !== true) await follow(api, options, run);
+  if (action === 'cancel' && options.detach !== true) await follow(server, options, run);
   else output(options, run, [...(action === 'show' ? detailLines(run) : []), ...formatStatus(options, run)]);
   return exitCodes.ok;
 }
 
-async function previewAndStart(api: RollingApi, options: RollingArguments): Promise<number> {
+async function control(
+  server: ServerConnection,
+  options: RollingArguments,
+  action: Exclude<RollingArguments['action'], 'preview' | 'start' | 'list'>,
+): Promise<RollingUpdate> {
+  if (action === 'confirm' || action === 'skip') {
+    const step = toStepRequest(options);
+    return server.rolling.completeStep(await findRun(server, options), action, step);
+  }
+  const uuid = await findRun(server, options);
+  return action === 'show' || action === 'follow'
+    ? server.rolling.get(uuid)
+    : server.rolling.control(uuid, action);
+}
+
+async function previewAndStart(server: ServerConnection, options: RollingArguments): Promise<number> {
   const request = toPreviewRequest(options);
   const allowed = allowedShutdowns(options);
-  const preview = await api(rollingRoutes.preview, { body: request });
+  const preview = await server.rolling.preview(request);
   output(options, preview, previewLines(preview));
   if (!preview.can_start) return exitCodes.blocked;
   if (options.action === 'preview') return exitCodes.ok;
   const vmids = preview.shutdown_vmids;
-  if (vmids.some((vmid) => !allowed.includes(vmid)))
-    throw new CommandError(messages.consentRequired({ count: vmids.length, vmids: vmids.join() }));
-  if (options.yes !== true) await confirmStart(request.cluster);
+  requireShutdownConsent(vmids, allowed);
+  const { cluster } = request;
+  await confirm(
+    {
+      kind: 'typed',
+      title: '',
+      prompt: messages.confirmPrompt({ cluster }),
+      expected: cluster,
+      mismatchMessage: messages.confirmationMismatch(),
+    },
+    options,
+  );
   const runUuid = randomUUID();
   const body = {
     run_uuid: runUuid,
@@ -72,40 +96,46 @@ async function previewAndStart(api: RollingApi, options: RollingArguments): Prom
     preview_id: preview.preview_id,
     allow_shutdown: vmids,
   };
-  const run = await api(rollingRoutes.start, { body }).catch((error: unknown) => {
-    throw error instanceof ServerUnreachableError
-      ? new CommandError(messages.startResultUnknown({ reason: error.message, run: runUuid }))
+  const run = await server.rolling.start(body).catch((error: unknown) => {
+    throw isTransient(error)
+      ? new CommandError(messages.startResultUnknown({ reason: server.explain(error), run: runUuid }))
       : error;
   });
   output(options, run, ['', messages.started({ run: runUuid })]);
-  return options.detach === true ? exitCodes.ok : exitCodeOf(await follow(api, options, run));
-}
-
-async function confirmStart(cluster: string): Promise<void> {
-  if (!process.stdin.isTTY) throw new CommandError(messages.yesRequired());
-  const prompter = openTerminalPrompter();
-  try {
-    // The prompter rejects if the user presses Ctrl+C.
-    const answer = await prompter.ask(messages.confirmPrompt({ cluster })).catch(() => null);
-    if (answer !== cluster) throw new CommandError(messages.confirmationMismatch());
-  } finally {
-    prompter.close();
-  }
+  return options.detach === true ? exitCodes.ok : exitCodeOf(await follow(server, options, run));
 }
 
 /** Returns the given run, or else the cluster's latest one. A cluster has at most one run that has not ended. */
-async function findRun(api: RollingApi, { run, cluster }: RollingArguments): Promise<string> {
+async function findRun(server: ServerConnection, { run, cluster }: RollingArguments): Promise<string> {
   if (run !== undefined && cluster === undefined) return run;
   if (run !== undefined || cluster === undefined) throw new UsageError(messages.runRequired());
-  const [latest] = (await api(rollingRoutes.list, { query: { cluster, limit: '1' } })).rolling_updates;
+  const [latest] = (await server.call(rollingRoutes.list, { query: { cluster, limit: '1' } }))
+    .rolling_updates;
   if (latest === undefined) throw new CommandError(messages.noRunOnCluster({ cluster }));
   return latest.run_uuid;
 }
 
-function follow(api: RollingApi, options: RollingArguments, first: RollingUpdate): Promise<RollingUpdate> {
-  if (first.ended_at === null && process.stderr.isTTY) printInfo(messages.following());
+function follow(
+  server: ServerConnection,
+  options: RollingArguments,
+  first: RollingUpdate,
+): Promise<RollingUpdate> {
+  if (first.ended_at === null && process.stderr.isTTY && options.exec === undefined)
+    printInfo(messages.following());
+  const { exec, execTimeout } = options;
+  const { retry } = server;
   return followRun(first, {
-    read: () => api(rollingRoutes.get, { runUuid: first.run_uuid }),
+    read: () => retry(() => server.rolling.get(first.run_uuid)),
+    attend:
+      exec === undefined
+        ? undefined
+        : createStepAutomation({
+            rolling: server.rolling,
+            retry,
+            runCommand: (variables) => runStepCommand(exec, variables, execTimeout),
+            report: printNotes,
+            clock: systemClock,
+          }),
     statusLines: (run) => formatStatus(options, run),
     onChange: (lines, run) =>
       output(
@@ -113,19 +143,30 @@ function follow(api: RollingApi, options: RollingArguments, first: RollingUpdate
         run,
         lines.map((line) => `${formatTime(systemClock.now())}  ${line}`),
       ),
-    onOutage: warn,
     clock: systemClock,
   });
 }
 
-function formatStatus({ url, keyFile, caFile }: RollingArguments, run: RollingUpdate): string[] {
+function formatStatus(
+  { program, url, keyFile, caFile, exec }: RollingArguments,
+  run: RollingUpdate,
+): string[] {
   const quote = (word: string): string =>
-    /^[\w./:@=-]+$/.test(word) ? word : `'${plainText(word).replaceAll("'", "'\\''")}'`;
+    /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
   const server = Object.entries({ '--url': url, '--key-file': keyFile, '--ca-file': caFile }).flatMap(
     ([name, value]) => (value === undefined ? [] : [name, value]),
   );
   return statusLines(run, (action) =>
-    ['proxbox-aggregator', 'rolling-update', action, run.run_uuid, ...server].map(quote).join(' '),
+    [
+      program,
+      'rolling-update',
+      action,
+      run.run_uuid,
+      ...server,
+      ...(action === 'resume' && exec !== undefined ? ['--exec', exec] : []),
+    ]
+      .map(quote)
+      .join(' '),
   );
 }
 
@@ -135,5 +176,6 @@ function exitCodeOf({ state, leftovers }: RollingUpdate): number {
 
 /** Prints the lines, or the reply as one line of JSON. */
 function output({ json }: RollingArguments, reply: object, lines: readonly string[]): void {
-  print(json === true ? JSON.stringify(reply) : lines.join('\n'));
+  if (json === true) printJson(reply);
+  else printLines(lines);
 }

@@ -1,6 +1,14 @@
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
-import { CommandError, collect, createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
+import {
+  CommandError,
+  collect,
+  createCommand,
+  parseOptions,
+  printJson,
+  printLines,
+  UsageError,
+} from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
 import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
@@ -36,7 +44,8 @@ export async function runStatusCommand(args: readonly string[]): Promise<number>
   } catch (error) {
     status = unknownStatus(describeError(error).lines.join(' '));
   }
-  print(args.includes('--json') ? JSON.stringify(status) : statusLines(status).join('\n'));
+  if (args.includes('--json')) printJson(status);
+  else printLines(statusLines(status));
   return exitCodeByState[status.state];
 }
 
@@ -69,6 +78,7 @@ async function read(options: StatusOptions, timeoutMs: number): Promise<FleetDat
     const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
     return readDirectly({ ...config, clusters }, timeoutMs);
   }
-  if (url === undefined || file !== undefined) throw new UsageError(statusMessages.sourceRequired());
+  if ((url ?? process.env.PROXBOX_URL) === undefined || file !== undefined)
+    throw new UsageError(statusMessages.sourceRequired());
   return readFromServer(options, timeoutMs);
 }

@@ -61,6 +61,7 @@ export const clusterSummarySchema = dataStatusSchema.extend({
     .object({ total: count, offline: z.array(z.string()) })
     .nullable()
     .describe('The nodes; `null` while the data is old.'),
+  nodeNames: z.array(z.string()).catch([]).describe('The names of its nodes, as they were last reported.'),
   headline: lenientText.describe('The summary of the most urgent alarm that needs attention.'),
   failureTolerance: z
     .object({ code: z.string(), label: z.string(), explanation: z.string() })

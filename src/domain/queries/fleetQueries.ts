@@ -67,6 +67,7 @@ export function summarizeCluster(model: FleetModel, entry: ClusterEntry, nowMs: 
     ...dataStatus(model, entry, nowMs),
     guests: countGuestStates(model, id),
     nodes: isResponding ? { total: model.index(id).ids.node.size, offline: model.offlineNodes(id) } : null,
+    nodeNames: [...model.index(id).ids.node].flatMap((nodeId) => model.node(nodeId)?.name ?? []),
     headline: worst && staticHeadline(worst.alarm),
     failureTolerance:
       tolerance === undefined

@@ -134,7 +134,8 @@ const changeFormats = {
   unknown: changeTextMessages.unknownGuestChange,
 } as const;
 
-function changeLine(verdict: PlanVerdict): string {
+/** Names the operation, guest and node of a change. */
+export function changeLine(verdict: PlanVerdict): string {
   const change = changeFormats[verdict.op]({ guest: formatGuestLabel(verdict) });
   return verdict.node === null
     ? change

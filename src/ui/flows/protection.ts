@@ -1,3 +1,4 @@
+import type { IntentClient } from '../../client/intentClient.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import { strictestProtection } from '../../contract/intent/protection.ts';
 import type { FlowContext } from './flowContext.ts';
@@ -11,13 +12,19 @@ export async function readProtection(
   clusterId: string,
 ): Promise<ProtectionLevel | null> {
   const entry = context.model.clusterEntry(clusterId);
-  const settings = await context
-    .server(entry?.connection.id ?? '')
-    ?.intent.settings()
-    .catch(() => undefined);
-  const stored = settings?.endpoints.find(({ cluster }) => cluster === entry?.record.key);
+  const intent = context.server(entry?.connection.id ?? '')?.intent;
   return strictestProtection(
     context.host.settings.protection(clusterId),
-    stored === undefined ? 'protected' : stored.protection,
+    await readServerProtection(intent, entry?.record.key),
   );
+}
+
+/** Returns the level that the server stores for a cluster, or `protected` if it cannot be read. */
+export async function readServerProtection(
+  intent: IntentClient | undefined,
+  key: string | undefined,
+): Promise<ProtectionLevel | null> {
+  const settings = await intent?.settings().catch(() => undefined);
+  const stored = settings?.endpoints.find(({ cluster }) => cluster === key);
+  return stored === undefined ? 'protected' : stored.protection;
 }

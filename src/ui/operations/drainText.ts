@@ -11,6 +11,9 @@ export { returnSteps } from './returnSteps.ts';
 
 /** Turns a drain plan into a confirmation text and run steps, and reports the guests that remain afterward. */
 
+/** More parallel migrations would only compete for the same network. */
+export const maxConcurrentMigrations = 2;
+
 const maxListed = 10;
 
 /** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */

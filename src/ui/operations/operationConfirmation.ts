@@ -9,6 +9,8 @@ import { runStateMessages } from '../changes/runStateMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 import type { GuestRowOperation } from './operationChecks.ts';
 
+type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
+
 const maxListed = 12;
 
 /**
@@ -18,7 +20,7 @@ const maxListed = 12;
  */
 export function operationConfirmation(
   operation: GuestRowOperation,
-  guests: readonly Guest[],
+  guests: readonly ConfirmedGuest[],
   cluster: string,
   level: ProtectionLevel | null,
   { downtime = operationLabels[operation].warning, sideEffects = [] as readonly string[] } = {},
@@ -54,7 +56,7 @@ export function operationConfirmation(
 }
 
 /** Describes the less obvious things that Proxmox and HA do as part of an operation. */
-function impliedEffects(operation: GuestRowOperation, guests: readonly Guest[]): string[] {
+function impliedEffects(operation: GuestRowOperation, guests: readonly ConfirmedGuest[]): string[] {
   if (operation === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
     return [haImpactMessages.containerRebootTimeout()];
   if (operation !== 'shutdown' && operation !== 'stop') return [];

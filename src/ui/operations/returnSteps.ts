@@ -1,8 +1,16 @@
+import type { IntentClient } from '../../client/intentClient.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 
 /** Determines from the run history which guests to move back to a node after a drain. */
+
+/** Page size and page limit for searching recent runs (2,000 in total) for guests that left the node. */
+const runsPerPage = 200;
+const maxPages = 10;
+
+/** Maximum delay between an operation and its effect on the guest list, in seconds. */
+export const guestListLagSeconds = 30;
 
 /** The last polled state of a cluster's guests. */
 export interface PolledGuests {
@@ -94,4 +102,17 @@ function mayHaveTakenEffect(
     op === 'migrate' &&
     (outcome === 'partly_done' || outcome === 'unknown' || (status === 'skipped' && drainedNode != null))
   );
+}
+
+/** Reads the runs that {@link returnSteps} needs. */
+export async function readRecentRuns(intent: Pick<IntentClient, 'runs'>): Promise<IntentRun[]> {
+  const runs: IntentRun[] = [];
+  let before: number | null = null;
+  for (let page = 0; page < maxPages; page += 1) {
+    const runPage = await intent.runs({ limit: runsPerPage, ...(before === null ? {} : { before }) });
+    runs.push(...runPage.rows);
+    before = runPage.nextBefore;
+    if (before === null) break;
+  }
+  return runs;
 }

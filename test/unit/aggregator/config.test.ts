@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import {
   ConfigError,
-  decodeConfig,
   parseConfig,
   parseConfigText,
   resolveConfig,
   secretsOf,
 } from '../../../src/aggregator/config.ts';
 import { configFileMessages } from '../../../src/aggregator/configFileMessages.ts';
+import { decodeConfig } from '../../../src/cli/decodeConfig.ts';
 import { configSchemaMessages } from '../../../src/contract/configSchemaMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 

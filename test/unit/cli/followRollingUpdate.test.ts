@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { CommandError } from '../../../src/cli/commandLine.ts';
+import { retryDuringOutage } from '../../../src/cli/retryDuringOutage.ts';
 import { followRun } from '../../../src/cli/rolling/followRun.ts';
 import { statusLines } from '../../../src/cli/rolling/rollingLines.ts';
-import { ServerUnreachableError } from '../../../src/cli/serverConnection.ts';
+import { ServerRejectionError } from '../../../src/client/apiCaller.ts';
 import type { RollingUpdate } from '../../../src/contract/rolling/rollingUpdate.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildRollingUpdate, canceledFields } from '../../support/updateFixtures.ts';
@@ -14,19 +15,23 @@ describe('following a rolling update on the command line', () => {
     const [changes, outages]: [string[], string[]] = [[], []];
     const result = followRun(buildRollingUpdate(), {
       clock,
-      async read() {
-        const reply = (replies.length > 1 ? replies.shift() : replies[0]) ?? assert.fail();
-        if (reply instanceof Error) throw reply;
-        return reply;
-      },
+      read: () =>
+        retryDuringOutage(
+          async () => {
+            const reply = (replies.length > 1 ? replies.shift() : replies[0]) ?? assert.fail();
+            if (reply instanceof Error) throw reply;
+            return reply;
+          },
+          (error) => outages.push(String(error)),
+          clock,
+        ),
       statusLines: (run) => statusLines(run, (action) => `cli ${action}`),
       onChange: (lines) => changes.push(lines.join('\n')),
-      onOutage: (text) => outages.push(text),
     }).catch((error: unknown) => error);
     await clock.advance(11 * 60_000);
     return { result: await result, changes, outages };
   }
-  const down = new ServerUnreachableError('down');
+  const down = new ServerRejectionError(503, null, 'down');
 
   it('prints the manual step once, survives a restart of the aggregator, and ends with what is left', async () => {
     const canceled = buildRollingUpdate(canceledFields);

@@ -9,6 +9,7 @@ import {
   drainLines,
   drainSteps,
   drainSummary,
+  maxConcurrentMigrations,
   remainingGuestLines,
   undecidedSteps,
 } from '../../operations/drainText.ts';
@@ -24,8 +25,6 @@ import { startAndTrackRun } from './trackRun.ts';
 
 /** Commands that reboot, shut down, wake and drain nodes, and that toggle their maintenance mode. */
 
-/** More parallel migrations would only compete for the same network. */
-export const maxConcurrentMigrations = 2;
 const maxConcurrentWakeUps = 10;
 /** VS Code truncates a notification after this many characters. */
 const maxNotificationLength = 1_000;

@@ -1,24 +1,22 @@
-import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { type PolledGuests, returnSteps } from '../../operations/returnSteps.ts';
+import { maxConcurrentMigrations } from '../../operations/drainText.ts';
+import {
+  guestListLagSeconds,
+  type PolledGuests,
+  readRecentRuns,
+  returnSteps,
+} from '../../operations/returnSteps.ts';
 import { findColocatedGuests, isInMaintenance, returnLines, stepLabel } from '../../operations/returnText.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { type ClusterAccess, confirmOnCluster } from './clusterAccess.ts';
-import { chooseNode, maxConcurrentMigrations, setNodeMaintenance } from './nodeOperations.ts';
+import { callServer } from '../pickServer.ts';
+import { confirmOnCluster } from './clusterAccess.ts';
+import { chooseNode, setNodeMaintenance } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { preflightSteps } from './preflight.ts';
 import { startAndTrackRun } from './trackRun.ts';
 
 /** The Bring Guests Back command, which reverses a drain. */
-
-/** Page size and page limit for searching recent runs (2,000 in total) for guests that left the node. */
-const runsPerPage = 200;
-const maxPages = 10;
-
-/** Maximum delay between an operation and its effect on the guest list, in seconds. */
-const guestListLagSeconds = 30;
 
 /** Brings back every guest that left a node and has not returned. */
 export async function returnGuests(context: FlowContext, argument: unknown): Promise<void> {
@@ -32,7 +30,7 @@ export async function returnGuests(context: FlowContext, argument: unknown): Pro
   const { model } = context;
   const { node, connection, cluster, clusterId } = chosen;
   const allSteps = returnSteps(
-    await readRuns(chosen),
+    await callServer(chosen.active, readRecentRuns),
     cluster,
     node,
     polledGuests(context, clusterId, connection.id),
@@ -91,25 +89,6 @@ async function confirmSteps(
     node,
     picked.map(({ step }) => step),
   );
-}
-
-async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRun[]> {
-  const runs: IntentRun[] = [];
-  let before: number | null = null;
-  try {
-    for (let page = 0; page < maxPages; page += 1) {
-      const runPage = await active.intent.runs({
-        limit: runsPerPage,
-        ...(before === null ? {} : { before }),
-      });
-      runs.push(...runPage.rows);
-      before = runPage.nextBefore;
-      if (before === null) break;
-    }
-  } catch (error) {
-    throw new UserFacingError(formatIntentError(error, connection.name));
-  }
-  return runs;
 }
 
 function polledGuests(context: FlowContext, clusterId: string, connectionId: string): PolledGuests | null {

@@ -1,0 +1,167 @@
+import { type Command, Option } from 'commander';
+import { systemClock } from '../../base/clock.ts';
+import { formatDuration } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
+import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/acknowledgement.ts';
+import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarmSeverity.ts';
+import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
+import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { toWire } from '../../contract/wireNames.ts';
+import { CommandError, parseDuration, printNotes, UsageError } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { readAlarms } from '../readAlarms.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { isDataPendingAlarm } from '../status/fleetStatus.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult, reportGaps, tableLines } from './output.ts';
+import { clusterOfNodes, resolveGuest } from './targets.ts';
+
+/** The commands that list, acknowledge and silence alarms. */
+
+const timeoutMs = 30_000;
+
+interface SuppressionOptions {
+  readonly comment?: string;
+  readonly for?: number;
+}
+
+const withComment = (command: Command): Command =>
+  withCluster(command).option('--comment <TEXT>', messages.commentOption());
+
+function commentAndExpiry({ comment, for: durationMs }: SuppressionOptions) {
+  return { comment, expiresAtMs: durationMs === undefined ? null : systemClock.now() + durationMs };
+}
+
+export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverity }>(
+  messages.alarms(),
+  (command) =>
+    withCluster(command).addOption(
+      new Option('--min-severity <LEVEL>', messages.severityOption()).choices(alarmSeverities),
+    ),
+  async (server, _args, options) => {
+    const { cluster, minSeverity = 'info' } = options;
+    const all = await readAlarms(server, timeoutMs, cluster);
+    const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
+    const summary = await server.call(queryRoutes.summary, { query: { cluster } });
+    const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
+    printResult(options, { alarms, clusters }, () =>
+      tableLines(
+        messages.alarmColumns(),
+        alarms.map((alarm) => [
+          alarm.severity,
+          alarm.cluster,
+          formatDuration(Math.max(0, systemClock.now() - alarm.sinceMs)),
+          alarm.summary,
+          alarm.acknowledgement?.by ?? null,
+          alarm.id,
+        ]),
+      ),
+    );
+    const code = reportGaps(
+      clusters,
+      ...all.map(
+        (alarm) => (isDataPendingAlarm(alarm) || alarm.kind === 'evaluationFailed') && alarm.summary,
+      ),
+    );
+    if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
+    return code;
+  },
+);
+
+export const acknowledgeCommand = defineCommand<SuppressionOptions>(
+  messages.acknowledge(),
+  (command) =>
+    withComment(command)
+      .argument('<ALARM...>', messages.alarmArgument())
+      .option('--for <DURATION>', messages.forOption(), parseDuration),
+  async (server, words, options) => {
+    // An ID contains spaces, and is often pasted without quotes.
+    const id = words.join(' ');
+    const alarm = (await readAlarms(server, timeoutMs, options.cluster)).find(
+      (candidate) => candidate.id === id,
+    );
+    if (alarm === undefined) throw new CommandError(messages.alarmNotFound({ id }));
+    const result = await server.acknowledge(alarm.cluster, { alarm: id, ...commentAndExpiry(options) });
+    printResult(options, toWire(sharedAcknowledgementSchema, result), () => [
+      messages.acknowledged({ summary: alarm.summary }),
+    ]);
+    return exitCodes.ok;
+  },
+);
+
+export const silenceCommand = defineCommand<
+  SuppressionOptions & Partial<Record<'node' | 'guest' | 'storage' | 'kind', string>>
+>(
+  messages.silence(),
+  (command) =>
+    withComment(command)
+      .requiredOption('--for <DURATION>', messages.forOption(), parseDuration)
+      .option('--node <NAME>', messages.silenceNodeOption())
+      .option('--guest <GUEST>', messages.silenceGuestOption())
+      .option('--storage <NAME>', messages.silenceStorageOption())
+      .option('--kind <KIND>', messages.silenceKindOption()),
+  async (server, _args, options) => {
+    const { node, storage, kind } = options;
+    const guest =
+      options.guest === undefined ? undefined : await resolveGuest(server, options.guest, options.cluster);
+    const cluster =
+      guest?.cluster ??
+      (node === undefined ? options.cluster : await clusterOfNodes(server, [node], options.cluster));
+    if (cluster === undefined) throw new UsageError(messages.silenceScopeRequired());
+    const silence = await server.silence(cluster, {
+      node,
+      vmid: guest?.vmid,
+      storage,
+      kind,
+      ...commentAndExpiry(options),
+    });
+    printResult(options, toWire(silenceSchema, silence), () => [silence.id]);
+    return exitCodes.ok;
+  },
+);
+
+export const silencesCommand = defineCommand(
+  messages.silences(),
+  withCluster,
+  async (server, _args, options) => {
+    const silences = await readSilences(server, options.cluster);
+    printResult(options, { silences }, () =>
+      tableLines(
+        messages.silenceColumns(),
+        silences.map((silence) => [
+          silence.id,
+          silence.cluster,
+          silence.node ?? silence.vmid ?? silence.storage,
+          silence.kind,
+          silence.expiresAtMs && formatDayAndTime(silence.expiresAtMs),
+          silence.by,
+          silence.comment,
+        ]),
+      ),
+    );
+    return exitCodes.ok;
+  },
+);
+
+export const unsilenceCommand = defineCommand(
+  messages.unsilence(),
+  (command) => withCluster(command).argument('<ID>'),
+  async (server, [id = ''], options) => {
+    const silence = (await readSilences(server, options.cluster)).find((candidate) => candidate.id === id);
+    if (silence === undefined) throw new CommandError(messages.silenceNotFound({ id }));
+    await server.removeSilence(silence.cluster, id);
+    printResult(options, silence, () => [messages.unsilenced()]);
+    return exitCodes.ok;
+  },
+);
+
+async function readSilences({ call }: ServerConnection, key: string | undefined) {
+  const { clusters } = await call(queryRoutes.summary, { query: { cluster: key } });
+  const lists = clusters.map(async ({ cluster }) => {
+    const { silences } = await call(acknowledgementRoutes.listSilences, { params: { cluster } });
+    return silences.map((silence) => ({ cluster, ...silence }));
+  });
+  return (await Promise.all(lists)).flat();
+}

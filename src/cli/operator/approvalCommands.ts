@@ -1,0 +1,161 @@
+import { systemClock } from '../../base/clock.ts';
+import {
+  type ApprovalRequest,
+  approvalRequestListSchema,
+  approvalRequestSchema,
+} from '../../contract/intent/approvalRequest.ts';
+import { toWire } from '../../contract/wireNames.ts';
+import {
+  approvalBlocker,
+  approveConfirmation,
+  executeConfirmation,
+  lossDetails,
+} from '../../ui/approvals/requestConfirmations.ts';
+import { isOpen } from '../../ui/approvals/requestContent.ts';
+import { permissionFor, requestResultText } from '../../ui/changes/approvalRequestStates.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
+import { actionMessagesOf, dataLossWarning } from '../../ui/changes/requestActions.ts';
+import { requestGuestLabel } from '../../ui/changes/requestGuestLabel.ts';
+import { targetOf } from '../../ui/flows/approvals/requestExecution.ts';
+import { CommandError, printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { trackChange } from './executeRun.ts';
+import { type CommonOptions, defineCommand, parseId } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult, tableLines } from './output.ts';
+
+/** The commands that list, approve, reject and execute approval requests. */
+
+const pageSize = 500;
+
+export const approvalsCommand = defineCommand(
+  messages.approvals(),
+  (command) => command.argument('[ID]'),
+  async (server, [id], options) => {
+    if (id !== undefined) {
+      const { request, details, blocker, comparison } = await review(server, id);
+      printRequest(
+        options,
+        request,
+        isOpen(request) ? [...details, ...(blocker === null ? [] : [blocker])] : [],
+      );
+      return isOpen(request) && comparison.liveState === 'unknown' ? exitCodes.unknown : exitCodes.ok;
+    }
+    const query = { action: 'any', states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
+    let page = await server.approvalRequests(query);
+    const requests = [...page.rows];
+    while (page.nextBefore !== null) {
+      page = await server.approvalRequests({ ...query, before: page.nextBefore });
+      requests.push(...page.rows);
+    }
+    printResult(options, toWire(approvalRequestListSchema, { requests }), () => requestTable(requests));
+    if (requests.length === 0) printNotes(messages.noMatches());
+    return exitCodes.ok;
+  },
+);
+
+export const rejectCommand = defineCommand<{ readonly reason: string }>(
+  messages.reject(),
+  (command) => command.argument('<ID>').requiredOption('--reason <TEXT>', messages.reasonOption()),
+  async (server, [id = ''], options) => {
+    printRequest(options, await server.rejectRequest(parseId(id), options.reason));
+    return exitCodes.ok;
+  },
+);
+
+export const approveCommand = defineCommand(
+  messages.approve(),
+  (command) => command.argument('<ID>').option('--confirm <VMID>', messages.confirmOption()),
+  async (server, [id = ''], options) => {
+    const request = await confirmDecision(server, id, 'approve', options);
+    printRequest(options, await server.approveRequest(request.id, targetOf(request)));
+    return exitCodes.ok;
+  },
+);
+
+export const executeCommand = defineCommand(
+  messages.execute(),
+  (command) => command.argument('<ID>').option('--confirm <NAME>', messages.confirmOption()),
+  async (server, [id = ''], options) => {
+    const request = await confirmDecision(server, id, 'execute', options);
+    const result = await trackChange<ApprovalRequest>(server, {
+      subject: `request ${id}`,
+      async start() {
+        await server.executeRequest(request.id, targetOf(request));
+        return { ...request, state: 'executing' };
+      },
+      read: () => server.approvalRequest(request.id),
+      progress: ({ state, executed_at }) =>
+        state === 'executing' || (state === 'approved' && executed_at !== null)
+          ? actionMessagesOf(request).progress({ guest: requestGuestLabel(request) })
+          : null,
+    });
+    printRequest(options, result);
+    if (result.outcome === 'unknown') return exitCodes.unknown;
+    return result.state === 'succeeded' ? exitCodes.ok : exitCodes.incomplete;
+  },
+);
+
+/** Reads a request, and compares it with the live guest. */
+async function review(server: ServerConnection, id: string) {
+  const request = await server.approvalRequest(parseId(id));
+  const comparison = await server.compareRequest(request.id);
+  const nowMs = systemClock.now();
+  const losses = lossDetails(
+    { ...request, side_effects: comparison.sideEffects, last_backup: comparison.last_backup },
+    nowMs,
+  );
+  return {
+    request,
+    comparison,
+    losses,
+    details: [dataLossWarning(request, nowMs), ...losses],
+    blocker: approvalBlocker(request, comparison),
+  };
+}
+
+/** These commands have no `--yes`, so that a mistyped ID cannot destroy another guest. */
+async function confirmDecision(
+  server: ServerConnection,
+  id: string,
+  decision: 'approve' | 'execute',
+  options: CommonOptions,
+): Promise<ApprovalRequest> {
+  const { request, losses, details, blocker } = await review(server, id);
+  const permission = permissionFor(request, decision);
+  const refusal = (permission?.allowed === false ? permission.message : null) ?? blocker;
+  if (refusal !== null) throw new CommandError(refusal);
+  // The prompt for executing already includes the warning.
+  printNotes(...(decision === 'approve' ? details : losses));
+  await confirm(
+    (decision === 'approve' ? approveConfirmation : executeConfirmation)(request, systemClock.now()),
+    options,
+    '--confirm',
+  );
+  return request;
+}
+
+function printRequest(
+  options: CommonOptions,
+  request: ApprovalRequest,
+  details: readonly string[] = [],
+): void {
+  printResult(options, toWire(approvalRequestSchema, request), () => [
+    ...requestTable([request]),
+    '',
+    requestResultText(request),
+    ...details,
+  ]);
+}
+
+function requestTable(requests: readonly ApprovalRequest[]): string[] {
+  return tableLines(
+    messages.requestColumns(),
+    requests.map((request) => {
+      const { id, state, action, cluster, requested_by, reason } = request;
+      return [id, state, action, cluster, formatGuestLabel(request), requested_by, reason];
+    }),
+  );
+}

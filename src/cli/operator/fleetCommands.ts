@@ -1,0 +1,68 @@
+import { guestQuerySchema } from '../../contract/model/fleetQueries.ts';
+import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { toWire } from '../../contract/wireNames.ts';
+import { queryMessages } from '../../domain/queries/queryMessages.ts';
+import { printNotes } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult, reportGaps, tableLines } from './output.ts';
+import { readGuests } from './targets.ts';
+
+/** The commands that list clusters and guests. */
+
+export const clustersCommand = defineCommand(
+  messages.clusters(),
+  withCluster,
+  async ({ call }, _args, options) => {
+    const { clusters } = await call(queryRoutes.summary, { query: { cluster: options.cluster } });
+    printResult(options, { clusters }, () =>
+      tableLines(
+        messages.clusterColumns(),
+        clusters.map(({ cluster, nodes, guests, headline }) => [
+          cluster,
+          nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
+          guests.running,
+          guests.down,
+          guests.frozen,
+          guests.unknown,
+          headline,
+        ]),
+      ),
+    );
+    const count = clusters.reduce((sum, { guests }) => sum + guests.unknown, 0);
+    return reportGaps(clusters, count > 0 && messages.unknownGuests({ count }));
+  },
+);
+
+export const guestsCommand = defineCommand(
+  messages.guests(),
+  (command) => withCluster(command).argument('[QUERY...]', messages.queryArgument()),
+  async (server, words, options) => {
+    const result = await readGuests(server, words.join(' '), options.cluster);
+    const { guests, undecided, clusters } = result;
+    printResult(options, toWire(guestQuerySchema, result), () =>
+      tableLines(
+        messages.guestColumns(),
+        guests.map(({ cluster, vmid, name, kind, node, state, label, tags }) => [
+          cluster,
+          vmid,
+          name,
+          kind,
+          node,
+          state,
+          tags.join(),
+          label.toLowerCase() === state ? null : label,
+        ]),
+      ),
+    );
+    const count = guests.filter(({ state }) => state === 'unknown').length;
+    const code = reportGaps(
+      clusters,
+      undecided > 0 && queryMessages.undecided({ count: undecided }),
+      count > 0 && messages.unknownGuests({ count }),
+    );
+    if (code === exitCodes.ok && guests.length === 0) printNotes(messages.noMatches());
+    return code;
+  },
+);

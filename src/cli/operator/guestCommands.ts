@@ -1,0 +1,89 @@
+import { Option } from 'commander';
+import { joinSentences } from '../../base/text.ts';
+import type { GuestState } from '../../contract/model/fleetQueries.ts';
+import {
+  declarationOf,
+  type GuestOperation,
+  guestOperationNames,
+} from '../../contract/operate/guest/guestOperations.ts';
+import type { OptionDeclaration } from '../../contract/operate/optionDeclarations.ts';
+import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
+import { readServerProtection } from '../../ui/flows/protection.ts';
+import { migrationDowntime } from '../../ui/operations/haImpact.ts';
+import { operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import { sortForRun } from '../../ui/operations/runOrder.ts';
+import { CommandError, collect, UsageError } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { executeRun } from './executeRun.ts';
+import { defineCommand, type OperatorCommand, withCluster, withYes } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { resolveGuest } from './targets.ts';
+
+const toKebabCase = (name: string): string => name.replaceAll('_', '-');
+
+/** One command for each declared guest operation, with one flag for each of its options. */
+export const guestCommands = guestOperationNames.map(
+  (operation) => [toKebabCase(operation), toCommand(operation)] as const,
+);
+
+function toCommand(operation: GuestOperation): OperatorCommand {
+  const { title, commandTitle = title, options: declared, singleGuestReason } = declarationOf(operation);
+  const flags = Object.entries(declared).map(([name, option]) => ({ name, flag: toFlag(name, option) }));
+  return defineCommand<Readonly<Record<string, unknown>>>(
+    commandTitle.toLowerCase(),
+    (command) => {
+      for (const { flag } of flags) command.addOption(flag);
+      return withYes(withCluster(command)).argument(
+        singleGuestReason === undefined ? '<GUEST...>' : '<GUEST>',
+        messages.guestArgument(),
+      );
+    },
+    async (server, names, given) => {
+      const options = Object.fromEntries(flags.map(({ name, flag }) => [name, given[flag.attributeName()]]));
+      const [issue] = optionsSchema(declared).safeParse(options).error?.issues ?? [];
+      if (issue !== undefined)
+        throw new UsageError(`--${toKebabCase(String(issue.path[0]))}: ${issue.message}`);
+      const { cluster, guests } = await resolveGuests(server, names, given.cluster);
+      const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
+      const effects =
+        operation === 'migrate' ? { downtime: migrationDowntime('migrate_with_ha', reported) } : {};
+      const confirmation = operationConfirmation(
+        operation,
+        guests,
+        cluster,
+        await readServerProtection(server, cluster),
+        effects,
+      );
+      if (confirmation !== null) await confirm(confirmation, given);
+      const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({
+        operation,
+        vmid,
+        name,
+        options,
+      }));
+      return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
+    },
+  );
+}
+
+function toFlag(name: string, option: OptionDeclaration): Option {
+  const value = option.type === 'flag' ? '' : ` <${name.toUpperCase()}>`;
+  const isRequired = option.isOptional !== true;
+  const help = joinSentences(
+    option.description,
+    isRequired ? messages.required() : null,
+    option.type === 'textList' ? messages.repeatable() : null,
+  );
+  const flag = new Option(`--${toKebabCase(name)}${value}`, help).makeOptionMandatory(isRequired);
+  if (option.type === 'enum') return flag.choices(option.values);
+  return option.type === 'textList' ? flag.argParser<string[]>(collect) : flag;
+}
+
+async function resolveGuests(server: ServerConnection, names: readonly string[], key: string | undefined) {
+  const found: GuestState[] = [];
+  for (const name of names) found.push(await resolveGuest(server, name, key));
+  const [cluster = '', ...others] = new Set(found.map((guest) => guest.cluster));
+  if (others.length > 0) throw new CommandError(messages.oneCluster());
+  return { cluster, guests: [...new Map(found.map((guest) => [guest.vmid, guest])).values()] };
+}

@@ -1,0 +1,74 @@
+import type { Command } from 'commander';
+import { toSentence } from '../../base/text.ts';
+import { cliHelpMessages } from '../cliHelpMessages.ts';
+import { createCommand, parseOptions, UsageError } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import {
+  addServerOptions,
+  type ServerConnection,
+  type ServerOptions,
+  withServer,
+} from '../serverConnection.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+/** A command of `proxbox`. */
+export interface OperatorCommand {
+  readonly summary: string;
+  /** Declares its arguments, for the parser, the help and shell completion. */
+  declare(name: string): Command;
+  /** The fixed values of its first argument. */
+  readonly actions?: readonly string[];
+  run(args: readonly string[], name: string): Promise<number>;
+}
+
+export interface CommonOptions extends ServerOptions {
+  readonly json?: true;
+  readonly cluster?: string;
+  readonly yes?: true;
+}
+
+/** Defines a command that calls an aggregator. `run` returns the exit code. */
+export function defineCommand<Options extends object = object>(
+  summary: string,
+  configure: (command: Command) => Command,
+  run: (
+    server: ServerConnection,
+    args: readonly string[],
+    options: Options & CommonOptions,
+  ) => Promise<number>,
+): OperatorCommand {
+  const declare = (name: string): Command =>
+    addServerOptions(configure(createCommand(`proxbox ${name}`, toSentence(summary)))).option(
+      '--json',
+      cliHelpMessages.json(),
+    );
+  return {
+    summary,
+    declare,
+    async run(args, name) {
+      const command = declare(name);
+      const options = parseOptions<Options & CommonOptions>(command, args);
+      if (options === null) return exitCodes.ok;
+      // An unset shell variable must not widen the selection.
+      if (args.includes('') || Object.values(options).includes(''))
+        throw new UsageError(messages.emptyArgument());
+      return withServer(options, (server) => run(server, command.args, options));
+    },
+  };
+}
+
+/** Adds `--cluster`. */
+export function withCluster(command: Command): Command {
+  return command.option('--cluster <KEY>', messages.clusterOption());
+}
+
+/** Adds `--yes`. */
+export function withYes(command: Command): Command {
+  return command.option('--yes', messages.yesOption());
+}
+
+/** Parses an ID. @throws UsageError */
+export function parseId(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new UsageError(messages.invalidId({ text }));
+  return Number(text);
+}

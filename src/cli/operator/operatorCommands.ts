@@ -1,0 +1,102 @@
+import { productVersion } from '../../base/productVersion.ts';
+import { redactText } from '../../base/redact.ts';
+import { UserFacingError } from '../../ui/host/userFacingError.ts';
+import { cliMessages } from '../cliMessages.ts';
+import {
+  CommandError,
+  createCommand,
+  helpSection,
+  parseOptions,
+  printNotes,
+  UsageError,
+} from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { createRollingCommand, rollingActions } from '../rolling/rollingArguments.ts';
+import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
+import { runRollingUpdateCommand } from '../rolling/rollingCommand.ts';
+import { addServerOptions } from '../serverConnection.ts';
+import {
+  acknowledgeCommand,
+  alarmsCommand,
+  silenceCommand,
+  silencesCommand,
+  unsilenceCommand,
+} from './alarmCommands.ts';
+import { approvalsCommand, approveCommand, executeCommand, rejectCommand } from './approvalCommands.ts';
+import { createCompletionCommand } from './completionCommand.ts';
+import { ResultUnknownError } from './executeRun.ts';
+import { clustersCommand, guestsCommand } from './fleetCommands.ts';
+import { guestCommands } from './guestCommands.ts';
+import { drainCommand, returnCommand } from './nodeCommands.ts';
+import type { OperatorCommand } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { applyCommand, planCommand } from './planCommands.ts';
+import { okToStopCommand, readinessCommand, whatIfCommand } from './predictionCommands.ts';
+
+/** The commands of `proxbox` by name, in the order of its help. */
+export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<string, OperatorCommand>([
+  ['clusters', clustersCommand],
+  ['guests', guestsCommand],
+  ['alarms', alarmsCommand],
+  ['acknowledge', acknowledgeCommand],
+  ['silence', silenceCommand],
+  ['silences', silencesCommand],
+  ['unsilence', unsilenceCommand],
+  ['what-if', whatIfCommand],
+  ['readiness', readinessCommand],
+  ['ok-to-stop', okToStopCommand],
+  ['drain', drainCommand],
+  ['return', returnCommand],
+  [
+    'rolling-update',
+    {
+      summary: rollingCliMessages.summary(),
+      actions: rollingActions,
+      declare: () => createRollingCommand('proxbox'),
+      run: (args) => runRollingUpdateCommand(args, 'proxbox'),
+    },
+  ],
+  ...guestCommands,
+  ['plan', planCommand],
+  ['apply', applyCommand],
+  ['approvals', approvalsCommand],
+  ['approve', approveCommand],
+  ['reject', rejectCommand],
+  ['execute', executeCommand],
+  ['completion', createCompletionCommand(() => operatorCommands)],
+]);
+
+/** Runs a command of `proxbox`, reports its errors, and returns the exit code. */
+export async function runOperatorCommandLine(args: readonly string[]): Promise<number> {
+  // The options that the commands share may precede the command's name.
+  const position = args.findIndex(
+    (arg, index) => !arg.startsWith('-') && !/^--(url|key-file|ca-file|cluster)$/.test(args[index - 1] ?? ''),
+  );
+  const name = args[position];
+  try {
+    if (name === undefined) return showHelp(args);
+    const command = operatorCommands.get(name);
+    if (command === undefined) throw new UsageError(messages.unknownCommand({ name }));
+    return await command.run(args.toSpliced(position, 1), name);
+  } catch (error) {
+    const isExpected =
+      error instanceof UsageError || error instanceof CommandError || error instanceof UserFacingError;
+    printNotes(
+      `proxbox: ${isExpected ? error.message : cliMessages.unexpectedError({ cause: redactText(String(error)) })}`,
+    );
+    if (error instanceof UsageError) printNotes(cliMessages.tryHelp());
+    if (error instanceof ResultUnknownError) return exitCodes.unknown;
+    return isExpected ? exitCodes.failed : exitCodes.unexpected;
+  }
+}
+
+function showHelp(args: readonly string[]): number {
+  const summaries = Object.fromEntries([...operatorCommands].map(([name, { summary }]) => [name, summary]));
+  const program = addServerOptions(createCommand('proxbox', messages.description()))
+    .usage('COMMAND [options]')
+    .version(productVersion, '--version')
+    .addHelpText('after', `${helpSection(messages.commandsHeading(), summaries)}\n\n${messages.exitCodes()}`);
+  if (parseOptions(program, args) === null) return exitCodes.ok;
+  program.outputHelp({ error: true });
+  return exitCodes.failed;
+}

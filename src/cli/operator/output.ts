@@ -1,0 +1,50 @@
+import { plainText } from '../../base/text.ts';
+import type { DataStatus } from '../../contract/model/fleetQueries.ts';
+import { printJson, printLines, printNotes } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { CommonOptions } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+/** Prints results on standard output, and everything else on standard error. */
+
+/** Prints a result as JSON or as text. */
+export function printResult({ json }: CommonOptions, value: unknown, lines: () => readonly string[]): void {
+  if (json === true) printJson(value);
+  else printLines(lines());
+}
+
+/** Aligns rows under comma-separated headings. A table without rows has no lines. */
+export function tableLines(
+  headings: string,
+  rows: readonly (readonly (string | number | null)[])[],
+): string[] {
+  if (rows.length === 0) return [];
+  const head = headings.split(',');
+  const cells = [head, ...rows.map((row) => row.map((cell) => String(cell ?? '') || '-'))];
+  const widths = head.map((_heading, column) =>
+    cells.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0),
+  );
+  return cells.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+/** Names the clusters whose data is old or incomplete, and any other gaps. Returns the exit code. */
+export function reportGaps(clusters: readonly DataStatus[], ...others: readonly (string | false)[]): number {
+  const gaps = [
+    ...clusters.flatMap(({ cluster, error }) => (error === null ? [] : `${cluster}: ${error}`)),
+    clusters.length === 0 && messages.noClusters(),
+    ...others,
+  ].filter((gap) => gap !== false);
+  printNotes(...gaps);
+  return gaps.length === 0 ? exitCodes.ok : exitCodes.unknown;
+}
+
+/** Replaces the progress line of a terminal. An empty text removes it. */
+export function showProgress(text: string): void {
+  const { stderr } = process;
+  if (stderr.isTTY) stderr.write(`\r\x1b[K${plainText(text, (stderr.columns || 80) - 1)}`);
+}

@@ -1,0 +1,108 @@
+import { readFileSync } from 'node:fs';
+import { Option } from 'commander';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
+import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
+import { type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
+import { toWire } from '../../contract/wireNames.ts';
+import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
+import { countChanges, countVerdicts } from '../../ui/changes/planText.ts';
+import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
+import { planDiagnostics } from '../../ui/plans/planDiagnostics.ts';
+import { CommandError, codeOf, printLines, printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { decodeConfig } from '../decodeConfig.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { serverConnectionMessages } from '../serverConnectionMessages.ts';
+import { executeRun } from './executeRun.ts';
+import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
+import { formatDiagnostic, planLines, planMarkdown } from './planReport.ts';
+
+/** The commands that plan and apply an intent document. */
+
+export const planCommand = defineCommand<{ readonly markdown?: true }>(
+  messages.plan(),
+  (command) =>
+    command
+      .argument('<FILE>', messages.fileArgument())
+      .addOption(new Option('--markdown', messages.markdownOption()).conflicts('json')),
+  async (server, [file = ''], options) => {
+    const report = await planFile(server, file);
+    if (options.markdown) printLines(planMarkdown(report));
+    else printPlan(options, report.plan);
+    return report.code;
+  },
+);
+
+export const applyCommand = defineCommand(
+  messages.apply(),
+  (command) => withYes(command).argument('<FILE>', messages.fileArgument()),
+  async (server, [file = ''], options) => {
+    const report = await planFile(server, file);
+    if (report.plan === null || report.code !== exitCodes.changes) {
+      printPlan(options, report.plan);
+      return report.code;
+    }
+    const { plan, cluster, diffs } = report;
+    const planHash = plan.plan_hash;
+    if (planHash === null)
+      throw new CommandError(serverConnectionMessages.invalidReply({ server: server.origin }));
+    printNotes(...planLines(plan));
+    await confirm(applyConfirmation(plan, cluster, null, null), options);
+    return executeRun(server, options, (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }));
+  },
+);
+
+/** Validates and plans a document, and prints its problems. */
+async function planFile(server: ServerConnection, file: string) {
+  const text = readDocument(file);
+  const { document, findings, source } = parseIntent(text, /\.json$/i.test(file) ? 'json' : 'yaml');
+  const report = (others: readonly IntentDiagnostic[]) => {
+    const problems = [...findings, ...others].map((finding) => formatDiagnostic(file, text, finding));
+    printNotes(...problems);
+    return { file, problems };
+  };
+  if (document === null) return { ...report([]), plan: null, code: exitCodes.failed };
+  const { cluster, guests } = document;
+  const diffs = documentToDiffs(document);
+  try {
+    const plan = await server.plan(cluster, diffs);
+    return {
+      ...report(planDiagnostics({ plan, guests }, source)),
+      plan,
+      cluster,
+      diffs,
+      code: exitCodeOf(plan, diffs.length),
+    };
+  } catch (error) {
+    if (!(error instanceof ServerRejectionError)) throw error;
+    const path = ['cluster'];
+    const location = { path, range: source.valueRange(path), origin: 'semantic' } as const;
+    return {
+      ...report([{ ...location, severity: 'error', code: error.reason ?? '', message: error.message }]),
+      plan: null,
+      code: exitCodes.failed,
+    };
+  }
+}
+
+function readDocument(file: string): string {
+  try {
+    return decodeConfig(readFileSync(file));
+  } catch (error) {
+    throw new CommandError(messages.fileUnreadable({ file, code: codeOf(error) }));
+  }
+}
+
+function exitCodeOf({ permitted, verdicts }: PlanReply, diffCount: number): number {
+  if (!permitted) return exitCodes.blocked;
+  const counts = countVerdicts(verdicts);
+  if (counts.unknown > 0 || verdicts.length !== diffCount) return exitCodes.unknown;
+  return countChanges(counts) === 0 ? exitCodes.ok : exitCodes.changes;
+}
+
+function printPlan(options: CommonOptions, plan: PlanReply | null): void {
+  if (plan !== null) printResult(options, toWire(planReplySchema, plan), () => planLines(plan));
+}

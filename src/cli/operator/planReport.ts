@@ -1,0 +1,64 @@
+import type { PlanReply } from '../../contract/intent/plan.ts';
+import { changeLine } from '../../ui/changes/applyConfirmation.ts';
+import { changeText, countsText, haChanges, haConsequenceText } from '../../ui/changes/planText.ts';
+import type { IntentDiagnostic } from '../../ui/documents/parseIntent.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+/** Formats a plan for a terminal and for a merge request. */
+
+export interface PlanReport {
+  readonly file: string;
+  /** `null` if the document is not valid. */
+  readonly plan: PlanReply | null;
+  /** Each starts with `file:line:column`. */
+  readonly problems: readonly string[];
+}
+
+const signs = { create: '+', update: '~', delete: '-', unknown: '?' } as const;
+
+/** Formats a diagnostic as compilers do, so that editors and CI systems can link to it. */
+export function formatDiagnostic(
+  file: string,
+  text: string,
+  { range, severity, message }: IntentDiagnostic,
+): string {
+  const lines = text.slice(0, range.start).split('\n');
+  return `${file}:${lines.length}:${(lines.at(-1)?.length ?? 0) + 1}: ${severity}: ${message}`;
+}
+
+/** Returns each change and the totals. */
+export function planLines(plan: PlanReply): string[] {
+  return [...changeLines(plan), `${plan.cluster}: ${totals(plan)}`];
+}
+
+/** Returns a comment for a merge request. Outside text stays in a code block, where it cannot add links or commands. */
+export function planMarkdown({ file, plan, problems }: PlanReport): string[] {
+  const lines = [
+    ...(plan === null ? [] : [`# ${file} (${plan.cluster})`, ...changeLines(plan)]),
+    ...problems.map((problem) => `! ${problem}`),
+  ];
+  const longestRun = (lines.join().match(/`+/g) ?? []).reduce(
+    (longest, { length }) => Math.max(longest, length),
+    2,
+  );
+  const fence = '`'.repeat(longestRun + 1);
+  const summary = plan === null ? messages.invalidDocument() : totals(plan);
+  return [`### ${messages.planHeading()}`, '', `**${summary}**`, '', `${fence}diff`, ...lines, fence];
+}
+
+function totals({ verdicts, permitted }: PlanReply): string {
+  return countsText(verdicts, !permitted);
+}
+
+function changeLines({ verdicts }: PlanReply): string[] {
+  return verdicts
+    .filter(({ no_change }) => !no_change)
+    .flatMap((verdict) => [
+      `${verdict.verdict === 'blocked' ? '!' : signs[verdict.op]} ${changeLine(verdict)}`,
+      // A reviewer has no other view of the plan, so the values are not shortened.
+      ...[
+        ...verdict.changes.map((change) => changeText(change, Number.POSITIVE_INFINITY)),
+        ...haChanges(verdict).map(haConsequenceText),
+      ].map((line) => `    ${line}`),
+    ]);
+}

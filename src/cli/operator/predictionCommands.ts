@@ -1,0 +1,131 @@
+import { delay, systemClock } from '../../base/clock.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { type MaintenanceReadiness, maintenanceReadinessSchema } from '../../contract/model/maintenance.ts';
+import { type WhatIf, whatIfSchema } from '../../contract/model/whatIf.ts';
+import { routes } from '../../contract/routes.ts';
+import { toWire } from '../../contract/wireNames.ts';
+import { checkNodeStop, type NodeStopCheck } from '../../domain/queries/checkNodeStop.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { failureVerdict } from '../../ui/prediction/failureVerdict.ts';
+import { parseDuration } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { isTransient } from '../retryDuringOutage.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult, showProgress, tableLines } from './output.ts';
+import { clusterOfNodes } from './targets.ts';
+
+/** The commands that predict the failure, maintenance and shutdown of nodes. */
+
+const waitIntervalMs = 3_000;
+const defaultWaitMs = 30 * 60_000;
+
+export const whatIfCommand = defineCommand(
+  messages.whatIf(),
+  (command) => withCluster(command).argument('<NODE...>'),
+  async (server, nodes, options) => {
+    const cluster = await clusterOfNodes(server, nodes, options.cluster);
+    const prediction = await server.call(routes.whatIf, {
+      body: { cluster, nodes },
+      timeoutMs: longTimeoutMs,
+    });
+    const { tone, headline, details } = failureVerdict(prediction, prediction.isExact).verdict;
+    const unmanaged = prediction.unmanaged.map((guest) => [
+      sidOf(guest),
+      guest.name,
+      'down',
+      null,
+      messages.notManaged(),
+    ]);
+    printResult(options, toWire(whatIfSchema, prediction), () => [
+      headline,
+      ...details,
+      ...outcomeLines(prediction, unmanaged),
+    ]);
+    if (tone === 'fail') return exitCodes.blocked;
+    return tone === 'unknown' ? exitCodes.unknown : exitCodes.ok;
+  },
+);
+
+const verdicts = {
+  ready: [exitCodes.ok, messages.ready],
+  attention: [exitCodes.ok, messages.readyWithWarnings],
+  blocked: [exitCodes.blocked, messages.notReady],
+  safe: [exitCodes.ok, messages.safe],
+  unsafe: [exitCodes.blocked, messages.unsafe],
+  unknown: [exitCodes.unknown, messages.verdictUnknown],
+} as const;
+
+export const readinessCommand = defineCommand(
+  messages.readiness(),
+  (command) => withCluster(command).argument('<NODE>'),
+  async (server, [node = ''], options) => {
+    const cluster = await clusterOfNodes(server, [node], options.cluster);
+    const result = await server.call(routes.maintenanceReadiness, {
+      body: { cluster, node },
+      timeoutMs: longTimeoutMs,
+    });
+    const [code, headline] = verdicts[result.verdict];
+    const remaining = result.remainingGuests.map(({ sid, name, reason }) => [
+      sid,
+      name,
+      'stays',
+      null,
+      reason,
+    ]);
+    printResult(options, toWire(maintenanceReadinessSchema, result), () => [
+      headline({ node }),
+      ...result.reasons,
+      ...outcomeLines(result, remaining),
+    ]);
+    return code;
+  },
+);
+
+export const okToStopCommand = defineCommand<{
+  readonly wait?: true;
+  readonly timeout?: number;
+  readonly ignoreGuests?: true;
+}>(
+  messages.okToStop(),
+  (command) =>
+    withCluster(command)
+      .argument('<NODE>')
+      .option('--ignore-guests', messages.ignoreGuestsOption())
+      .option('--wait', messages.waitOption())
+      .option('--timeout <DURATION>', messages.waitTimeoutOption(), parseDuration),
+  async (server, [node = ''], options) => {
+    const deadlineMs = systemClock.monotonicMs() + (options.wait ? (options.timeout ?? defaultWaitMs) : 0);
+    const target = { cluster: await clusterOfNodes(server, [node], options.cluster), node };
+    const check = () =>
+      checkNodeStop(server.call, target, options).catch((error: unknown): NodeStopCheck => {
+        if (!isTransient(error)) throw error;
+        return { verdict: 'unknown', reasons: [server.explain(error)] };
+      });
+    let result = await check();
+    while (result.verdict !== 'safe' && systemClock.monotonicMs() < deadlineMs) {
+      showProgress(messages.waiting({ reason: result.reasons.join(' ') }));
+      await delay(systemClock, Math.min(waitIntervalMs, deadlineMs - systemClock.monotonicMs()));
+      result = await check().finally(() => showProgress(''));
+    }
+    const [code, headline] = verdicts[result.verdict];
+    printResult(options, { ...target, ...result }, () => [
+      headline({ node }),
+      ...result.reasons,
+      ...(options.ignoreGuests ? [messages.guestsIgnored()] : []),
+    ]);
+    return code;
+  },
+);
+
+function outcomeLines(
+  { resources, frozen, brokenRules, missingInputs }: WhatIf | MaintenanceReadiness,
+  otherRows: readonly (string | null)[][],
+): string[] {
+  const table = tableLines(messages.outcomeColumns(), [
+    ...otherRows,
+    ...frozen.map(({ sid, name }) => [sid, name, 'frozen', null, messages.storageBlocks()]),
+    ...resources.map(({ sid, name, outcome, to, reason }) => [sid, name, outcome, to, reason]),
+  ]);
+  return [...brokenRules, ...missingInputs, ...(table.length === 0 ? [] : ['', ...table])];
+}

@@ -1,0 +1,68 @@
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import type { DataStatus, GuestQueryResult, GuestState } from '../../contract/model/fleetQueries.ts';
+import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
+import { CommandError } from '../commandLine.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+/** Resolves the names on a command line. A name that could mean several objects fails. */
+
+const pageSize = 10_000;
+
+/** Returns every match of a search. */
+export async function readGuests(
+  { call }: ServerConnection,
+  q: string,
+  cluster: string | undefined,
+): Promise<GuestQueryResult> {
+  const guests: GuestState[] = [];
+  for (;;) {
+    const query = { cluster, q, limit: pageSize, offset: guests.length };
+    const page = await call(queryRoutes.guestStates, { query, timeoutMs: longTimeoutMs });
+    guests.push(...page.guests);
+    if (page.guests.length < pageSize) return { ...page, guests };
+  }
+}
+
+/** Returns the one guest that has this VMID or this exact name. */
+export async function resolveGuest(
+  server: ServerConnection,
+  name: string,
+  cluster: string | undefined,
+): Promise<GuestState> {
+  const { guests, clusters } = await readGuests(server, `"${name.split('"')[0]}"`, cluster);
+  const matches = guests.filter(
+    (guest) => String(guest.vmid) === name || guest.name?.toLowerCase() === name.toLowerCase(),
+  );
+  return selectOne(name, matches, clusters, (guest) => `${guest.cluster}: ${formatGuestLabel(guest)}`);
+}
+
+/** Returns the key of the one cluster that has all of these nodes. */
+export async function clusterOfNodes(
+  { call }: ServerConnection,
+  nodes: readonly string[],
+  cluster: string | undefined,
+): Promise<string> {
+  const { clusters } = await call(queryRoutes.summary, { query: { cluster } });
+  const matches = clusters.filter(({ nodeNames }) => nodes.every((node) => nodeNames.includes(node)));
+  // Membership rarely changes, so an old list of nodes is sufficient.
+  const unlisted = clusters.filter(({ nodeNames }) => nodeNames.length === 0);
+  return selectOne(nodes.join(', '), matches, unlisted, (match) => match.cluster).cluster;
+}
+
+function selectOne<Match extends { readonly cluster: string }>(
+  name: string,
+  matches: readonly Match[],
+  searched: readonly DataStatus[],
+  label: (match: Match) => string,
+): Match {
+  const [match] = matches;
+  if (matches.length > 1)
+    throw new CommandError(messages.ambiguous({ name, candidates: matches.map(label).join(', ') }));
+  const gap = searched.find(({ cluster, error }) => error !== null && cluster !== match?.cluster);
+  if (gap !== undefined)
+    throw new CommandError(messages.mayBeElsewhere({ name, cluster: gap.cluster, reason: gap.error ?? '' }));
+  if (match === undefined) throw new CommandError(messages.notFound({ name }));
+  return match;
+}

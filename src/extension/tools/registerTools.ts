@@ -1,0 +1,23 @@
+import * as vscode from 'vscode';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Services } from '../services.ts';
+
+interface ToolManifest {
+  readonly contributes: { readonly languageModelTools: readonly { readonly name: string }[] };
+}
+
+/** Offers the read-only queries to the editor's chat. Their code is loaded with the first call. */
+export function registerLanguageModelTools(services: Services, manifest: ToolManifest): Disposable {
+  const disposables = new DisposableStore();
+  for (const { name } of manifest.contributes.languageModelTools)
+    disposables.add(
+      vscode.lm.registerTool<Record<string, unknown>>(name, {
+        async invoke({ input }) {
+          const [{ invokeTool }] = await Promise.all([import('./invokeTool.ts'), services.registry.ready]);
+          const text = await invokeTool(services, name.replace('proxbox_', ''), input);
+          return new vscode.LanguageModelToolResult([new vscode.LanguageModelTextPart(text)]);
+        },
+      }),
+    );
+  return disposables;
+}

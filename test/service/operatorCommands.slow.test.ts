@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { exitCodes } from '../../src/cli/exitCodes.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { eventually } from './harness.ts';
+import {
+  enableWrites,
+  type IntentService,
+  type Person,
+  people,
+  startIntentService,
+} from './intentHarness.ts';
+
+const { ok, failed, blocked, incomplete, unknown, changes } = exitCodes;
+
+describe('proxbox', function () {
+  this.timeout(180_000);
+  const { isTTY } = process.stdin;
+  let service: IntentService;
+  let folder: string;
+  beforeEach(async () => {
+    process.stdin.isTTY = false;
+    folder = mkdtempSync(path.join(tmpdir(), 'proxbox-cli-'));
+    service = await startIntentService({ pollIntervalMs: 500, hasRack: true });
+    await enableWrites(service);
+    await until(ok, 'clusters');
+  });
+  afterEach(async () => {
+    process.stdin.isTTY = isTTY;
+    await service.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  const cli = (line: string, person: Person = 'mira') =>
+    runCommand(
+      line.split(' '),
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people[person] },
+      runOperatorCommandLine,
+    );
+  const until = (expected: number, line: string) =>
+    eventually(
+      () => cli(line),
+      ({ code }) => code === expected,
+    );
+  async function exits(expected: number, line: string, person?: Person) {
+    const result = await cli(line, person);
+    assert.equal(result.code, expected, `${line}\n${result.stdout}${result.stderr}`);
+    return result;
+  }
+  const json = async (line: string) => JSON.parse((await cli(`${line} --json`)).stdout);
+  const guest = (vmid: number) =>
+    service.simulator.world.clusters.get('lab')?.world.guests.get(vmid) ?? assert.fail();
+  function write(name: string, text: string): string {
+    writeFileSync(path.join(folder, name), text, { mode: 0o700 });
+    return path.join(folder, name);
+  }
+  const intent = (entry: string) =>
+    write('a.yaml', `version: 1\ncluster: lab\nguests:\n  - { kind: qemu, ${entry} }\n`);
+
+  it('starts no run after invalid arguments, an ambiguous name or a missing confirmation', async () => {
+    guest(111).name = guest(110).name;
+    await eventually(
+      () => json('guests ci-runner-1'),
+      ({ total }) => total === 2,
+    );
+    assert.match((await exits(failed, 'stop 104 ci-runner-1 --yes')).stderr, /110.*111/);
+    for (const line of [
+      'stpo 110',
+      'stop 110',
+      'stop 11 --yes',
+      'stop 110 --cluster= --yes',
+      'migrate 110',
+      'drain pve2',
+      'ok-to-stop pve9',
+      'what-if pve9',
+      'guests is:dwon',
+      'silence --for 1h',
+      'silence --node pve1 --for soon',
+    ])
+      assert.equal((await exits(failed, line)).stdout, '');
+    assert.deepEqual((await service.request('mira', 'GET', '/intent/runs')).body.runs, []);
+  });
+
+  it('exits with the result of an operation', async () => {
+    await exits(ok, '--cluster lab migrate ci-runner-1 --target pve1');
+    await eventually(
+      () => json('guests vm:110 node:pve1'),
+      ({ total }) => total === 1,
+    );
+    await service.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 150 });
+    await exits(incomplete, 'start scratch');
+  });
+
+  it('allows stopping a node only while it is drained', async () => {
+    await exits(blocked, 'ok-to-stop pve2 --wait --timeout 1s');
+    await exits(ok, 'ok-to-stop pve2 --ignore-guests');
+    await exits(ok, 'drain pve2 --yes');
+    await exits(ok, 'ok-to-stop pve2 --wait --timeout 1m');
+    await exits(ok, 'start 105');
+    await exits(blocked, 'ok-to-stop pve2');
+    await exits(ok, 'return pve2 --yes');
+    await eventually(
+      () => json('guests vm:110 node:pve2'),
+      ({ total }) => total === 1,
+    );
+  });
+
+  it('reports an outage, and acknowledges and silences its alarm', async () => {
+    await service.admin('/nodes/pve3/power', { on: false });
+    const find = async () =>
+      (await json('alarms')).alarms.find(({ kind }: FleetAlarm) => kind === 'nodeLost');
+    const { id } = await eventually(find, (alarm) => alarm !== undefined);
+    assert.match((await cli('guests is:down')).stdout, /ci-runner-2/);
+    for (const line of ['ok-to-stop pve2 --ignore-guests', 'what-if pve2', 'readiness pve2'])
+      await exits(blocked, line);
+    await exits(ok, `acknowledge ${id} --comment known`);
+    await eventually(find, ({ acknowledgement }) => acknowledgement?.comment === 'known');
+    const silence = await json('silence --node pve3 --for 2h');
+    assert.equal((await json('silences')).silences[0].node, 'pve3');
+    await exits(ok, `unsilence ${silence.id}`);
+    assert.deepEqual((await json('silences')).silences, []);
+  });
+
+  it('never exits with 0 for an unreachable cluster', async () => {
+    const file = intent('op: update, vmid: 150, name: scratch');
+    await exits(ok, `plan ${file}`);
+    await service.admin('/fault', { kind: '500' });
+    await until(unknown, 'clusters');
+    for (const line of ['guests is:down', 'alarms', 'ok-to-stop pve2', 'ok-to-stop pve2 --ignore-guests'])
+      await exits(unknown, line);
+    for (const line of ['what-if pve2', 'readiness pve2', 'drain pve2 --yes', `plan ${file}`])
+      assert.notEqual((await cli(line)).code, ok, line);
+    await exits(ok, 'guests --cluster rack');
+  });
+
+  it('keeps control characters out of tables and JSON', async () => {
+    guest(110).name = 'odd\x1b[2J\x9b\u202e';
+    await eventually(
+      () => json('guests odd'),
+      ({ total }) => total === 1,
+    );
+    for (const line of ['guests odd', 'guests odd --json', 'what-if pve2', 'ok-to-stop pve2', 'stop 110']) {
+      const { stdout, stderr } = await cli(line);
+      assert.match(stdout + stderr, /odd/);
+      assert.doesNotMatch(stdout + stderr, /(?!\n)[\p{Cc}\p{Cf}]/u, line);
+    }
+  });
+
+  it('locates the problems of a document, and applies a valid one once it is confirmed', async () => {
+    assert.match(
+      (await exits(failed, `plan ${intent('op: update, vmid: x')}`)).stderr,
+      /a\.yaml:4:37: error/,
+    );
+    assert.match(
+      (await exits(blocked, `apply ${intent('op: update, vmid: 777')} --yes`)).stderr,
+      /a\.yaml:4:37: error/,
+    );
+    const file = intent('op: update, vmid: 150, cores: 3, description: "```"');
+    await exits(failed, `apply ${file}`);
+    assert.match((await exits(changes, `plan ${file} --markdown`)).stdout, /^`{4}diff\n.*cores.*^`{4}$/ms);
+    await exits(ok, `apply ${file} --yes`);
+    await exits(ok, `plan ${file}`);
+  });
+
+  it('deletes a guest only after a second person has approved it', async () => {
+    await exits(ok, `apply ${intent('op: delete, vmid: 150, reason: unused')} --yes`);
+    const [{ id }] = (await json('approvals')).requests;
+    await exits(failed, `execute ${id} --confirm scratch`);
+    await exits(failed, `approve ${id} --confirm 150`);
+    await exits(failed, `approve ${id} --confirm 151`, 'tom');
+    await exits(ok, `approve ${id} --confirm 150`, 'tom');
+    await exits(failed, `execute ${id} --confirm other`);
+    assert.ok(service.guest(150));
+    await exits(ok, `execute ${id} --confirm scratch`);
+    assert.equal(service.guest(150), undefined);
+  });
+
+  it('pauses a rolling update if the command fails, hangs or has no effect, and otherwise finishes it', async () => {
+    await service.admin('/nodes/pve2/packages', { action: 'offerKernel' });
+    const pauses = async (line: string): Promise<void> => {
+      await exits(incomplete, `rolling-update ${line} --cluster lab`);
+      assert.equal((await json('rolling-update show --cluster lab')).state, 'paused');
+    };
+    const { url, token } = service.simulator.admin;
+    const log = path.join(folder, 'steps');
+    const script = (action: string) =>
+      write(
+        'step.mjs',
+        `#!${process.execPath}
+      import { appendFileSync } from 'node:fs';
+      const { PROXBOX_NODE: node, PROXBOX_STEP: step, PROXBOX_API_KEY: key } = process.env;
+      if (step === 'update') appendFileSync('${log}', [node, key].join());
+      const [route, body] = step === 'update' ? ['packages', { action: '${action}' }] : ['maintenance', { enabled: step === 'enter_maintenance' }];
+      await fetch(['${url}/clusters/lab/nodes', node, route].join('/'), { method: 'POST', headers: { authorization: 'Bearer ${token}' }, body: JSON.stringify(body) });`,
+      );
+    await pauses('start --node pve2 --yes --exec false');
+    await pauses(`resume --exec ${write('hang', 'sleep 600')} --exec-timeout 1s`);
+    await pauses(`resume --exec ${script('offer')}`);
+    await exits(ok, `rolling-update resume --cluster lab --exec ${script('install')}`);
+    assert.equal(readFileSync(log, 'utf8'), 'pve2,pve2,');
+  });
+
+  it('completes the declared options of an operation in bash', async () => {
+    const script = `${(await cli('completion bash')).stdout}COMP_WORDS=(proxbox move-disk --kee); COMP_CWORD=2; _proxbox; echo $COMPREPLY`;
+    assert.equal(execFileSync('bash', ['-c', script], { encoding: 'utf8' }), '--keep-original\n');
+  });
+});
