@@ -111,10 +111,7 @@ async function requestDeletion(): Promise<void> {
     .first()
     .waitFor();
   await workbench.runCommand('Proxbox: Apply Plan…');
-  await page
-    .locator('.monaco-dialog-box')
-    .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })
-    .click();
+  await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
   await workbench.tree('Approvals').waitForRow('VM 105 (old-wiki)');
   await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Switch Identity…');

@@ -42,11 +42,11 @@ export function renderBanner(banner: Banner): TemplateResult {
       : renderButtons(buttons);
   const reasonSpan = reason === null ? nothing : html`<span>${reason}</span>`;
   const nextStepSpan = nextStep === null ? nothing : html`<span class="next">${nextStep}</span>`;
-  // A one-line banner is truncated at the end, so its next step comes first.
+  // A brief banner with a next step leaves its reason to the tooltip.
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
     <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${summaryContent}</strong>
-      ${isOneLine === true ? html`${nextStepSpan} ${reasonSpan}` : html`${reasonSpan} ${nextStepSpan}`}</p>
+      ${isOneLine === true && nextStep !== null ? nextStepSpan : html`${reasonSpan} ${nextStepSpan}`}</p>
     <div class="actions">${actions}</div>
   </div>`;
 }

@@ -24,6 +24,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('muted' in span) return html`<span class="subtitle">${span.muted}</span>`;
   if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
   if ('code' in span) return html`<code>${span.code}</code>`;
+  if ('tag' in span) return html`<span class="tag" .style=${`--hue:${hueOf(span.tag)}`}>${span.tag}</span>`;
   if ('state' in span) return stateBadge(span.state);
   if ('badge' in span || 'coloredText' in span) {
     const { tone, hint, action } = span;
@@ -51,4 +52,9 @@ function renderSpan(span: Span): RenderedSpan {
       () => sendAction(span.action),
     );
   return html`<time datetime=${new Date(span.atMs).toISOString()}>${formatDay(span.atMs)} ${formatTime(span.atMs)}</time>`;
+}
+
+/** Returns a hue between green and magenta, because red and amber mean problems. */
+function hueOf(tag: string): number {
+  return 90 + [...tag].reduce((hash, character) => (hash * 31 + character.charCodeAt(0)) % 229, 0);
 }

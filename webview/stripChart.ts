@@ -3,6 +3,7 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { Strip, StripSegment, StripsBlock } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
+import { actionLink } from './links.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** The `<strip-chart>` element, which shows states over time on the timeline page. */
@@ -22,8 +23,8 @@ const heights: Readonly<Record<Tone, number>> = {
 /** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */
 const charWidthPx = 6.5;
 const minBarWidthPx = 1.5;
-/** Space for the list's scroll bar, which would otherwise cover the most recent states. */
-const scrollbarPx = 16;
+/** The number of strips until the user expands the chart, so that the events stay in view. */
+const collapsedCount = 10;
 
 /**
  * Draws one strip per subject. It computes pixel positions instead of scaling the SVG, so that labels are not
@@ -32,6 +33,7 @@ const scrollbarPx = 16;
 export class StripChart extends HTMLElement {
   #view: StripsBlock | null = null;
   #width = 0;
+  #isExpanded = false;
 
   connectedCallback(): void {
     new ResizeObserver(() => this.#draw()).observe(this);
@@ -47,20 +49,29 @@ export class StripChart extends HTMLElement {
     if (view === null) return;
     // Labels are next to the bars, or above them on narrow pages.
     const isNarrow = this.clientWidth < 520;
-    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180) - scrollbarPx);
+    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180));
     if (!hasNewData && width === this.#width) return;
     this.#width = width;
     const x = (atMs: number): number =>
       Math.round(((atMs - view.fromMs) / Math.max(1, view.toMs - view.fromMs)) * width * 10) / 10;
+    const count = view.strips.length - collapsedCount;
+    const toggle = (): void => {
+      this.#isExpanded = !this.#isExpanded;
+      this.#draw(true);
+    };
+    const toggleLabel = this.#isExpanded
+      ? webviewMessages.showFewer()
+      : webviewMessages.showMoreRows({ count });
     render(
-      html`<ul class="strips ${isNarrow ? 'narrow' : ''}" tabindex="0">
+      html`<ul class="strips ${isNarrow ? 'narrow' : ''}">
           ${repeat(
-            view.strips,
+            this.#isExpanded ? view.strips : view.strips.slice(0, collapsedCount),
             ({ id }) => id,
             (strip) => this.#strip(strip, view, x),
           )}
         </ul>
-        <div class="strip-axis ${isNarrow ? 'narrow' : ''}" aria-hidden="true">${axis(view, x, width)}</div>`,
+        <div class="strip-axis ${isNarrow ? 'narrow' : ''}" aria-hidden="true">${axis(view, x, width)}</div>
+        ${count > 0 ? actionLink(toggleLabel, toggle) : ''}`,
       this,
     );
   }

@@ -8,6 +8,7 @@ export const webviewMessages = defineMessages('webview', {
     'This page is out of date because the latest data could not be displayed. Close and reopen the page. See the Proxbox log for details.',
   messages: 'Messages',
   showFewer: 'Show fewer',
+  showMoreRows: 'Show {count} more {count:row|rows}',
   showMore: '+{count} more',
   disabledButton: '{label} (unavailable): {reason}',
   linkTarget: 'of {target}',

@@ -32,6 +32,8 @@ export type Span =
   | { readonly state: StateView }
   /** A badge in the color of its tone. */
   | { readonly badge: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
+  /** A guest's tag. Its color is derived from its name. */
+  | { readonly tag: string }
   /** Text in the color of a tone. The text itself must say what is wrong. */
   | {
       readonly coloredText: string;

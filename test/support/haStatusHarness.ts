@@ -104,7 +104,7 @@ export class HaStatusHarness {
           : [
               ...quorumCards(model, entry, context),
               ...haCards(model, entry, context),
-              clusterCard(model, entry, context),
+              clusterCard(model, entry),
             ],
     };
   }

@@ -147,6 +147,12 @@ describe('timeline page in a browser', () => {
     assert.ok((await shown.page.locator('.strips li').count()) > 50);
     const row = await shown.page.locator('tbody tr').first().boundingBox();
     assert.ok(row !== null && row.y + row.height < 800, `the first row is at ${row?.y}`);
+    const strips = shown.page.locator('.strips li');
+    const [collapsed, link] = [await strips.count(), shown.page.locator('strip-chart > a')];
+    const label = await link.innerText();
+    await link.click();
+    assert.equal(label, webviewMessages.showMoreRows({ count: (await strips.count()) - collapsed }));
+    await link.click();
   });
 
   it('draws all healthy states in the color of the legend', async () => {

@@ -7,13 +7,13 @@ import {
   cephLabels,
   downtimeLabels,
   guestActionText,
-  guestStateLabels,
   messageText,
   plannedStepText,
   previewVerdict,
   previewWarnings,
   progressLabels,
   quorumText,
+  rollingGuestStateText,
   rollingTitle,
   runStateLabels,
   stepLabels,
@@ -87,7 +87,7 @@ export function detailLines({ nodes }: RollingUpdate): string[] {
       node.guests
         .filter(({ state }) => state !== 'pending' && state !== 'returned')
         .map((guest) =>
-          messages.guestState({ guest: guestLabel(guest), state: guestStateLabels[guest.state]() }),
+          messages.guestState({ guest: guestLabel(guest), state: rollingGuestStateText(guest) }),
         ),
     ),
   ]);

@@ -24,7 +24,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   haIncompleteNextStep: 'Try refreshing. If the problem persists, see the Proxbox log.',
   statusUnavailable: 'Guest and storage status unavailable',
   statusUnavailableExplanation:
-    'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected. {error}',
+    'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected.',
   statusUnavailableNextStep: 'Check pveproxy, pvestatd and pve-cluster on the connected node.',
   guestStatusIncomplete: 'Guest status incomplete',
   guestsWithoutStatusExplanation:
@@ -32,7 +32,8 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   grantPrivilege: 'Grant the missing privilege to the token.',
   tasksUnavailable: 'Task list unavailable',
   tasksUnavailableExplanation:
-    'The task list cannot be read, so crashed guests and failed backups cannot be detected. {error}',
+    'The task list cannot be read, so crashed guests and failed backups cannot be detected.',
+  readError: 'The request failed: {error}',
   unexplainedStops: '{count} {count:guest|guests} stopped for an unknown reason',
   noResponse: 'No response',
   noResponseExplanation: 'The server has not responded yet, so its clusters cannot be listed.',

@@ -6,7 +6,7 @@ import { defaultTimedText, timedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/fleetRecordLookup.ts';
 import { intentionallyOffMarkOf } from '../model/intentionallyOff.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
-import { failureState } from '../states/failureStates.ts';
+import { clusterFailureState, failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection, lastingFailure } from '../states/freshnessStates.ts';
 import { isMaintenanceRequested } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
@@ -111,7 +111,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     isServerFailure ? undefined : record.name,
   );
   const isRejected = isRejection(error.code);
-  const state = failureState(error, null, nowMs);
+  const state = isServerFailure ? failureState(error, null, nowMs) : clusterFailureState(error, nowMs);
   return clusterAlarm(entry, {
     ...common,
     kind: isRejected ? 'connection' : 'unreachable',

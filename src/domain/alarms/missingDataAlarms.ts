@@ -1,3 +1,4 @@
+import { toSentence } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { describeMissingSections } from '../model/missingSections.ts';
@@ -97,7 +98,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
     return alarm(expectedGuests(input), {
       tone: 'fail',
       condition: messages.statusUnavailable,
-      explanation: messages.statusUnavailableExplanation({ error: section.error?.message ?? '' }).trimEnd(),
+      explanation: withReadError(messages.statusUnavailableExplanation(), section.error?.message),
       sinceMs,
       delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
     });
@@ -146,9 +147,13 @@ function taskListAlarm({ source, entry, nowMs }: AlarmContext): Alarm | null {
     sinceMs,
     delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
     impact: guests.length === 0 ? null : messages.unexplainedStops.message({ count: guests.length }),
-    explanation: messages.tasksUnavailableExplanation({ error: error.message }).trimEnd(),
+    explanation: withReadError(messages.tasksUnavailableExplanation(), error.message),
     nextStep: messages.statusUnavailableNextStep(),
     guests,
     actions: [refreshButton],
   });
+}
+
+function withReadError(explanation: string, error: string | undefined): string {
+  return error ? `${explanation} ${toSentence(messages.readError({ error }))}` : explanation;
 }

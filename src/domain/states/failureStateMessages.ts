@@ -22,6 +22,7 @@ export const failureStateMessages = defineMessages('failureState', {
   tlsHandshakeExplanation: 'The TLS handshake failed, so no request was sent.',
   keyRejected: 'Key rejected',
   keyRejectedExplanation: 'The server rejected the key.',
+  tokenRejected: 'Token rejected',
   forbidden: 'Permission denied',
   forbiddenExplanation: 'The key is valid but lacks a required privilege.',
   rateLimited: 'Rate limited',

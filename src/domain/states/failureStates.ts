@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/format.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { connectionErrorMessages } from '../text/connectionErrorMessages.ts';
 import { failureStateMessages as messages } from './failureStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
@@ -163,4 +164,18 @@ export function failureState(error: FleetError, retryAtMs: number | null, nowMs:
   if (retryAtMs === null || (error.code !== 'lockedOut' && error.code !== 'rateLimited')) return state;
   const duration = formatDuration(retryAtMs - nowMs);
   return { ...state, params: { duration }, label: messages.withRetryTime({ state: state.label, duration }) };
+}
+
+/** Like `failureState`, for a failure to reach Proxmox, which takes an API token instead of one of our keys. */
+export function clusterFailureState(error: FleetError, nowMs: number): StateView {
+  const state = failureState(error, null, nowMs);
+  return error.code === 'unauthorized'
+    ? stateView(
+        messages.tokenRejected,
+        state.tone,
+        state.icon,
+        connectionErrorMessages.tokenRejected(),
+        connectionErrorMessages.tokenRejectedNextStep(),
+      )
+    : state;
 }

@@ -38,9 +38,9 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   quorumLossBadge: 'No quorum if {node} fails',
   quorumLossMultipleNodesBadge:
     'No quorum if {node} fails ({others} more single {others:point|points} of failure)',
-  guestsDownBadge: '{count} {count:guest|guests} down if {node} fails',
+  guestsDownBadge: '{count} HA {count:guest|guests} down if {node} fails',
   guestsDownMultipleNodesBadge:
-    '{count} {count:guest|guests} down if {node} fails ({others} more single {others:point|points} of failure)',
+    '{count} HA {count:guest|guests} down if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemory: 'Low memory ({targets})',
   lowMemoryTarget: '{target} if {node} fails',
   lowMemoryBadge: 'Low memory if {node} fails',

@@ -6,7 +6,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { ConnectionState } from '../store/fleetSource.ts';
 import { failureStateMessages } from './failureStateMessages.ts';
-import { failureState } from './failureStates.ts';
+import { clusterFailureState, failureState } from './failureStates.ts';
 import { freshnessStateMessages } from './freshnessStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
@@ -85,7 +85,7 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
   if ((state.kind === 'waiting' || state.kind === 'halted') && isRejection(state.error.code))
     return connectionStateView(state, nowMs);
   const rejection = clusterRejection(cluster);
-  if (rejection !== null) return failureState(rejection, null, nowMs);
+  if (rejection !== null) return clusterFailureState(rejection, nowMs);
   const readAtMs = lastReadMs(cluster, connection);
   const age = dataAge(cluster, connection, nowMs);
   if (readAtMs === null) return neverLoadedState(cluster, state);

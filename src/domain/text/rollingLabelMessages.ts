@@ -41,7 +41,9 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   skipped: 'Skipped',
 
   guestEvacuating: 'Evacuating',
-  guestEvacuated: 'Moved or shut down',
+  guestEvacuated: 'Evacuated',
+  guestMigrated: 'Migrated to {target}',
+  guestShutDown: 'Shut down',
   guestReturning: 'Returning',
   guestReturned: 'Returned',
   guestNotReturned: 'Not returned',
@@ -55,6 +57,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
 
   maintained: 'Maintained',
   lost: 'Lost',
+  quorumNoSpare: 'No spare votes ({votes} {votes:vote|votes}, {needed} needed)',
   quorumMaintained: 'Maintained ({votes} {votes:vote|votes}, {needed} needed)',
   quorumLost: 'Lost ({votes} {votes:vote|votes}, {needed} needed)',
   notUsed: 'Not used',

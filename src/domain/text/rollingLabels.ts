@@ -48,7 +48,7 @@ export const progressLabels = {
   unknown: messages.unknown,
 } satisfies Record<RollingStep['state'], unknown>;
 
-export const guestStateLabels = {
+const guestStateLabels = {
   pending: messages.pending,
   evacuating: messages.guestEvacuating,
   evacuated: messages.guestEvacuated,
@@ -105,6 +105,7 @@ export function quorumText({
 }: PlannedNode['quorum']): string {
   if (isQuorate === null) return messages.unknown();
   if (votes === null || needed === null) return isQuorate ? messages.maintained() : messages.lost();
+  if (isQuorate && votes === needed) return messages.quorumNoSpare({ votes, needed });
   return (isQuorate ? messages.quorumMaintained : messages.quorumLost)({ votes, needed });
 }
 
@@ -134,4 +135,12 @@ export function previewVerdict(preview: RollingPreview): string {
 /** Returns the sentence that names the nodes that need no update, or `null` if there are none. */
 export function upToDateText({ up_to_date_nodes: nodes }: RollingPreview): string | null {
   return nodes.length === 0 ? null : messages.upToDateNodes({ nodes: nodes.map(nameText).join(', ') });
+}
+
+/** Returns the state of a guest in a run. For an evacuated guest, it says what happened to it. */
+export function rollingGuestStateText({ state, action, target }: RollingGuest): string {
+  if (state === 'evacuated' && action === 'shutdown') return messages.guestShutDown();
+  return state === 'evacuated' && target !== null
+    ? messages.guestMigrated({ target: nameText(target) })
+    : guestStateLabels[state]();
 }

@@ -17,6 +17,8 @@ export interface RunFaults {
   /** The error by VMID. */
   readonly errors?: ReadonlyMap<number, string>;
   readonly warning?: string;
+  /** The guests that the run leaves out. */
+  readonly skippedVmids?: readonly number[];
 }
 
 /**
@@ -51,7 +53,7 @@ export function runBackupJob(
   cluster: SimCluster,
   node: string,
   { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
-  { errors, warning }: RunFaults = {},
+  { errors, warning, skippedVmids = [] }: RunFaults = {},
 ): Task | null {
   if (cluster.backupJob === null) return null;
   const { storage } = cluster.backupJob;
@@ -59,7 +61,9 @@ export function runBackupJob(
   const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
   task.log.push(`INFO: starting new backup job: vzdump --all 1 ${target} --mode snapshot --quiet 1`);
   if (warning !== undefined) warn(task, warning);
-  const guests = [...(cluster.guestsByNode.get(node) ?? [])];
+  const guests = [...(cluster.guestsByNode.get(node) ?? [])].filter(
+    ({ vmid }) => !skippedVmids.includes(vmid),
+  );
   for (const guest of guests) {
     const error = errors?.get(guest.vmid);
     task.log.push(

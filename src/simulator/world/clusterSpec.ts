@@ -128,7 +128,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
   initializeUsage(cluster);
   for (const node of nodes.values()) refreshNode(node, cluster.guestsByNode.get(node.name) ?? [], nowMs);
   initializeHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
-  addPastTasks(cluster, random, nowMs, spec.hasCleanBackups === true ? 0 : 0.3);
+  addPastTasks(cluster, random, nowMs, spec);
   return cluster;
 }
 
@@ -208,7 +208,9 @@ function initializeHa(cluster: SimCluster, master: string, random: Random, nowMs
 }
 
 /** Adds a typical day of past tasks: backups, updates and a guest start. */
-function addPastTasks(cluster: SimCluster, random: Random, nowMs: number, warningRatio: number): void {
+function addPastTasks(cluster: SimCluster, random: Random, nowMs: number, spec: ClusterSpec): void {
+  const warningRatio = spec.hasCleanBackups === true ? 0 : 0.3;
+  const skippedVmids = spec.guests.flatMap(({ vmid, isNew }) => (isNew === true ? vmid : []));
   for (const node of cluster.nodes.values()) {
     const guests = [...(cluster.guestsByNode.get(node.name) ?? [])]
       .filter((guest) => !guest.template)
@@ -230,11 +232,10 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number, warnin
       if (type !== 'vzdump')
         cluster.tasks.finish(cluster.tasks.start(node.name, type, id, startMs), startMs + seconds * 1000);
       else
-        addPastRun(
-          cluster,
-          node.name,
-          random.next() < warningRatio ? { warning: 'EFI disk without the 2023 certificates' } : {},
-        );
+        addPastRun(cluster, node.name, {
+          skippedVmids,
+          ...(random.next() < warningRatio && { warning: 'EFI disk without the 2023 certificates' }),
+        });
     }
   }
 }

@@ -46,6 +46,8 @@ export interface GuestSpec {
   readonly description?: string;
   readonly osType?: string;
   readonly averageCpu?: number;
+  /** The guest was created after the last run of the backup job, so it has no backup yet. */
+  readonly isNew?: boolean;
   /** Snapshots, the oldest first. */
   readonly snapshots?: readonly {
     readonly name: string;

@@ -26,7 +26,6 @@ import {
 } from '../../ha/checks/missingPrivileges.ts';
 import { tableNotice } from '../pages/dataNotices.ts';
 import { memoryTone } from '../pages/usageSpans.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { AllocationCache } from './allocationCache.ts';
@@ -77,26 +76,32 @@ function clusterRow(
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const cluster = clusterDisplayName(model, entry);
   const name = isStale ? capacityMessages.staleCluster({ cluster }) : cluster;
-  const { tone } = clusterState(model, context, entry.id);
   const hiddenReason = explainHiddenData(entry.record, 'storages');
   const { thresholds } = entry.record;
+  const cells = {
+    cluster: { text: name, action: { kind: 'open', id: entry.id } },
+    memory: freeCell(memory),
+    memoryUse: withTone(usageCell(memory, null, freeCapacityText(memory)), memoryTone(model, entry)),
+    allocated: allocationCell(allocation),
+    headroom: headroomCell(model, entry),
+    cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
+    storage: hiddenReason === null ? freeCell(storage) : unknownCell(hiddenReason),
+    storageUse:
+      hiddenReason === null
+        ? usageCell(storage, thresholds.storage, freeCapacityText(storage))
+        : unknownCell(hiddenReason),
+  } satisfies TableRow['cells'];
+  // Only usage colors a row. The cluster's other problems are in the banner.
+  const tones = [cells.memoryUse, cells.cpu, cells.storageUse].map((cell) => cell.tone);
+  const tone =
+    context.staleReason !== null
+      ? 'unknown'
+      : ((['fail', 'warn'] as const).find((level) => tones.includes(level)) ?? 'neutral');
   return {
     id: entry.id,
     tone,
     groups: {},
-    cells: {
-      cluster: { text: name, action: { kind: 'open', id: entry.id } },
-      memory: freeCell(memory),
-      memoryUse: withTone(usageCell(memory, null, freeCapacityText(memory)), memoryTone(model, entry)),
-      allocated: allocationCell(allocation),
-      headroom: headroomCell(model, entry),
-      cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
-      storage: hiddenReason === null ? freeCell(storage) : unknownCell(hiddenReason),
-      storageUse:
-        hiddenReason === null
-          ? usageCell(storage, thresholds.storage, freeCapacityText(storage))
-          : unknownCell(hiddenReason),
-    },
+    cells,
     open: { kind: 'open', id: entry.id },
     hasProblem: tone === 'fail' || tone === 'warn',
     searchText: name.toLowerCase(),

@@ -31,6 +31,8 @@ import { alarmKindsForBanner, clusterTabTones } from './tabTones.ts';
 export const headerCommands: ReadonlyMap<string, string> = new Map([
   ['overview', 'proxbox.showOverview'],
   ['refresh', 'proxbox.view.refresh'],
+  ['createVm', 'proxbox.guest.createVm'],
+  ['createContainer', 'proxbox.guest.createContainer'],
   ['capacity', 'proxbox.cluster.capacity'],
   ['failedTasks', 'proxbox.cluster.failedTasks'],
   ['updates', 'proxbox.showUpdates'],
@@ -52,6 +54,11 @@ const healthLabels: Readonly<Partial<Record<Tone, string>>> = {
   unknown: commonMessages.unknown(),
   ok: messages.healthy(),
 };
+
+const createButtons = [
+  pageButton('createVm', messages.createVm()),
+  pageButton('createContainer', messages.createContainer()),
+];
 
 const breadcrumb = [pageButton('overview', messages.overview())];
 
@@ -81,12 +88,10 @@ export function clusterHeader(
       .flatMap((state): Span[] => [{ state }, ' '])
       .concat(rollingBadge(entry), readOnlyState(model, id)),
     choices: clusterSwitcher(model, id),
-    buttons: [
-      ...(entry.record.mode === 'cluster'
+    buttons:
+      entry.record.mode === 'cluster'
         ? [{ label: clusterLabelMessages.whatIf(), isPrimary: true, action: { kind: 'whatIf', id } } as const]
-        : []),
-      { label: messages.timeline(), action: { kind: 'timeline', id } },
-    ],
+        : [],
     menus: headerMenus(entry, permissions),
     banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),
     tiles: clusterTiles(model, view),
@@ -137,11 +142,15 @@ function clusterSwitcher(model: FleetModel, selected: string): ChoicesBlock[] {
 function headerMenus(entry: ClusterEntry, permissions: ChangesSnapshot | undefined): ActionMenu[] {
   const haButtons = haStackButtons(entry, permissions);
   return [
+    ...(entry.connection.connection.capabilities?.fleet === false
+      ? []
+      : [{ label: messages.create(), groups: [createButtons] }]),
     ...(haButtons.length === 0 ? [] : [{ label: messages.ha(), groups: [haButtons] }]),
     {
       label: messages.more(),
       groups: [
         [
+          { label: messages.timeline(), action: { kind: 'timeline', id: entry.id } },
           pageButton('capacity', messages.showCapacity()),
           pageButton('failedTasks', messages.showFailedTasks()),
           pageButton('updates', updateMessages.showUpdates()),

@@ -14,7 +14,7 @@ import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { capacityMessages } from '../capacity/capacityMessages.ts';
 import { allocationCell, headroomCell } from '../capacity/memoryCells.ts';
-import { capacityFacts, clusterCard } from '../haStatus/haCards.ts';
+import { clusterCard } from '../haStatus/haCards.ts';
 import { emptyTableText, sectionsNotice } from '../haStatus/haTableNotices.ts';
 import { tableRow } from '../haStatus/haTables.ts';
 import { columns, liveTable, section } from '../pages/blocks.ts';
@@ -23,13 +23,16 @@ import { Rankings } from '../rankings/rankings.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { ClusterLoad } from './clusterLoad.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
 const topCpu = 'topCpu';
 
 /** Creates the Nodes tab: the load of each node, the busiest guests, and the cluster's spare memory. */
-export function nodesTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
+export function nodesTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  const { model, run } = services;
+  const load = new ClusterLoad(services, clusterId, onChange);
   const table = new DiffedTable(() => nodeTable(model, model.clusterEntry(clusterId)));
   const rankings = new Rankings(model, {
     location: 'node',
@@ -39,23 +42,26 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
     ],
   });
   return {
+    setVisible: (isVisible) => load.setVisible(isVisible),
+    refresh: () => load.refresh(),
+    dispose: () => load.dispose(),
     handle: ({ name }) =>
       name === topCpu ? run('proxbox.showGuests', { preset: topCpu, clusterId }) : undefined,
-    blocks: ({ entry, context, nowMs }) => {
+    blocks: ({ entry, nowMs }) => {
       const skipped = (entry.record.checks?.notChecked ?? []).map((check) => ({
         label: skippedCheckLabel(check),
         value: plainText(check.reason, 300),
       }));
-      const { title, state, facts } = clusterCard(model, entry, context);
+      const { title, state, facts } = clusterCard(model, entry);
       return [
         liveTable('nodeList', clusterId, table),
+        ...load.blocks,
         rankings.block([entry], nowMs),
         columns(
           'details',
           section('capacity', capacityMessages.title(), {
             kind: 'facts',
             facts: [
-              ...capacityFacts(model, entry),
               cellFact(messages.allocated(), allocationCell(memoryAllocation(model, clusterId))),
               cellFact(capacityMessages.headroom(), headroomCell(model, entry)),
             ],

@@ -1,6 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
+import { editButton } from '../drafts/editActions.ts';
 import { pageButton } from '../pages/blocks.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
@@ -51,6 +52,7 @@ export const haOperationOrder = [
  * @param generalButtons the entries at the end of the More menu
  */
 export function headerActions(
+  id: string,
   actions: GuestActions,
   generalButtons: readonly ActionButton[],
 ): Pick<PageHead, 'buttons' | 'menus'> {
@@ -73,6 +75,7 @@ export function headerActions(
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
       buttonsFor(actions, ...haOperationOrder),
       guest.lock === null ? [] : [writeActionButton(actions, 'unlock', messages.unlock())],
+      (['name', 'notes'] as const).map((setting) => editButton(setting, [id], actions.readOnlyReason)),
       generalButtons,
       [writeActionButton(actions, 'delete', messages.deleteGuest())],
     ],

@@ -53,7 +53,9 @@ export function guestPageHeader(
     title: header.title,
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
-    ...(actions === null ? { buttons: [refresh] } : headerActions(actions, [...proxmoxButtons, refresh])),
+    ...(actions === null
+      ? { buttons: [refresh] }
+      : headerActions(guest.id, actions, [...proxmoxButtons, refresh])),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),
@@ -80,7 +82,7 @@ function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: 
     [{ state }],
     uptime === null ? [] : [{ muted: uptime }],
     lock === null ? [] : [{ state: lock }],
-    ...tags.map((tag): Span[] => [{ badge: tag, tone: 'neutral' }]),
+    ...tags.map((tag): Span[] => [{ tag }]),
     isEditable ? [tagsLink(id)] : [],
     freshness.tone === 'neutral' || freshness.tone === 'ok' || freshness.code === state.code
       ? []

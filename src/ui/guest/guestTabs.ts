@@ -86,9 +86,7 @@ export function hardwareTab(page: GuestPageModel, actions: GuestActions | null):
               [
                 ...(actions.guest.template === true ? [] : (['newDisk'] as const)),
                 'newNetwork',
-                'name',
                 'onboot',
-                'notes',
               ] as const
             ).map((setting) => editButton(setting, [id], actions.readOnlyReason)),
             ...buttonsFor(actions, 'move_disk'),

@@ -26,6 +26,9 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 /** A guest's CPU usage is highlighted at or above this ratio. */
 const highCpuRatio = 0.9;
 
+/** More tags than fit into a cell. */
+const maxTags = 8;
+
 function mutedCell(text: string, hint: string | null): GridCell {
   return { line: [{ muted: text }], hint: plainText(hint ?? text, 500) };
 }
@@ -80,12 +83,8 @@ function stateCell(state: StateView, label = shortLabels.get(state.code) ?? stat
 }
 
 export function nameCell(row: GuestRow): GridCell {
-  const { vmid, name } = row.guest;
-  const line =
-    name === null || name === ''
-      ? [linkTo(row.id, String(vmid))]
-      : [{ muted: `${vmid} ` }, linkTo(row.id, nameText(name))];
-  return { line, hint: guestLabel(row.guest) };
+  const label = guestLabel(row.guest);
+  return { line: [linkTo(row.id, label)], hint: label };
 }
 
 export function statusCell({ state, wasStopped }: GuestRow): GridCell {
@@ -149,8 +148,13 @@ export function addressCell({ addresses, owner }: GuestRow): GridCell {
 }
 
 export function tagsCell({ guest }: GuestRow): GridCell {
-  const tags = listText(guest.tags);
-  return { line: tags, hint: tags };
+  return {
+    line: guest.tags
+      .slice(0, maxTags)
+      .flatMap((tag) => [' ', { tag: nameText(tag) }])
+      .slice(1),
+    hint: listText(guest.tags),
+  };
 }
 
 export function haCell({ guest, haState }: GuestRow): GridCell {

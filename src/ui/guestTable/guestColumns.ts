@@ -34,7 +34,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 10.6,
+    widthEm: 15.8,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -88,7 +88,7 @@ export const guestColumns: readonly GuestColumn[] = [
     sortKey: (row) => row.addresses?.sortKey ?? null,
     requiredDetails: 'addresses',
   },
-  { id: 'tags', title: messages.tags(), widthEm: 5.1, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
+  { id: 'tags', title: messages.tags(), widthEm: 8.3, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
   {
     id: 'ha',
     title: messages.ha(),

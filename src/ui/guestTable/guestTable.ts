@@ -178,10 +178,16 @@ export class GuestTable implements Disposable {
     const { model } = this.#services;
     const { rows, view, index, details, unknownDataNotices } = this.#list;
     const { clusterId, node } = this.#scope;
-    const columns = guestColumns.filter(
-      ({ id }) => !(id === 'cluster' && clusterId !== undefined) && !(id === 'node' && node !== undefined),
-    );
     const sort = sortOf(view);
+    // Few guests have snapshots, so that column takes the place of the addresses only on request.
+    const hasSnapshots =
+      view.preset === 'oldSnapshots' || sort?.column === 'snapshot' || /snapshot/i.test(view.query);
+    const hidden = [
+      hasSnapshots ? 'address' : 'snapshot',
+      clusterId !== undefined && 'cluster',
+      node !== undefined && 'node',
+    ];
+    const columns = guestColumns.filter(({ id }) => !hidden.includes(id));
     const missingDataNotices = [...unknownDataNotices, ...clusterNotices(model, index.clusters, nowMs)];
     const notices = [...missingDataNotices, ...detailNotices(details, index.clusters)];
     const { first, rows: visibleRows } = rows.window;

@@ -5,14 +5,13 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, displayedTally } from '../../domain/effective/displayedState.ts';
 import { hasLostQuorum, outageCounts } from '../../domain/effective/quorumLoss.ts';
 import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
-import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/health.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
+import { haStackStateMessages } from '../../domain/states/haStackStateMessages.ts';
 import { formatVoteCounts, modeBadge } from '../../domain/states/quorumStates.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
@@ -58,7 +57,11 @@ function displayedTolerance(model: FleetModel, clusterId: string): FailureTolera
 
 /** Returns the cards for a cluster's HA stack and HA manager. */
 export function haCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
-  return [haStackCard(model, entry, context), managerCard(context)];
+  const [stack, manager] = [haStackCard(model, entry, context), managerCard(context)];
+  // A version that cannot disarm HA has no state to show for the stack.
+  return stack.state.code === haStackStateMessages.armStateUnsupported.code
+    ? [{ ...manager, facts: [...stack.facts, ...manager.facts] }]
+    : [stack, manager];
 }
 
 /** Lists each card's state, facts and next step under a heading. */
@@ -75,7 +78,7 @@ export function cardSection(heading: string, cards: readonly ClusterCard[]): Sec
 }
 
 /** Returns the card for a cluster's version and connection. */
-export function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
+export function clusterCard(model: FleetModel, entry: ClusterEntry): ClusterCard {
   const { record, connection } = entry;
   const activeEndpoint = record.endpoints.find(({ state }) => state === 'responding');
   const source = activeEndpoint === undefined ? null : (activeEndpoint.node ?? activeEndpoint.url);
@@ -90,7 +93,6 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
         value: modeBadge(record.mode).label,
         hint: haStatusMessages.modeExplanation(),
       },
-      { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
       fact(haStatusMessages.connection(), nameText(connection.name)),
       transport === null || transport === 'unknown'
         ? fact(clusterLabelMessages.tls(), null)
@@ -102,19 +104,6 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
       ...netboxFacts(model, entry.id),
     ],
   };
-}
-
-/** Returns a cluster's CPU load, free memory and free storage. */
-export function capacityFacts(model: FleetModel, { id, record }: ClusterEntry): Fact[] {
-  const { cpu, memory, storage } = clusterCapacity(model, id);
-  const isCurrent = model.staleReason(id) === null && record.sections.resources.state === 'read';
-  const markIfLastKnown = (state: string | null): string | null =>
-    state === null || isCurrent ? state : stateMessages.lastKnown({ state });
-  return [
-    fact(commonMessages.cpu(), markIfLastKnown(cpuText(cpu))),
-    fact(commonMessages.memory(), markIfLastKnown(freeCapacityText(memory))),
-    fact(clusterLabelMessages.guestStorage(), markIfLastKnown(freeCapacityText(storage))),
-  ];
 }
 
 function versionState(version: string | null): StateView {

@@ -52,7 +52,10 @@ export class HaRecordTable implements TableSource {
     return {
       id: table,
       title: tableTitles[table],
-      columns: tableColumns[table],
+      columns: tableColumns[table].filter(
+        ({ id }) =>
+          id !== 'watchdog' || this.#model.cluster(this.#clusterId)?.fencing.state !== 'unsupported',
+      ),
       rows: upserted.sort(compareTableRows),
       groupings: tableGroupings(table),
       ...metadata,

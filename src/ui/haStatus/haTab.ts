@@ -4,10 +4,9 @@ import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { columns, liveTable } from '../pages/blocks.ts';
 import type { ContentBlock } from '../pages/pageController.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { cephCards } from './cephCard.ts';
 import { FindingsTable } from './findingsTable.ts';
-import { capacityFacts, cardSection, clusterCard, haCards, quorumCards } from './haCards.ts';
+import { cardSection, haCards, quorumCards } from './haCards.ts';
 import { HaRecordTable } from './haRecordTable.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { haRecordTableIds } from './haTableIds.ts';
@@ -29,22 +28,24 @@ export class HaTab {
 
   blocks({ entry, context }: { entry: ClusterEntry; context: ClusterContext }): ContentBlock[] {
     const model = this.#model;
-    const cluster = clusterCard(model, entry, context);
+    const { sections, fencing } = entry.record;
+    // The columns depend on the version, and only a new key sends them again.
+    const contentKey = fencing.state === 'unsupported' ? `${entry.id} withoutWatchdog` : entry.id;
+    const ceph = cephCards(model, entry.id).map((card) => cardSection(card.title, [card]));
+    const tables = this.#recordTables.filter(
+      ({ id }) =>
+        !(id === 'rules' && sections.haRules.state === 'unsupported') &&
+        !(id === 'groups' && sections.haGroups.state === 'movedToRules'),
+    );
     return [
       columns(
         'haState',
         cardSection(clusterLabelMessages.quorum(), quorumCards(model, entry, context)),
         cardSection(haStatusMessages.highAvailability(), haCards(model, entry, context)),
       ),
-      ...this.#recordTables.map((table) => liveTable(table.id, entry.id, table)),
+      ...tables.map((table) => liveTable(table.id, contentKey, table)),
       liveTable('findings', entry.id, this.#findings),
-      columns(
-        'details',
-        cardSection(commonMessages.cluster(), [
-          { ...cluster, facts: [...cluster.facts, ...capacityFacts(model, entry)] },
-        ]),
-        ...cephCards(model, entry.id).map((card) => cardSection(card.title, [card])),
-      ),
+      ...(ceph.length === 0 ? [] : [columns('details', ...ceph)]),
     ];
   }
 

@@ -18,7 +18,6 @@ export const haTableMessages = defineMessages('haTable', {
   loadFailed: 'The data for this table could not be loaded from {cluster}.',
   rowsDropped:
     '{count} {count:entry|entries} from {cluster} could not be parsed, so this table may be incomplete.',
-  groupsMigrated: 'HA groups were migrated to rules on this cluster.',
   notSupported: '{table} are not supported by this server.',
   noNodes: 'No nodes in {cluster}.',
   noResources:

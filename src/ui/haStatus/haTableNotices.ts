@@ -28,7 +28,6 @@ export function emptyTableText(table: HaRecordTableId, entry: ClusterEntry | und
   if (state === 'failed') return haTableMessages.loadFailed({ cluster });
   if (state === 'notLoaded' || state === 'unknown') return stateMessages.notLoadedExplanation();
   if (count > 0) return haTableMessages.rowsDropped({ count, cluster });
-  if (table === 'groups' && state === 'movedToRules') return haTableMessages.groupsMigrated();
   if (state === 'unsupported') return haTableMessages.notSupported({ table: tableTitles[table] });
   switch (table) {
     case 'nodes':

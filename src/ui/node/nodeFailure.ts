@@ -14,6 +14,7 @@ import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/dataNotices.ts';
 import { nodeListParams } from '../prediction/offlineNodeNotes.ts';
+import { quorumVerdict } from '../prediction/outcomeTiles.ts';
 import { predictionPageMessages } from '../prediction/predictionPageMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { mutedText, type NodeContext } from './nodeContext.ts';
@@ -103,11 +104,10 @@ function outcomeFacts(
   ];
 }
 
-function quorumLine({ remainsQuorate, votesAfter: votes, neededVotes: needed }: WhatIf['quorum']): Line {
+function quorumLine(quorum: WhatIf['quorum']): Line {
+  const { remainsQuorate, votesAfter: votes, neededVotes: needed } = quorum;
   if (remainsQuorate === null) return [{ muted: commonMessages.unknown() }];
-  const verdict: Span = remainsQuorate
-    ? { coloredText: messages.quorumKept(), tone: 'ok' }
-    : { coloredText: messages.quorumLost(), tone: 'fail' };
+  const verdict = quorumVerdict(quorum);
   return votes === null || needed === null
     ? [verdict]
     : [verdict, ' ', { muted: messages.votes({ votes, needed }) }];

@@ -90,8 +90,6 @@ export const nodeFailureMessages = defineMessages('nodeFailure', {
   details: 'Open What If',
   unavailable: 'No prediction is available because the cluster data is out of date.',
   quorum: 'Quorum',
-  quorumKept: 'Maintained',
-  quorumLost: 'Lost',
   votes: '({votes} {votes:vote|votes} left, {needed} needed)',
   selfFencing: 'Self-fencing nodes',
   restarted: 'Will restart',

@@ -75,7 +75,7 @@ export const overviewMessages = defineMessages('overview', {
   probably: 'Probably',
   noBecauseQuorum: 'No (quorum)',
   noBecauseCeph: 'No (Ceph)',
-  noBecauseGuests: 'No (guests)',
+  noBecauseGuests: 'No (HA guests)',
   noBecauseDisarmed: 'No (HA off)',
   lowMemory: 'Low memory',
   calculating: 'The prediction is being calculated.',

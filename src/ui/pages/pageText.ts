@@ -40,6 +40,7 @@ function spanText(segment: Span): string {
   if ('link' in segment) return segment.link;
   if ('coloredText' in segment) return segment.coloredText;
   if ('icon' in segment || 'statusMarkers' in segment) return segment.label;
+  if ('tag' in segment) return segment.tag;
   if ('meter' in segment) return '';
   if ('ageSinceMs' in segment) return commonMessages.since({ time: isoTime(segment.ageSinceMs) });
   if ('sinceMs' in segment) return commonMessages.since({ time: isoTime(segment.sinceMs) });

@@ -61,19 +61,22 @@ export function hasNoSpareVote({ remainsQuorate, votesAfter, neededVotes }: Pred
   return remainsQuorate === true && votesAfter !== null && votesAfter === neededVotes;
 }
 
+/** Returns the verdict on a predicted quorum, as every page shows it. */
+export function quorumVerdict(quorum: PredictedQuorum): {
+  readonly coloredText: string;
+  readonly tone: Tone;
+} {
+  if (quorum.remainsQuorate === null) return { coloredText: commonMessages.unknown(), tone: 'unknown' };
+  if (!quorum.remainsQuorate) return { coloredText: messages.quorumLostValue(), tone: 'fail' };
+  return hasNoSpareVote(quorum)
+    ? { coloredText: messages.quorumNoSpareValue(), tone: 'warn' }
+    : { coloredText: messages.quorumKeptValue(), tone: 'ok' };
+}
+
 /** Returns the tile that says whether the cluster will keep quorum. */
 export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
-  const { remainsQuorate } = quorum;
-  const quorumKeptText = hasNoSpareVote(quorum)
-    ? tileValue(messages.quorumNoSpareValue(), 'warn')
-    : tileValue(messages.quorumKeptValue(), 'ok');
-  const value =
-    remainsQuorate === null
-      ? tileValue(commonMessages.unknown(), 'unknown')
-      : remainsQuorate
-        ? quorumKeptText
-        : tileValue(messages.quorumLostValue(), 'fail');
-  return { label: messages.quorumTile(), value, detail };
+  const { coloredText, tone } = quorumVerdict(quorum);
+  return { label: messages.quorumTile(), value: tileValue(coloredText, tone), detail };
 }
 
 /** Returns the tile for guests that will hang on blocked Ceph I/O. It is omitted if there are certainly none. */

@@ -14,6 +14,7 @@ import {
   upToDateText,
 } from '../../domain/text/rollingLabels.ts';
 import { bannerBlock, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
+import { quorumVerdict } from '../prediction/outcomeTiles.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { summarizeBlockers } from './previewBlockers.ts';
 import { guestList, messageLines, nodeExpander, type PageScope, recordLink } from './rollingBlocks.ts';
@@ -128,7 +129,7 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
           count === 0
             ? commonMessages.none()
             : [{ coloredText: commonMessages.guestCount({ count }), tone: 'warn' }],
-          statusLine(node.quorum.remains_quorate, quorumText(node.quorum)),
+          quorumLine(node),
           ...(hasCeph ? [cephLine(node)] : []),
           ...(hasUpdates ? [updatesLine(node)] : []),
         ],
@@ -140,6 +141,11 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
 function statusLine(isOk: boolean | null, label: string): Line {
   if (isOk === null) return [{ coloredText: label, tone: 'unknown' }];
   return isOk ? label : [{ coloredText: label, tone: 'fail' }];
+}
+
+function quorumLine({ quorum }: PlannedNode): Line {
+  const { remains_quorate: remainsQuorate, votes_after: votesAfter, needed_votes: neededVotes } = quorum;
+  return [{ ...quorumVerdict({ remainsQuorate, votesAfter, neededVotes }), coloredText: quorumText(quorum) }];
 }
 
 function cephLine({ ceph }: PlannedNode): Line {

@@ -13,9 +13,9 @@ import type {
 import { nameText } from '../../domain/text/labels.ts';
 import { rollingLabelMessages } from '../../domain/text/rollingLabelMessages.ts';
 import {
-  guestStateLabels,
   messageText,
   plannedStepText,
+  rollingGuestStateText,
   stepLabels,
 } from '../../domain/text/rollingLabels.ts';
 import { bannerBlock, buttons, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
@@ -198,10 +198,10 @@ function nodeDetails(
 ): Block[] {
   const stateColumn = {
     column: { title: commonMessages.state() },
-    cell: ({ state }: RollingGuest): Line =>
-      state === 'not_returned'
-        ? [{ coloredText: guestStateLabels.not_returned(), tone: 'warn' }]
-        : guestStateLabels[state](),
+    cell: (guest: RollingGuest): Line =>
+      guest.state === 'not_returned'
+        ? [{ coloredText: rollingGuestStateText(guest), tone: 'warn' }]
+        : rollingGuestStateText(guest),
   };
   return [
     {

@@ -62,11 +62,12 @@ export function guestList<Guest extends PlannedGuest>(
   return {
     kind: 'list',
     caption,
+    isDense: true,
     columns: [
       { title: commonMessages.guest() },
       { title: messages.action() },
       { title: messages.downtime(), isTitleRequired: true },
-      ...(hasExtraColumn ? [extraColumn.column] : []),
+      ...(hasExtraColumn ? [{ ...extraColumn.column, isWrapped: true }] : []),
     ],
     rows: guests.map((guest) => ({
       cells: [

@@ -10,7 +10,7 @@ export const failedTaskMessages = defineMessages('failedTask', {
   loading: 'Loading',
   loadingTasks: 'Loading tasks from the nodes…',
   clusterNotLoaded: 'The cluster has not been loaded yet.',
-  lastNight: 'Last night',
+  lastNight: 'Since last night',
   last24Hours: 'Last 24 hours',
   last7Days: 'Last 7 days',
 
@@ -24,5 +24,6 @@ export const failedTaskMessages = defineMessages('failedTask', {
   emptyIncomplete: 'No failed tasks were found, but some nodes did not respond.',
   loadFailed: 'Could not load tasks from {source}: {error}',
   nodeLoadFailed: 'Could not load tasks from {node} in {cluster}: {error}',
+  sourcesFailed: 'Could not load tasks from {sources}. Select a cluster to see why.',
   truncated: 'Only the most recent tasks on {node} in {cluster} are listed.',
 });

@@ -1,4 +1,4 @@
-import { formatAge } from '../../base/format.ts';
+import { formatAge, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
@@ -128,13 +128,19 @@ function incompleteWarnings(
     .clustersOf(connection.id)
     .filter(({ id }) => scope === allClusters || id === model.clusterIdOf(scope))
     .flatMap(({ record }) => explainHiddenData(record, 'load') ?? []);
+  const failures = response.unreadableNodes.map(({ cluster, node, error: { message } }) => {
+    const error = `${plainText(message, 200).replace(/\.$/, '')}.`;
+    return node === null
+      ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
+      : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
+  });
+  const sources = response.unreadableNodes.map(({ cluster, node }) =>
+    node === null ? nameOf(cluster) : `${nameOf(cluster)}/${nameText(node)}`,
+  );
   return [
-    ...response.unreadableNodes.map(({ cluster, node, error: { message } }) => {
-      const error = `${plainText(message, 200).replace(/\.$/, '')}.`;
-      return node === null
-        ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
-        : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
-    }),
+    ...(scope === allClusters && failures.length > 1
+      ? [failedTaskMessages.sourcesFailed({ sources: formatNameList(sources, 5) })]
+      : failures),
     ...response.truncatedNodes.map(({ cluster, node }) =>
       failedTaskMessages.truncated({ node: nameText(node), cluster: nameOf(cluster) }),
     ),

@@ -245,7 +245,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
       facts: [
         { text: view.label, accessibleText: view.shortLabel, shorterTexts: [view.shortLabel] },
         since === null || view.tone !== 'unknown' ? null : commonMessages.since({ time: formatTime(since) }),
-        treeMessages.connection(),
+        screenReaderFact(treeMessages.connection()),
       ],
       icon: view.icon,
       tone: view.tone,

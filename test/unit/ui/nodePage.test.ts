@@ -73,7 +73,7 @@ describe('the node page', () => {
 
   it('predicts which guests its failure would leave down', async () => {
     const { content } = await showNodePage();
-    assert.match(fact(content(), nodeFailureMessages.quorum()), /"tone":"ok"/);
+    assert.match(fact(content(), nodeFailureMessages.quorum()), /"tone":"warn"/);
     assert.match(fact(content(), nodeFailureMessages.down()), /guest:demo.prod\/103/);
   });
 

@@ -28,9 +28,18 @@ export function edgeSpec(): ClusterSpec {
         memoryGib: 8,
         diskGib: 200,
         averageCpu: 0.5,
+        snapshots: [{ name: 'before-firmware', description: '', hoursAgo: 45 * 24 }],
       },
       { vmid: 102, type: 'lxc', name: 'mqtt', node: 'edge-01', memoryGib: 0.5 },
-      { vmid: 103, type: 'lxc', name: 'home-dns', node: 'edge-01', memoryGib: 0.5, status: 'stopped' },
+      {
+        vmid: 103,
+        type: 'lxc',
+        name: 'home-dns',
+        node: 'edge-01',
+        memoryGib: 0.5,
+        status: 'stopped',
+        isNew: true,
+      },
     ],
   };
 }

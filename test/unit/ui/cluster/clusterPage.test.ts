@@ -168,7 +168,7 @@ describe('the cluster page', () => {
     assert.equal(table('nodeList').rows.length, 3);
   });
 
-  it('requests tasks only while the Tasks tab is visible', async () => {
+  it('requests load and tasks only while their tab is visible', async () => {
     const { fixture, page, build, input } = open(buildFleet());
     let requests = 0;
     onlyConnection(fixture).responder = () => {
@@ -183,7 +183,7 @@ describe('the cluster page', () => {
       await fixture.clock.advance(120_000);
       return requests;
     };
-    assert.equal(await requestsAfter(() => page.setVisible?.(true)), 0);
+    assert.ok((await requestsAfter(() => page.setVisible?.(true))) > 0);
     assert.ok((await requestsAfter(() => input('tab', 'tasks'))) > 0);
     assert.equal(await requestsAfter(() => input('tab', 'ha')), 0);
     assert.ok((await requestsAfter(() => input('tab', 'tasks'))) > 0);
@@ -195,11 +195,15 @@ describe('the cluster page', () => {
     const { buttons, menus = [] } = build();
     assert.equal(buttons.length + menus.length, 4);
     assert.deepEqual(
-      menus[0]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.operation),
+      menus[1]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.operation),
       ['disarm_ha', 'create_ha_rule'],
     );
     await input('capacity');
-    assert.deepEqual(commands, [['proxbox.cluster.capacity', prod]]);
+    await input('createVm');
+    assert.deepEqual(commands, [
+      ['proxbox.cluster.capacity', prod],
+      ['proxbox.guest.createVm', prod],
+    ]);
   });
 });
 

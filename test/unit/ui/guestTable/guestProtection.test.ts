@@ -107,12 +107,15 @@ describe('backups and snapshots in the guest table', () => {
       throw new ClientError(buildError({ code: 'unsupported' }));
     };
     await shown.settle();
-    for (const column of ['backup', 'snapshot', 'address'])
+    for (const column of ['backup', 'address'])
       assert.ok(shown.cell(100, column).includes(commonMessages.unknown()), column);
     assert.deepEqual(shown.grid.notices, [
       messages.backupsNotSupported({ connection: 'c' }),
       messages.addressesNotSupported({ connection: 'c' }),
     ]);
+    await shown.input('sort', 'snapshot');
+    await shown.settle();
+    assert.ok(shown.cell(100, 'snapshot').includes(commonMessages.unknown()));
   });
 
   it('stay after a failed update, with a notice until the next one succeeds', async () => {

@@ -325,20 +325,32 @@ describe('the HA tab', () => {
     );
   });
 
+  it('omits the tables and columns that the Proxmox version lacks', () => {
+    const parts = (overrides: ClusterOverrides) => {
+      const { tables } = page({ clusters: [buildCluster('prod', overrides)] });
+      return [tables.rules, tables.groups, tables.nodes.columns.find(({ id }) => id === 'watchdog')].map(
+        Boolean,
+      );
+    };
+    assert.deepEqual(parts({}), [true, false, true]);
+    assert.deepEqual(
+      parts({
+        fencing: buildFencing({ state: 'unsupported' }),
+        sections: { haRules: { state: 'unsupported' }, haGroups: { state: 'read' } },
+      }),
+      [false, true, false],
+    );
+  });
+
   it('explains why a table is empty', () => {
     const empty = (overrides: ClusterOverrides) =>
       page({ clusters: [buildCluster('prod', overrides)] }).tables;
     const tables = empty({});
     assert.equal(tables.resources.emptyText, haTableMessages.noResources({ cluster: 'prod' }));
     assert.equal(tables.rules.emptyText, haTableMessages.noRules());
-    assert.equal(tables.groups.emptyText, haTableMessages.groupsMigrated());
     assert.equal(
       empty({ sections: { haGroups: { state: 'read' } } }).groups.emptyText,
       haTableMessages.noGroups(),
-    );
-    assert.equal(
-      empty({ sections: { haRules: { state: 'unsupported' } } }).rules.emptyText,
-      haTableMessages.notSupported({ table: clusterLabelMessages.rules() }),
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'failed' } } }).resources.emptyText,

@@ -213,7 +213,7 @@ describe('quorum in the status bar', () => {
             },
           }),
         ),
-      `$(key) ${headline(failureStateMessages.keyRejected(), guestsUnknown)}`,
+      `$(key) ${headline(failureStateMessages.tokenRejected(), guestsUnknown)}`,
       'error',
     ],
     [

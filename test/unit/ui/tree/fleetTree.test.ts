@@ -545,7 +545,7 @@ describe('clusters tree', () => {
     const row = fixture.tree.row('connection:dr-site');
     assert.deepEqual(
       [row?.description, row?.badgeLetter, row?.icon],
-      [facts(failureStateMessages.keyRejected(), treeMessages.connection()), 'E', 'key'],
+      [failureStateMessages.keyRejected(), 'E', 'key'],
     );
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
     assert.deepEqual(fixture.tree.badge, {
@@ -574,10 +574,7 @@ describe('clusters tree', () => {
     const lockedOut = failureStateMessages.lockedOut();
     assert.equal(
       row?.fullDescription,
-      facts(
-        failureStateMessages.withRetryTime({ state: lockedOut, duration: '4m 11s' }),
-        treeMessages.connection(),
-      ),
+      facts(failureStateMessages.withRetryTime({ state: lockedOut, duration: '4m 11s' })),
     );
     assert.equal(
       row?.accessibleLabel,
@@ -610,7 +607,7 @@ describe('clusters tree', () => {
     const before = expandAll(fixture.tree).length;
     await refuseToken(fixture);
     const row = fixture.tree.row('cluster:prod.prod');
-    assert.ok(row?.description?.startsWith(failureStateMessages.keyRejected()));
+    assert.ok(row?.description?.startsWith(failureStateMessages.tokenRejected()));
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.badgeLetter, 'E');
     assert.equal(expandAll(fixture.tree).length, before);
