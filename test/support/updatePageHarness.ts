@@ -109,5 +109,5 @@ export async function showRollingPage(
     openShell: (request) => reply(undefined, 'shell', request),
   };
   const page = openRollingUpdatePage(JSON.stringify(address), services, host) ?? assert.fail();
-  return { ...(await show(page)), clock: fixture.clock, server, calls };
+  return { ...(await show(page)), connection: onlyConnection(fixture), clock: fixture.clock, server, calls };
 }

@@ -143,8 +143,8 @@ describe('the HA tab', () => {
     await shown.page.keyboard.press('Tab');
     await shown.page.keyboard.press('Enter');
     assert.equal(
-      await shown.page.evaluate('document.activeElement?.closest("#nodes tr")?.dataset.id'),
-      'node:c0.prod/pve1',
+      await shown.page.evaluate('document.activeElement?.closest("#resources tr")?.dataset.id'),
+      'ha:c0.prod/vm:100',
     );
   });
 

@@ -144,13 +144,13 @@ describe('timeline page in a browser', () => {
 
   it('keeps the event table on the first screen when many guests have events', async () => {
     await post(Array.from({ length: 50 }, (_, index) => service(500 + index, 30, 'started', 'error')));
-    assert.ok((await shown.page.locator('.strips li').count()) > 50);
     const row = await shown.page.locator('tbody tr').first().boundingBox();
     assert.ok(row !== null && row.y + row.height < 800, `the first row is at ${row?.y}`);
     const strips = shown.page.locator('.strips li');
     const [collapsed, link] = [await strips.count(), shown.page.locator('strip-chart > a')];
     const label = await link.innerText();
     await link.click();
+    assert.ok((await strips.count()) > 50);
     assert.equal(label, webviewMessages.showMoreRows({ count: (await strips.count()) - collapsed }));
     await link.click();
   });

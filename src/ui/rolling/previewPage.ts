@@ -2,6 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
 import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -26,7 +27,7 @@ import {
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 
-/** The preview of a rolling update. It is computed when the page opens and when the user changes or refreshes it. */
+/** The preview of a rolling update. It is computed again when its options or the cluster's problems change. */
 export class PreviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #host: RollingUpdateHost;
@@ -40,6 +41,7 @@ export class PreviewPage extends BasePage implements PageController {
   /** The node order from the last preview that excluded no nodes. */
   #order: readonly string[] = [];
   #generation = 0;
+  #previewedProblems = '';
   #acceptsRisks = false;
   #isStarting = false;
 
@@ -59,7 +61,8 @@ export class PreviewPage extends BasePage implements PageController {
     // After a reload, the page is restored before its cluster is loaded.
     this.disposables.add(
       services.model.onDidChange(({ connections }) => {
-        if (this.#result === null) void this.#load();
+        if (this.#result === null || (!this.#isStarting && this.#problems() !== this.#previewedProblems))
+          void this.#load();
         else if (connections.size > 0) this.changed.fire();
       }),
     );
@@ -136,6 +139,13 @@ export class PreviewPage extends BasePage implements PageController {
     return result !== null && result !== 'loading' && 'preview' in result ? result.preview : null;
   }
 
+  /** Identifies the offline nodes and the alarms that can change the verdict. */
+  #problems(): string {
+    const { model } = this.#services;
+    const alarms = model.alarms.forCluster(this.#clusterId).filter(needsAttention);
+    return [...model.offlineNodes(this.#clusterId), ...alarms.map(({ id }) => id)].sort().join();
+  }
+
   /** Returns the names of all nodes, in the order of the run. */
   #allNodes(): string[] {
     const { model } = this.#services;
@@ -189,6 +199,7 @@ export class PreviewPage extends BasePage implements PageController {
     const entry = this.#entry;
     const connection = entry === undefined ? undefined : this.#host.poller.connection(entry.connection.id);
     if (entry === undefined || connection === undefined) return;
+    this.#previewedProblems = this.#problems();
     const generation = ++this.#generation;
     const nodes = this.#excluded && this.#allNodes().filter((node) => !this.#excluded?.has(node));
     this.#result = nodes?.length === 0 ? { failure: messages.noNodeSelected() } : 'loading';

@@ -12,7 +12,7 @@ import { RollingEventDetector } from '../../../src/ui/rolling/rollingEvents.ts';
 import { runPageKey } from '../../../src/ui/rolling/rollingPageKey.ts';
 import { rollingPageMessages } from '../../../src/ui/rolling/rollingPageMessages.ts';
 import { rollingUpdateState } from '../../../src/ui/rolling/rollingStates.ts';
-import { builtAtMs } from '../../support/fleetBuilders.ts';
+import { buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import {
   buildPreview,
   buildRollingUpdate,
@@ -49,6 +49,14 @@ describe('the preview of a rolling update', () => {
       ],
       ['ok', 'warn', 'warn'],
     );
+  });
+
+  it('is computed again, once, when a node goes offline', async () => {
+    const { server, connection, clock, content, calls } = await showRollingPage(previewAddress);
+    server.preview = buildPreview({ can_start: false, blockers: [serverMessage('pve2 is offline.')] });
+    connection.change({ nodes: [buildOfflineNode('pve2', clock.now() - 60_000)] });
+    await clock.advance(6_000);
+    assert.deepEqual([bannerOf(content())?.tone, calls.length], ['fail', 2]);
   });
 
   it('does not start a run that has blockers', async () => {

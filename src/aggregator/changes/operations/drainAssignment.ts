@@ -162,13 +162,14 @@ export class DrainAssignment {
     reason: string,
   ): DrainDecision {
     const node = this.#haTarget(sid);
+    const findings = allCandidates.find((candidate) => candidate.node === node)?.findings ?? [];
     const selected = eligibleCandidates.find((candidate) => candidate.node === node);
     if (selected !== undefined && !selected.findings.some(isRisk)) {
       // Every other node would repeat the reason of the selected one.
-      const failback = summarize(selected.findings.filter(({ topic }) => topic === 'haFailback'));
+      const failback = summarize(findings.filter(({ topic }) => topic === 'haFailback'));
       return this.#assign(sid, selected, { action: 'maintenance', target: null, reason: failback || reason });
     }
-    const problems = (allCandidates.find((candidate) => candidate.node === node)?.findings ?? []).filter(
+    const problems = findings.filter(
       (found) => found.topic !== 'haFailback' && (found.level === 'blocker' || isRisk(found)),
     );
     return {

@@ -113,7 +113,7 @@ describe('backups and snapshots in the guest table', () => {
       messages.backupsNotSupported({ connection: 'c' }),
       messages.addressesNotSupported({ connection: 'c' }),
     ]);
-    await shown.input('sort', 'snapshot');
+    await shown.send('sort', 'snapshot');
     await shown.settle();
     assert.ok(shown.cell(100, 'snapshot').includes(commonMessages.unknown()));
   });
