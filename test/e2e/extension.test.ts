@@ -283,7 +283,7 @@ describe('the extension in a workbench', function () {
     );
     // This guest has no HA, so only its node's state shows that it was down.
     assert.match(
-      (await strip('1062 backup-proxy:')) ?? '',
+      (await strip('VM 1062 (backup-proxy):')) ?? '',
       stateChange(
         recordedStateMessages.downNodeOffline({ node: 'px-01' }),
         recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),

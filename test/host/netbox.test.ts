@@ -88,7 +88,7 @@ describe('NetBox in a real extension host', () => {
     assert.ok(
       lab?.children.some(
         ({ label, description }) =>
-          /^101 /.test(label) && description === netboxViewMessages.missingInNetBox(),
+          /^VM 101 /.test(label) && description === netboxViewMessages.missingInNetBox(),
       ),
     );
     await vscode.commands.executeCommand('proxbox.netbox.open', server);
