@@ -88,12 +88,14 @@ function isDisarmed({ record: { fencing } }: ClusterEntry): boolean {
 
 /** A node that booted while its cluster could not be read needs this long to replace its old statistics. */
 const nextReportMs = 30_000;
+/** Statistics are stale after a minute. If they are older when that is first seen, there was a gap in polling. */
+const unobservedAgeMs = 75_000;
 
 /**
  * Returns alarms for nodes that are online but unhealthy, such as one that is about to self-fence or whose drain is
  * blocked.
  */
-export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
+export function unhealthyNodeAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].flatMap((id) => {
     const node = source.node(id);
@@ -119,7 +121,8 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
         ...(kind === 'nodeFailing' && source.nodeShutdown(id) !== undefined
           ? { delayMs: slowShutdownMs }
           : {}),
-        ...(state.code === nodeStateMessages.noStatistics.code && node.statistics !== undefined
+        ...(state.code === nodeStateMessages.noStatistics.code &&
+        nowMs - (state.sinceMs ?? nowMs) > unobservedAgeMs
           ? { delayMs: nextReportMs }
           : {}),
         ...(isRejoiningHa(node) && node.lrm?.state !== 'unresponsive' ? { delayMs: membershipLagMs } : {}),

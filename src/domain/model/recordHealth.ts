@@ -11,6 +11,7 @@ import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { withStopCause } from '../states/stopCauses.ts';
 import { parseFleetId } from './fleetIds.ts';
+import { mayBeTransient } from './guestTransitions.ts';
 import {
   evaluateGroup,
   evaluateGuest,
@@ -117,14 +118,16 @@ export function recordHealth(
   if (id.startsWith('guest:')) {
     const guest = record as Guest;
     const cluster = model.cluster(clusterId);
-    return withCause(
-      evaluateGuest(guest, {
-        isNodeOffline: model.isOffline(clusterId, guest.node),
-        isStatusStale: conditions.staleNodes.includes(guest.node ?? ''),
-        frozen: frozenState(guest, conditions),
-        stopReason: cluster === undefined ? null : unexpectedStopReason(guest, cluster),
-      }),
-    );
+    const stopReason = cluster === undefined ? null : unexpectedStopReason(guest, cluster);
+    // Right after a boot, Proxmox can still list the status that the node reported on its way down.
+    const isUnconfirmed = stopReason === 'notStarted' && mayBeTransient(model.transitionOf(id), nowMs);
+    const health = evaluateGuest(guest, {
+      isNodeOffline: model.isOffline(clusterId, guest.node),
+      isStatusStale: conditions.staleNodes.includes(guest.node ?? ''),
+      frozen: frozenState(guest, conditions),
+      stopReason: isUnconfirmed ? null : stopReason,
+    });
+    return withCause(isUnconfirmed ? { ...health, isTimeDependent: true } : health);
   }
   if (id.startsWith('storage:')) {
     const storage = record as ClusterStorage;

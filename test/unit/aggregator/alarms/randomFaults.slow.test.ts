@@ -8,7 +8,7 @@ const timeoutMs = 180_000;
 
 describe('a random sequence of faults', () => {
   // Each of these seeds has found a false green. The benchmark runs many more.
-  for (const seed of [4, 16, 21, 35, 38, 55, 87])
+  for (const seed of [4, 16, 21, 35, 38, 55, 84, 87, 96])
     it(`leaves no guest down without an alarm, and no alarm after the repair (seed ${seed})`, async () => {
       assert.equal(await runRandomFaults(seed), null);
     }).timeout(timeoutMs);
