@@ -161,6 +161,17 @@ const unusedPackages = [
   'undici/index.js',
 ];
 
+/** Returns the title and the Command Palette condition of each command, for the browser console's menus. */
+function manifestCommands() {
+  const { commands, menus } = JSON.parse(
+    readFileSync(path.join(rootDir, 'package.json'), 'utf8'),
+  ).contributes;
+  const conditions = new Map(menus.commandPalette.map(({ command, when }) => [command, when]));
+  return Object.fromEntries(
+    commands.map(({ command, title }) => [command, { title, when: conditions.get(command) ?? '' }]),
+  );
+}
+
 /** Returns the build configurations of the entry points that exist, and the names of those that are missing. */
 function configurations({ production, tests, outdir }) {
   const missing = [];
@@ -238,6 +249,20 @@ function configurations({ production, tests, outdir }) {
       },
     });
   }
+  list.push({
+    name: 'web',
+    options: {
+      ...common,
+      entryPoints: { main: 'src/web/main.ts', icon: 'media/icon.svg' },
+      outdir: path.join(outdir, 'web'),
+      platform: 'browser',
+      target: 'es2023',
+      format: 'esm',
+      splitting: true,
+      define: { ...common.define, manifestCommands: JSON.stringify(manifestCommands()) },
+      loader: { '.svg': 'copy', '.ttf': 'file' },
+    },
+  });
   if (tests && existsSync(path.join(rootDir, 'test', 'host', 'index.ts'))) {
     const folder = path.join(rootDir, 'test', 'host');
     const files = readdirSync(folder).filter((name) => name === 'index.ts' || name.endsWith('.test.ts'));
@@ -336,7 +361,8 @@ export async function build(options = {}) {
       );
     }
   }
-  if (settings.only === undefined) removeStale(path.join(outdir, 'chunks'), written);
+  if (settings.only === undefined)
+    for (const folder of ['chunks', 'web']) removeStale(path.join(outdir, folder), written);
   if (settings.tests) {
     removeStale(path.join(outdir, 'test', 'host'), written);
     removeStale(path.join(outdir, 'test', 'host', 'chunks'), written);
@@ -347,7 +373,7 @@ export async function build(options = {}) {
 /** Builds only the programs of the npm package. */
 export async function buildPrograms(outdir) {
   const { list } = configurations({ production: true, tests: false, outdir });
-  const programs = list.filter(({ name }) => ['aggregator', 'proxbox', 'simulator'].includes(name));
+  const programs = list.filter(({ name }) => ['aggregator', 'proxbox', 'simulator', 'web'].includes(name));
   await Promise.all(programs.map(({ options }) => esbuild.build(options)));
 }
 

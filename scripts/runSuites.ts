@@ -11,7 +11,7 @@ import { ensureVsix } from './lib/vsix.ts';
 
 /** The suites that require the aggregator's bundle, all bundles, or the VSIX. */
 const needsAggregator = new Set(['store', 'released', 'service']);
-const needsAllBundles = new Set(['host', 'oldest']);
+const needsAllBundles = new Set(['browser', 'host', 'oldest']);
 const needsVsix = new Set(['smoke', 'e2e']);
 const needsBuild = new Set([...needsAggregator, ...needsAllBundles, ...needsVsix]);
 

@@ -8,7 +8,7 @@ const { setUp } = await import('./lib/setUp.mjs');
 const usage = `Usage: npm start -- [options]
 Runs the extension with demo clusters in a browser-based VS Code on localhost.
 
-  --json           print only {"ready":true,"url":…} on stdout, and do not open a browser
+  --json           print only {"ready":true,"url":…,"consoleUrl":…,"demoKeys":…} on stdout, and do not open a browser
                    (npm itself adds two lines; \`npm start --silent -- --json\` or \`node scripts/start.mjs --json\` do not)
   --no-open        do not open a browser
   --port=N         port to listen on (default: the previous port, or a free one)

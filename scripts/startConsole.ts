@@ -4,7 +4,10 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { announce, cacheDir } from './lib/base.mjs';
+import { nullLogger } from '../src/base/logger.ts';
+import { demoAddress } from '../src/extension/demo/demoAddress.ts';
+import { joinDemo, stopDemo } from '../src/extension/demo/sharedDemo.ts';
+import { announce, cacheDir, rootDir } from './lib/base.mjs';
 import {
   type EditorServer,
   hasSettings,
@@ -45,6 +48,9 @@ const workspaceDir = path.join(runDir, 'workspace');
 const portFile = path.join(runDir, 'port');
 const ownerFile = path.join(runDir, 'owner');
 
+const demoId = randomBytes(8).toString('hex');
+const demoSocket = demoAddress([demoId, 'demo']);
+
 let server: EditorServer | undefined;
 let stopping: Promise<void> | undefined;
 let ownsRunDir = false;
@@ -52,6 +58,7 @@ let ownsRunDir = false;
 function stop(code: number): Promise<void> {
   stopping ??= (async () => {
     await server?.stop();
+    await stopDemo(demoSocket);
     if (ownsRunDir) {
       for (const name of ['owner', 'token', 'open.html']) {
         rmSync(path.join(runDir, name), { force: true });
@@ -132,6 +139,17 @@ function openBrowser(url: string): void {
   child.unref();
 }
 
+/** Starts the demo that the workbench will join, so that the browser console shows the same clusters. */
+async function startDemo() {
+  const { publisher, name, version } = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
+  const { url, identities } = await joinDemo(demoSocket, {
+    programFolder: path.join(serverDir, 'extensions', `${publisher}.${name}-${version}`, 'dist'),
+    logger: nullLogger,
+    onRemoved: () => announce('start: the demo was removed, and its browser console has stopped'),
+  });
+  return { consoleUrl: `${url}/ui/`, demoKeys: identities };
+}
+
 async function runWorkbench(): Promise<void> {
   await claimRunDir();
   prepareWorkspace();
@@ -148,13 +166,14 @@ async function runWorkbench(): Promise<void> {
   const tokenFile = path.join(runDir, 'token');
   writePrivateFile(tokenFile, token);
   announce('start: starting the workbench …');
+  const demo = await startDemo();
   server = await startEditorServer({
     dataDir: serverDir,
     port: Number(options.port ?? (await freePort(lastPort()))),
     tokenFile,
     // If the browser is killed, its extension host keeps polling and running the demo until this timeout.
     reconnectWithinSeconds: 10 * 60,
-    env: startPageEnv,
+    env: { ...startPageEnv, PROXBOX_DEMO_ID: demoId },
   });
   writeFileSync(portFile, String(server.port));
   const url = `${server.origin}/?tkn=${token}&folder=${encodeURIComponent(workspaceDir)}`;
@@ -167,10 +186,18 @@ async function runWorkbench(): Promise<void> {
     }
   });
   if (options.json) {
-    process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
+    process.stdout.write(`${JSON.stringify({ ready: true, url, ...demo })}\n`);
     return;
   }
-  process.stdout.write(`\nProxbox is running at\n\n  ${url}\n\nPress Ctrl+C to stop it.\n`);
+  const keys = demo.demoKeys.map(({ actor, apiKey }) => `  ${actor.padEnd(5)} ${apiKey}`).join('\n');
+  const paragraphs = [
+    'Proxbox is running at',
+    `  ${url}`,
+    `The demo's browser console is at ${demo.consoleUrl} and accepts these keys:`,
+    keys,
+    'Press Ctrl+C to stop it.',
+  ];
+  process.stdout.write(`\n${paragraphs.join('\n\n')}\n`);
   if (!options['no-open'] && !process.env.CI) {
     openBrowser(url);
   }

@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Banner } from '../src/contract/pageElements.ts';
 import { defaultTimedText } from '../src/contract/timedText.ts';
 import { renderButtons } from './button.ts';
-import { sendAction } from './host.ts';
+import { isSupported, sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { toneIcon } from './stateBadge.ts';
 import { stopwatch, withAge } from './timers.ts';
@@ -38,7 +38,7 @@ export function renderBanner(banner: Banner): TemplateResult {
     sinceMs === null ? summary : withAge(timedCondition ?? defaultTimedText(summary), stopwatch(sinceMs));
   const actions =
     isOneLine === true
-      ? buttons.map(({ label, action }) => actionLink(label, () => sendAction(action)))
+      ? buttons.filter(isSupported).map(({ label, action }) => actionLink(label, () => sendAction(action)))
       : renderButtons(buttons);
   const reasonSpan = reason === null ? nothing : html`<span>${reason}</span>`;
   const nextStepSpan = nextStep === null ? nothing : html`<span class="next">${nextStep}</span>`;

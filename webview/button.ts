@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { ActionButton } from '../src/contract/pageElements.ts';
-import { sendAction } from './host.ts';
+import { isSupported, sendAction } from './host.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /**
@@ -8,12 +8,14 @@ import { webviewMessages } from './webviewMessages.ts';
  * them.
  */
 export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[] {
-  return buttons.map((button, index) =>
-    renderButton(
-      button,
-      button.isReasonShownElsewhere === true || button.disabledReason === buttons[index + 1]?.disabledReason,
-    ),
-  );
+  return buttons
+    .filter(isSupported)
+    .map((button, index, shown) =>
+      renderButton(
+        button,
+        button.isReasonShownElsewhere === true || button.disabledReason === shown[index + 1]?.disabledReason,
+      ),
+    );
 }
 
 /** Renders a button, followed by the reason if it is disabled. */

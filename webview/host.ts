@@ -1,71 +1,43 @@
-import type { HostToPageMessage, PageToHostMessage } from '../src/contract/page.ts';
-import type { PageAction } from '../src/contract/pageElements.ts';
-import { webviewMessages } from './webviewMessages.ts';
+import type { PageToHostMessage } from '../src/contract/page.ts';
+import type { ActionButton, PageAction } from '../src/contract/pageElements.ts';
 
-/** Messaging between a page and the extension host, and the page's persisted state. */
-
-/** The state that survives a reload: the page key and the table layouts, but never data. */
-interface PersistedState {
-  /** The page key, under the name that released versions stored. */
-  readonly about: string;
-  readonly layout: Readonly<Record<string, unknown>>;
+/** The renderer's access to the program that shows the page. */
+export interface PageBridge {
+  post(message: PageToHostMessage): void;
+  loadLayout(id: string): unknown;
+  saveLayout(id: string, layout: unknown): void;
+  /** Buttons for other actions are left out. */
+  supports(action: PageAction): boolean;
 }
 
-const host = acquireVsCodeApi<PersistedState>();
-let state: PersistedState = { about: '', layout: host.getState()?.layout ?? {} };
+let bridge: PageBridge;
 
-/** Sends a message to the extension. */
+/** Must be called before anything is rendered. */
+export function setBridge(next: PageBridge): void {
+  bridge = next;
+}
+
+/** Sends a message to the host. */
 export function send(message: PageToHostMessage): void {
-  host.postMessage(message);
+  bridge.post(message);
 }
 
-/** Requests an action from the extension. */
+/** Requests an action from the host. */
 export function sendAction(action: PageAction): void {
   send({ type: 'action', action });
 }
 
+/** Returns whether the host can run a button's action. */
+export function isSupported({ action }: ActionButton): boolean {
+  return bridge.supports(action);
+}
+
 /** Returns a table's saved layout. The caller must validate it, because another version may have written it. */
 export function loadLayout(id: string): unknown {
-  return state.layout[id];
+  return bridge.loadLayout(id);
 }
 
 /** Saves a table's layout. */
 export function saveLayout(id: string, layout: unknown): void {
-  saveState({ ...state, layout: { ...state.layout, [id]: layout } });
-}
-
-function saveState(next: PersistedState): void {
-  state = next;
-  host.setState(next);
-}
-
-/**
- * Passes each update from the extension to `show`. Updates come from the same release and are not validated. If
- * rendering fails, the error is reported and the previous content stays, with a warning that it is out of date.
- */
-export function listen(show: (message: HostToPageMessage) => void): void {
-  window.addEventListener('message', ({ data }: MessageEvent<HostToPageMessage | null>) => {
-    if (data?.type !== 'show') return;
-    saveState({ ...state, about: data.pageKey });
-    try {
-      show(data);
-      setStaleWarning(false);
-    } catch (error) {
-      send({ type: 'renderFailed', reason: String(error).slice(0, 400) });
-      setStaleWarning(true);
-    }
-  });
-  send({ type: 'ready' });
-}
-
-/** Shows or removes the warning that the page is out of date. */
-function setStaleWarning(isStale: boolean): void {
-  document.getElementById('stale-warning')?.remove();
-  if (!isStale) return;
-  const warning = document.createElement('p');
-  warning.id = 'stale-warning';
-  warning.className = 'banner edge-unknown';
-  warning.setAttribute('role', 'alert');
-  warning.textContent = webviewMessages.renderFailed();
-  document.body.prepend(warning);
+  bridge.saveLayout(id, layout);
 }

@@ -1,12 +1,13 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { ActionButton, ActionMenu } from '../src/contract/pageElements.ts';
-import { sendAction } from './host.ts';
+import { isSupported, sendAction } from './host.ts';
 import { moveFocus } from './moveFocus.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a button that opens a menu of actions. A disabled entry explains itself in its tooltip. */
 export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateResult {
   const entries = groups
+    .map((group) => group.filter(isSupported))
     .filter((group) => group.length > 0)
     .map((group, index) => html`${index === 0 ? nothing : html`<hr>`}${group.map(renderEntry)}`);
   return html`<span class="menu" @keydown=${handleKey} @focusout=${closeOnBlur}>

@@ -25,6 +25,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   extension: ['base', 'contract', 'domain', 'client', 'ui'],
   cli: ['base', 'contract', 'http', 'pve', 'ha', 'netbox', 'domain', 'aggregator', 'client', 'ui'],
   webview: ['base', 'contract'],
+  web: ['base', 'contract', 'http', 'domain', 'client', 'ui', 'webview'],
 };
 
 const databaseFolders = ['database', 'store', 'audit', 'identity'].map((name) => `src/aggregator/${name}/`);

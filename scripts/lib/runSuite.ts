@@ -76,6 +76,7 @@ const suites: Readonly<Record<string, Suite>> = {
   released: { run: { files: 'test/released', timeoutMs: 240_000 }, cores: 1, deadlineMs: 15 * minuteMs },
   unit: { run: { files: 'test/unit', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
   webview: { run: { files: 'test/webview', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
+  browser: { run: { files: 'test/browser', timeoutMs: 180_000 }, cores: 1, deadlineMs: 15 * minuteMs },
   'pve-simulated': {
     run: { program: 'test/pve/run.ts', args: ['simulator'] },
     cores: 1,

@@ -6,6 +6,7 @@ export const suiteComponents = {
   store: ['postgres'],
   released: ['postgres'],
   webview: ['browser'],
+  browser: ['browser'],
   service: ['proxies', 'sshd', 'receivers'],
   'pve-simulated': [],
   smoke: ['editor-host', 'browser'],
@@ -24,7 +25,7 @@ export const suiteNames = Object.keys(suiteComponents);
  */
 export const allSuiteNames = suiteNames.filter((name) => name !== 'pve' && name !== 'smoke');
 
-const slowSuites = ['released', 'webview', 'pve-simulated', 'host', 'oldest', 'e2e', 'netbox'];
+const slowSuites = ['released', 'webview', 'browser', 'pve-simulated', 'host', 'oldest', 'e2e', 'netbox'];
 
 /** The suites that run by default. */
 export const defaultSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));

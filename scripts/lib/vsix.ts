@@ -48,6 +48,7 @@ const allowedFiles = [
   /^extension\/dist\/chunks\/[\w-]+\.cjs$/,
   /^extension\/dist\/webview\/[\w-]+\.(js|css)$/,
   /^extension\/dist\/webview\/codicon\.ttf$/,
+  /^extension\/dist\/web\/[\w-]+\.(js|css|ttf|svg)$/,
   /^extension\/media\/[\w/-]+\.(svg|png|md)$/,
   /^extension\/schemas\/[\w.-]+\.json$/,
 ];
@@ -61,6 +62,7 @@ const requiredFiles = [
   'extension/dist/aggregator.js',
   'extension/dist/simulator.js',
   'extension/dist/demo.js',
+  'extension/dist/web/main.js',
   'extension/dist/webview/page.js',
   'extension/dist/webview/page.css',
   'extension/dist/webview/screen.js',

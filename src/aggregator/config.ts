@@ -23,6 +23,7 @@ import {
   notificationSecrets,
   type ResolvedNotifications,
   resolveNotifications,
+  withPublicUrl,
 } from './notifications/resolveNotifications.ts';
 import type { ResolvedStore } from './store/store.ts';
 
@@ -279,7 +280,7 @@ export function resolveConfig(
     history: config.history,
     approvals: config.approvals,
     enforceNodeSafety: config.enforceNodeSafety,
-    notifications,
+    notifications: withPublicUrl(notifications, config.publicUrl),
     thresholds: resolveThresholds(config),
     netbox,
     pluginEncryptionKey,

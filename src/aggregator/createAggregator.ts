@@ -42,6 +42,7 @@ import { registerPeopleRoutes, registerSessionRoutes } from './serve/accessRoute
 import { registerAcknowledgementRoutes } from './serve/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/alarmRoutes.ts';
 import { registerAuditRoutes } from './serve/auditRoutes.ts';
+import { registerBrowserConsole } from './serve/browserConsole.ts';
 import { registerClusterRoutes } from './serve/clusterRoutes.ts';
 import { registerConsoleRoutes } from './serve/consoleRoutes.ts';
 import { ConsoleSockets } from './serve/consoleSockets.ts';
@@ -274,6 +275,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     pluginClusters: plugin == null ? undefined : () => plugin.endpoints.clustersById(),
   });
   registerMetaRoutes(registrar, storeHealth);
+  registerBrowserConsole(app);
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);

@@ -34,6 +34,7 @@ const benchmarks = {
   'event-loop': () =>
     asExtensionHost('event-loop', async () => (await import('./eventLoopBench.ts')).measureEventLoop()),
   overview: async () => (await import('./overviewBench.ts')).measureOverview(),
+  browser: async () => (await import('./browserBench.ts')).measureBrowserConsole(),
   activation: async () => (await import('./activationBench.ts')).measureActivation(),
   fleet: async () => (await import('./fleetSizeBench.ts')).measureFleetSize(),
   'fleet-alarms': async () => (await import('./fleetAlarmsBench.ts')).measureFleetAlarms(),

@@ -53,6 +53,12 @@ describe('npm start', function () {
       await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
       await tree.row('prod').locator('.codicon-error').waitFor();
       assert.deepEqual(await tree.labels(), ['edge-01', 'lab', 'prod']);
+
+      const { consoleUrl, demoKeys } = JSON.parse(/^\{"ready".*/m.exec(program.output())?.[0] ?? '');
+      await page.goto(consoleUrl);
+      await page.locator('input[type=password]').fill(demoKeys[0].apiKey);
+      await page.keyboard.press('Enter');
+      await waitForText(page.locator('#alarms'), guestsDown);
     } finally {
       await browser.close();
       await program.stop();

@@ -66,6 +66,9 @@ export interface IntentServiceOptions {
   readonly hasRack?: boolean;
   /** The NetBox that the aggregators sync to. */
   readonly netbox?: AggregatorConfigInput['netbox'];
+  readonly config?: Partial<AggregatorConfigInput>;
+  /** The port of the first aggregator. */
+  readonly port?: number;
   readonly pollIntervalMs?: number;
   /** Default 5,000. */
   readonly callDeadlineMs?: number;
@@ -101,6 +104,8 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
           callDeadlineMs: options.callDeadlineMs ?? 5_000,
           rateLimitPerMinute: 100_000,
           netbox: options.netbox,
+          store: { sqlite: 'replaced below' },
+          ...options.config,
           ...(options.pollIntervalMs === undefined ? {} : { pollIntervalMs: options.pollIntervalMs }),
         }),
       ),
@@ -121,7 +126,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
       ...(options.taskTimeoutMs === undefined ? {} : { taskTimeoutMs: options.taskTimeoutMs }),
     });
     opened.push(item);
-    urls.push(await item.app.listen({ host: '127.0.0.1', port: 0 }));
+    urls.push(await item.app.listen({ host: '127.0.0.1', port: index === 0 ? (options.port ?? 0) : 0 }));
   }
   const [cluster] = simulator.world.clusters.values();
   const log = simulator.requests.get('lab');

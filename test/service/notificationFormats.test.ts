@@ -72,6 +72,23 @@ describe('the formats of chat and paging services', () => {
       assert.match(request.text.replaceAll('\u200b', ''), /@everyone.*www\.bad\.example/);
     });
 
+  for (const [type, fields] of Object.entries({ ...settings, webhook: {}, ntfy: {}, alertmanager: {} }))
+    it(`${type} gets the whole link to the alarm, even if the text is cut`, async () => {
+      const alarm = { ...hostile, id: 'storageFull storage:a_b/*(x)* @y critical' };
+      const channel = open(
+        { type, url: `${receiver.origin}/topic`, ...fields },
+        undefined,
+        'https://ops.example.net/pve/',
+      );
+      await channel.send(messageOf(eventOf(alarm), ...huge.events));
+      const link = new URL(/https:\/\/ops[\w./?=%+-]+/.exec(JSON.stringify(receiver.requests[0]))?.[0] ?? '');
+      assert.deepEqual(
+        [link.pathname, link.searchParams.get('id')],
+        ['/pve/ui/alarm', 'storageFull storage:a_b/*(x)* @y'],
+      );
+      if (type === 'discord') assert.ok(bodies()[0].content.length <= 2_000);
+    });
+
   for (const [type, field, limit] of [
     ['discord', 'content', 2_000],
     ['telegram', 'text', 4_096],

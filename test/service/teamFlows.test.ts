@@ -62,11 +62,11 @@ describe('the flows of a shared aggregator', function () {
       setTitle: () => {},
       post: () => {},
     });
-    for (const [index, { action }] of navigationRow('').entries()) {
+    for (const [index, { action }] of navigationRow(context, '').entries()) {
       session.receive({ type: 'action', action });
       await mira.until(() => shown.pages.length > index);
       assert.equal(
-        navigationRow(shown.pages[index] ?? '').findIndex(({ isCurrent }) => isCurrent),
+        navigationRow(context, shown.pages[index] ?? '').findIndex(({ isCurrent }) => isCurrent),
         index,
       );
     }

@@ -59,6 +59,8 @@ export interface Notification {
   readonly id: string;
   readonly status: 'firing' | 'resolved';
   readonly events: readonly [IncidentEvent, ...IncidentEvent[]];
+  /** The base of its links. The channel adds it. */
+  readonly publicUrl?: string;
 }
 
 /** Returns the status of a message about an event. */

@@ -40,7 +40,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
   requestedBy: 'Requested by {actor}. The request expires at {time}.',
   requestReason: 'Reason: {reason}',
-  approvalNextStep: 'Approve or reject the request in the extension.',
+  approvalNextStep: 'Approve or reject the request in Proxbox.',
+  openLink: 'Open in Proxbox',
   approvalEnded: 'The request was approved, rejected or withdrawn, or it has expired.',
 
   manualStep: 'Rolling update needs a command on {node}',

@@ -50,8 +50,7 @@ export function coversCluster({ clusters }: ChannelFilter, cluster: string | nul
   return clusters === null || (cluster !== null && clusters.includes(cluster));
 }
 
-export type ResolvedChannel = ChannelFilter &
-  (
+export type ResolvedChannel = ChannelFilter & { readonly publicUrl?: string } & (
     | { readonly type: Exclude<ChannelType, 'email'>; readonly target: HttpTarget }
     | { readonly type: 'email'; readonly target: MailTarget }
   );
@@ -95,6 +94,15 @@ export function resolveNotifications(
             intervalMs: heartbeat.intervalMs,
           },
   };
+}
+
+/** Makes all channels link to the browser console at this URL. */
+export function withPublicUrl(
+  notifications: ResolvedNotifications,
+  publicUrl: string | null | undefined,
+): ResolvedNotifications {
+  if (publicUrl == null) return notifications;
+  return { ...notifications, channels: notifications.channels.map((channel) => ({ ...channel, publicUrl })) };
 }
 
 function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver): ResolvedChannel {

@@ -71,4 +71,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   unknownParameter: 'Unknown parameter',
   containsNul: 'Must not contain the NUL character',
   moreErrors: '{count} more {count:error is|errors are} not listed',
+  consoleMissing:
+    'The files of the browser console are missing. Reinstall the package, or run "npm run build" in a checkout.',
+  consoleNeedsScripts: 'The Proxbox console requires JavaScript. Enable it for this site.',
 });

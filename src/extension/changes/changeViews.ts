@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { activityRows } from '../../ui/activity/activityRows.ts';
 import {
   approvalRequestRows,
@@ -10,9 +9,12 @@ import {
   pendingDecisionCount,
 } from '../../ui/approvals/approvalRequestRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNotifier.ts';
-import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import { startChangesPoller } from '../../ui/flows/serverPollers.ts';
+import { changesContext } from '../../ui/palette/paletteContext.ts';
 import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import { RollingEventDetector } from '../../ui/rolling/rollingEvents.ts';
+import { activeServers } from '../connections/modelConnections.ts';
 import { notificationSettings } from '../notifications/notificationSettings.ts';
 import { showNotification } from '../notifications/showNotification.ts';
 import type { Services } from '../services.ts';
@@ -34,17 +36,7 @@ export class ChangeViews implements Disposable {
     this.services = services;
     const { registry } = services;
     this.poller = this.#disposables.add(
-      new ChangesPoller({
-        clock: systemClock,
-        connections: () =>
-          [...registry.active.values()].map(({ setting, connection, intent }) => ({
-            id: setting.id,
-            name: setting.name,
-            intent,
-            clusterNameOf: (key) => clusterNameByKey(services.model, setting.id, key),
-            isLive: connection.state.kind === 'live' && connection.capabilities?.fleet === true,
-          })),
-      }),
+      startChangesPoller(services.model, systemClock, () => activeServers(registry)),
     );
     this.#onRollingEvent = onRollingEvent;
     const serverNowMs = (connectionId: string): number =>
@@ -79,12 +71,6 @@ export class ChangeViews implements Disposable {
       }),
     );
     this.#disposables.add(this.poller.onDidChange(() => this.#render()));
-    this.#disposables.add(
-      services.model.onDidChange(({ connections }) => {
-        if (connections.size > 0) this.poller.connectionsChanged();
-      }),
-    );
-    void this.poller.refresh();
   }
 
   dispose(): void {
@@ -93,7 +79,6 @@ export class ChangeViews implements Disposable {
 
   #render(): void {
     const { snapshots } = this.poller;
-    for (const snapshot of snapshots) this.services.model.setPermissions(snapshot.connectionId, snapshot);
     this.approvals.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(snapshots))
@@ -104,11 +89,7 @@ export class ChangeViews implements Disposable {
       );
     const value = pendingDecisionCount(snapshots);
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
-    const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
-    void vscode.commands.executeCommand('setContext', 'proxbox.supportsChanges', supportsChanges);
-    const hasRequests = snapshots.some(({ requests }) => requests.length > 0);
-    void vscode.commands.executeCommand('setContext', 'proxbox.has.request', hasRequests);
-    const hasRollingUpdates = snapshots.some(({ rollingUpdates = [] }) => rollingUpdates.length > 0);
-    void vscode.commands.executeCommand('setContext', 'proxbox.has.rollingUpdate', hasRollingUpdates);
+    for (const [key, isSet] of Object.entries(changesContext(snapshots)))
+      void vscode.commands.executeCommand('setContext', key, isSet);
   }
 }

@@ -26,3 +26,12 @@ function tlsModeOf(setting: ConnectionSetting): ModelConnection['tls'] {
 function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }
+
+/** Returns the open connections in the form that flows and pollers use. */
+export function activeServers(registry: ConnectionRegistry) {
+  return [...registry.active.values()].map((active) => ({
+    ...active,
+    id: active.setting.id,
+    name: active.setting.name,
+  }));
+}

@@ -218,7 +218,9 @@ function demoAddressFor(
   { id }: ConnectionSetting,
   { userFolder, programFolder }: OpenConnectionOptions,
 ): string {
-  return demoAddress([userFolder, programFolder, id]);
+  // `npm start` names the demo that it has started for the browser console.
+  const started = process.env.PROXBOX_DEMO_ID;
+  return demoAddress(started === undefined ? [userFolder, programFolder, id] : [started, id]);
 }
 
 /** The NetBox section of an aggregator's configuration. */

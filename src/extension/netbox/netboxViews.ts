@@ -2,10 +2,11 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
+import { startNetBoxPoller } from '../../ui/flows/serverPollers.ts';
+import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import { netboxRows } from '../../ui/netbox/netboxRows.ts';
-import { updateNetBoxStatuses } from '../../ui/netbox/netboxStatuses.ts';
 import { subjectLabel } from '../../ui/netbox/subjectLabel.ts';
+import { activeServers } from '../connections/modelConnections.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
 import { DriftDiagnostics } from './driftDiagnostics.ts';
@@ -22,16 +23,7 @@ export class NetBoxViews implements Disposable {
     this.services = services;
     const { registry, model } = services;
     this.poller = this.#disposables.add(
-      new NetBoxPoller({
-        clock: systemClock,
-        connections: () =>
-          [...registry.active.values()].map(({ setting, connection, netbox }) => ({
-            id: setting.id,
-            name: setting.name,
-            netbox,
-            isLive: connection.state.kind === 'live' && connection.capabilities?.fleet === true,
-          })),
-      }),
+      startNetBoxPoller(services.model, systemClock, () => activeServers(registry)),
     );
     this.#diagnostics = this.#disposables.add(
       new DriftDiagnostics((connectionId, subject) => this.labelOf(connectionId, subject)),
@@ -50,13 +42,6 @@ export class NetBoxViews implements Disposable {
       }),
     );
     this.#disposables.add(this.poller.onDidChange(() => this.#render()));
-    // An aggregator that has just connected may have NetBox configured.
-    this.#disposables.add(
-      model.onDidChange(({ connections }) => {
-        if (connections.size > 0) void this.poller.refresh();
-      }),
-    );
-    void this.poller.refresh();
   }
 
   /** Keeps the clusters and NetBox polled until the result is disposed. */
@@ -76,7 +61,6 @@ export class NetBoxViews implements Disposable {
 
   #render(): void {
     const { snapshots } = this.poller;
-    updateNetBoxStatuses(this.services.model, snapshots);
     this.#diagnostics.show(snapshots);
     this.view.refresh();
     void vscode.commands.executeCommand('setContext', 'proxbox.hasNetBox', snapshots.length > 0);

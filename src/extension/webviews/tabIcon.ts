@@ -5,6 +5,9 @@ import type { PageType } from '../../ui/host/pageTypes.ts';
 const outlines: Readonly<Record<PageType, string>> = {
   'proxbox.overview': 'M2 2h5v5H2zM9 2h5v5H9zM2 9h5v5H2zM9 9h5v5H9z',
   'proxbox.alarms': 'M2 12h12l-2-3V6a4 4 0 0 0-8 0v3zM6 14h4',
+  'proxbox.alarm': 'M8 2l7 12H1zM8 6v4M8 11v1.5',
+  'proxbox.approvalList': 'M2 4l1 1 2-2M7 4h7M2 11l1 1 2-2M7 11h7',
+  'proxbox.activityList': 'M1 8h3l2-5 4 10 2-5h3',
   'proxbox.haStatus': 'M6 2h4v4H6zM1 10h4v4H1zM11 10h4v4h-4zM8 6v2M3 10V8h10v2',
   'proxbox.node': 'M2 3h12v4H2zM2 9h12v4H2zM4 5h2M4 11h2',
   'proxbox.guest': 'M2 3h12v8H2zM8 11v3M5 14h6',

@@ -36,4 +36,15 @@ export const activityMessages = defineMessages('activity', {
   journalEmpty: 'This server has not recorded any actions yet.',
   journalTruncated: 'Older entries are not shown. Run Export Audit Journal to get all entries.',
   timeNotReported: 'Time not reported',
+
+  approvalsTitle: 'Approvals',
+  activityTitle: 'Activity',
+  entryColumn: 'Entry',
+  detailsColumn: 'Details',
+  waitingForServer: 'Waiting for the server…',
+  pause: 'Pause',
+  resume: 'Resume',
+  cancelRemaining: 'Cancel Remaining Steps',
+  verifyJournal: 'Verify Journal',
+  exportJournal: 'Export Journal…',
 });

@@ -1,6 +1,7 @@
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName } from '../../domain/notifications/clusterHeadline.ts';
 import { matchesWords } from '../text/matchesWords.ts';
@@ -13,6 +14,8 @@ export interface AlarmFilter {
   readonly isAcknowledged: boolean | null;
   readonly text: string;
 }
+
+export const noFilter: AlarmFilter = { scope: allClusters, severity: null, isAcknowledged: null, text: '' };
 
 /** Whether an active alarm of the filter's scope passes the other filters. */
 export function matchesFilter(model: FleetModel, alarm: Alarm, filter: AlarmFilter): boolean {

@@ -67,4 +67,11 @@ export const alarmViewMessages = defineMessages('alarmView', {
   markIntentionallyOff: 'Mark as Intentionally Off…',
   silencesExplanation: 'Acknowledgments and silences stop notifications. The alarms stay visible.',
   noSilenceMatch: 'No entries match the filters.',
+
+  alarmTitle: 'Alarm',
+  alarmEndedTitle: 'This alarm has ended',
+  acknowledgeNow: 'Acknowledge Now',
+  otherAlarms: 'Other active alarms ({count})',
+  alarmNotFound:
+    'This alarm was not found among the active and recent alarms of the clusters that you can see.',
 });

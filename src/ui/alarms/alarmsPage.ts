@@ -15,7 +15,7 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { type SuppressionRow, suppressionRows } from '../silences/suppressionRows.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
-import { type AlarmFilter, matchesFilter } from './alarmFilter.ts';
+import { type AlarmFilter, matchesFilter, noFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
 import { alarmsInScope, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
@@ -37,7 +37,6 @@ const timeframeHours: Readonly<Record<LoadTimeframe, number>> = {
   month: 30 * 24,
   year: 365 * 24,
 };
-const noFilter: AlarmFilter = { scope: allClusters, severity: null, isAcknowledged: null, text: '' };
 
 /** Opens the Alarms page for {@link allClusters}, or for the cluster, node, guest or storage with this id. */
 export function openAlarmsPage(pageKey: string, services: PageServices): PageController {

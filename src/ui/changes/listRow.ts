@@ -6,6 +6,8 @@ export interface ListRow {
   readonly id: string;
   readonly label: string;
   readonly description: string;
+  /** The description before it was shortened to fit a side bar. */
+  readonly fullDescription?: string;
   /** `null` for a row without an icon. */
   readonly state: StateView | null;
   readonly accessibleLabel: string;

@@ -1,14 +1,20 @@
 import type { PageHead } from '../../contract/page.ts';
+import { activityMessages } from '../activity/activityMessages.ts';
+import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
 import type { PageType } from '../host/pageTypes.ts';
 import { commandMessages as messages } from './commandMessages.ts';
+import type { FlowContext } from './flowContext.ts';
 
 /** The name of the input that the navigation row sends. Its value is a page type. */
 export const navigationInput = 'navigation';
 
-const destinations: readonly (readonly [type: PageType, label: string, command: string])[] = [
+/** A page without a command has no parameters, and is listed only if a server supports changes. */
+const destinations: readonly (readonly [type: PageType, label: string, command?: string])[] = [
   ['proxbox.overview', messages.overviewLink(), 'proxbox.showOverview'],
   ['proxbox.alarms', messages.alarmsLink(), 'proxbox.showAlarms'],
   ['proxbox.guests', messages.guestsLink(), 'proxbox.showGuests'],
+  ['proxbox.approvalList', activityMessages.approvalsTitle()],
+  ['proxbox.activityList', activityMessages.activityTitle()],
   ['proxbox.capacity', messages.capacityLink(), 'proxbox.cluster.capacity'],
   ['proxbox.updates', messages.updatesLink(), 'proxbox.showUpdates'],
   ['proxbox.timeline', messages.timelineLink(), 'proxbox.cluster.timeline'],
@@ -16,15 +22,28 @@ const destinations: readonly (readonly [type: PageType, label: string, command: 
 ];
 
 /** Returns the navigation row for a page of this type. */
-export function navigationRow(current: string): NonNullable<PageHead['navigation']> {
-  return destinations.map(([type, label]) => ({
-    label,
-    isCurrent: type === current,
-    action: { kind: 'input', name: navigationInput, value: type },
-  }));
+export function navigationRow(
+  { model, poller }: FlowContext,
+  current: string,
+): NonNullable<PageHead['navigation']> {
+  if (model.connections.length === 0) return [];
+  const count = pendingDecisionCount(poller.snapshots);
+  const hasChanges = model.connections.some(
+    ({ id, connection }) =>
+      (poller.snapshot(id)?.supportsChanges ?? connection.capabilities?.fleet) !== false,
+  );
+  return destinations
+    .filter(([, , command]) => command !== undefined || hasChanges)
+    .map(([type, label]) => ({
+      label: type === 'proxbox.approvalList' && count > 0 ? `${label} (${count})` : label,
+      isCurrent: type === current,
+      action: { kind: 'input', name: navigationInput, value: type },
+    }));
 }
 
-/** Returns the command that opens a page of the navigation row. */
-export function navigationCommand(target: string): string | undefined {
-  return destinations.find(([type]) => type === target)?.[2];
+/** Opens a page of the navigation row. */
+export async function navigate({ host }: FlowContext, target: string): Promise<void> {
+  const [type, , command] = destinations.find(([candidate]) => candidate === target) ?? [];
+  if (command !== undefined) await host.runCommand(command);
+  else if (type !== undefined) await host.openPage(type, '');
 }

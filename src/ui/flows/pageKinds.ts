@@ -1,3 +1,5 @@
+import { openActivityPage, openApprovalsPage } from '../activity/changeListPages.ts';
+import { openAlarmPage } from '../alarms/alarmPage.ts';
 import { openAlarmsPage } from '../alarms/alarmsPage.ts';
 import { openRequestPage } from '../approvals/requestPage.ts';
 import { openCapacityPage } from '../capacity/capacityPage.ts';
@@ -33,6 +35,9 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
     openRollingUpdatePage(key, services, createRollingUpdateHost(context)),
   'proxbox.overview': openOverviewPage,
   'proxbox.alarms': openAlarmsPage,
+  'proxbox.alarm': openAlarmPage,
+  'proxbox.approvalList': (_key, services, { poller }) => openApprovalsPage(services, poller),
+  'proxbox.activityList': (_key, services, { poller }) => openActivityPage(services, poller),
   'proxbox.timeline': openTimelinePage,
   'proxbox.guests': openGuestsPage,
   'proxbox.capacity': openCapacityPage,

@@ -9,7 +9,7 @@ import { PageDiffer } from '../pages/pageDiffer.ts';
 import type { PageWatcher } from '../pages/pageUpdates.ts';
 import { watchPage } from '../pages/pageUpdates.ts';
 import type { FlowContext } from './flowContext.ts';
-import { navigationCommand, navigationInput, navigationRow } from './navigation.ts';
+import { navigate, navigationInput, navigationRow } from './navigation.ts';
 import { runPageAction } from './pageAction.ts';
 
 /** The place where a host draws a page. */
@@ -51,6 +51,8 @@ export class PageSession implements Disposable {
         () => surface.isVisible(),
       ),
     );
+    // The navigation row counts the pending requests.
+    this.#disposables.add(context.poller.onDidChange(() => this.#watcher.requestUpdate()));
     this.updateVisibility();
     // The first update is the slowest to compute, so its caches are filled while the renderer loads.
     this.#watcher.requestUpdate();
@@ -100,7 +102,7 @@ export class PageSession implements Disposable {
   #send(): void {
     if (!this.#surface.isVisible()) return;
     const nowMs = this.#context.clock.now();
-    const navigation = this.#context.model.connections.length === 0 ? [] : navigationRow(this.#surface.type);
+    const navigation = navigationRow(this.#context, this.#surface.type);
     const content = { ...this.#page.build(nowMs), navigation };
     this.#surface.setTitle(content.tab);
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);
@@ -109,7 +111,8 @@ export class PageSession implements Disposable {
 
   async #handleAction(action: PageAction): Promise<void> {
     if (action.kind !== 'input') return runPageAction(this.#context, action);
-    const command = action.name === navigationInput ? navigationCommand(action.value) : undefined;
-    await (command === undefined ? this.#page.handle(action) : this.#context.host.runCommand(command));
+    await (action.name === navigationInput
+      ? navigate(this.#context, action.value)
+      : this.#page.handle(action));
   }
 }

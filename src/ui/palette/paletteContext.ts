@@ -2,6 +2,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
 import { checkWriteAccess, inapplicableReason } from '../operations/operationChecks.ts';
 import { suppressionRows } from '../silences/suppressionRows.ts';
@@ -74,4 +75,13 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
     silence: suppressionRows(model, null, nowMs).length > 0,
   };
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [`proxbox.has.${key}`, value]));
+}
+
+/** Returns the context keys that depend on requests and runs. */
+export function changesContext(snapshots: readonly ChangesSnapshot[]): Readonly<Record<string, boolean>> {
+  return {
+    'proxbox.supportsChanges': snapshots.some(({ supportsChanges }) => supportsChanges === true),
+    'proxbox.has.request': snapshots.some(({ requests }) => requests.length > 0),
+    'proxbox.has.rollingUpdate': snapshots.some(({ rollingUpdates = [] }) => rollingUpdates.length > 0),
+  };
 }

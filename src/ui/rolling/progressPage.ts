@@ -79,7 +79,7 @@ export class ProgressPage extends BasePage implements PageController {
       expanded: this.#expanded,
       clockOffsetMs: model.clockOffsetMs(connectionId),
       controlRejection,
-      hasSsh: entry?.connection.kind !== 'demo',
+      hasSsh: this.#host.hasTerminal && entry?.connection.kind !== 'demo',
       isStale,
     };
     return {

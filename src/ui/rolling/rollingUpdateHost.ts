@@ -16,6 +16,8 @@ export interface ShellRequest {
 /** What the pages of a rolling update need from the editor. Promises reject with errors that can be shown to the user. */
 export interface RollingUpdateHost {
   readonly poller: Pick<ChangesPoller, 'snapshot' | 'connection' | 'refresh'>;
+  /** Whether a terminal can be opened on the user's machine. */
+  readonly hasTerminal: boolean;
   /** Asks for confirmation and starts the run. Resolves to `null` if the user declines. */
   start(clusterId: string, preview: RollingPreview): Promise<RollingUpdate | null>;
   /** Asks whether to cancel a run or to skip its current step. */

@@ -70,10 +70,11 @@ export function descriptionAndTooltip(
   label: string,
   facts: readonly RowFact[],
   details: string,
-): { readonly description: string; readonly tooltip: string } {
+): { readonly description: string; readonly fullDescription: string; readonly tooltip: string } {
   const fullText = joinFacts(detailedFacts(facts).map(({ text }) => text));
   return {
     description: fitDescription(facts, descriptionWidth('list:', label, false)),
+    fullDescription: fullText,
     tooltip: [label, fullText, details].filter((line) => line !== '').join('\n'),
   };
 }

@@ -21,9 +21,10 @@ export const hostile = nodeAlarm('pve3', {
   guests: [{ vmid: 101, name: hostileName }],
 });
 
-export function open(settings: object, clock: Clock = systemClock): Channel {
+export function open(settings: object, clock: Clock = systemClock, publicUrl?: string): Channel {
   const notifications = { channels: [{ name: 'ops', ...settings }] };
-  const [channel] = resolveConfig(parseConfig({ clusters: [], notifications }), {}).notifications.channels;
+  const [channel] = resolveConfig(parseConfig({ clusters: [], notifications, publicUrl }), {}).notifications
+    .channels;
   assert.ok(channel);
   return openChannel(channel, clock);
 }

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { savesScreenshots } from '../../../scripts/lib/base.mjs';
+import { axeViolations } from '../../support/axeViolations.ts';
 import type { PageHarness, ThemeName } from './pageHarness.ts';
 
-const axePath = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 /** Charts are resized in the first frame after a change of width, and are laid out in the second. */
 const afterRenderingScript =
   'new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))';
@@ -32,10 +30,5 @@ export async function assertLayoutAndAccessibility(
       `${name} in ${theme} scrolls sideways at ${width}`,
     );
   }
-  if (!(await harness.page.evaluate("'axe' in window")))
-    await harness.page.evaluate(readFileSync(axePath, 'utf8'));
-  const violations = (await harness.page.evaluate(
-    'axe.run(document, { resultTypes: ["violations"] }).then((result) => result.violations.map(({ id, nodes }) => id + ": " + nodes[0].html.slice(0, 200)))',
-  )) as string[];
-  assert.deepEqual(violations, []);
+  assert.deepEqual(await axeViolations(harness.page), []);
 }

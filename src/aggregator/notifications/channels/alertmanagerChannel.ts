@@ -3,6 +3,7 @@ import { capitalize, plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { type Incident, type IncidentEvent, incidentKey } from '../incident.ts';
 import { isSingleEvent } from '../noticeKinds.ts';
+import { alarmLink } from '../notificationLink.ts';
 import { testKind } from '../notificationRules.ts';
 import { guestList } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
@@ -20,12 +21,13 @@ interface Alert {
   /** The identity of the alert. */
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
+  readonly generatorURL: string | undefined;
   readonly startsAt: string;
   readonly endsAt: string;
 }
 
 /** Creates a channel that keeps one alert per incident active in Alertmanager, which does its own grouping. */
-export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock): Channel {
+export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock, publicUrl?: string): Channel {
   /** The recently ended alerts by their labels. */
   const resolvedAlerts = new Map<string, { readonly alert: Alert; readonly atMs: number }>();
   const post = (alerts: readonly Alert[]): Promise<void> =>
@@ -36,12 +38,12 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
     });
   const activeAlert = ({ alarm, startedAtMs }: Incident): Alert => {
     const lifetimeMs = alarm.kind === testKind || isSingleEvent(alarm) ? shortLifetimeMs : alertLifetimeMs;
-    const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs);
+    const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs, publicUrl);
     resolvedAlerts.delete(alertKey(alert));
     return alert;
   };
   const resolvedAlert = (alarm: FleetAlarm, { incident, atMs }: IncidentEvent): Alert => {
-    const alert = toAlert(alarm, incident.startedAtMs, atMs);
+    const alert = toAlert(alarm, incident.startedAtMs, atMs, publicUrl);
     resolvedAlerts.set(alertKey(alert), { alert, atMs: clock.monotonicMs() });
     return alert;
   };
@@ -69,7 +71,7 @@ function alertKey({ labels }: Alert): string {
   return JSON.stringify(labels);
 }
 
-function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number): Alert {
+function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number, publicUrl?: string): Alert {
   const { kind, cluster } = alarm;
   return {
     labels: {
@@ -86,6 +88,7 @@ function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number): Alert
       next_step: plainText(alarm.nextStep, 1_000),
       guests: guestList(alarm, 100),
     },
+    generatorURL: alarmLink(publicUrl, alarm),
     // Alertmanager rejects an alert that ends before it starts.
     startsAt: new Date(Math.min(startsAtMs, endsAtMs)).toISOString(),
     endsAt: new Date(endsAtMs).toISOString(),

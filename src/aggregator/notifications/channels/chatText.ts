@@ -30,3 +30,10 @@ export function breakLinks(text: string): string {
 export function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
+
+/** Cuts a text so that a link fits on a line after it. */
+export function truncateWithLink(text: string, maxLength: number, link: string | undefined): string {
+  return link === undefined
+    ? truncate(text, maxLength)
+    : `${truncate(text, maxLength - link.length - 1)}\n${link}`;
+}

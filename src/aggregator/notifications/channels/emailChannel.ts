@@ -6,6 +6,7 @@ import { plainText } from '../../../base/text.ts';
 import { allTrustedCas } from '../../../http/caCertificates.ts';
 import { deliveryMessages as messages } from '../deliveryMessages.ts';
 import type { Notification } from '../incident.ts';
+import { notificationLink } from '../notificationLink.ts';
 import { notificationText } from '../notificationText.ts';
 import type { MailTarget } from '../resolveNotifications.ts';
 import { type Channel, DeliveryError, sendTimeoutMs } from './channel.ts';
@@ -65,7 +66,7 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
     to: [...target.to],
     // Mail clients would decode a name that looks like an RFC 2047 word.
     subject: title.replaceAll('=?', '= ?'),
-    text: `${title}\n\n${body}\n`,
+    text: `${[title, body, notificationLink(notification) ?? []].flat().join('\n\n')}\n`,
     messageId: `<${id}@proxbox-aggregator>`,
     // The messages about one incident form a thread.
     references: `<${events[0].incident.id}.incident@proxbox-aggregator>`,

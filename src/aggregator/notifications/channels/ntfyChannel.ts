@@ -1,4 +1,5 @@
 import { notificationLevel } from '../incident.ts';
+import { notificationLink } from '../notificationLink.ts';
 import { notificationText } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
@@ -21,12 +22,14 @@ export function createNtfyChannel(receiver: HttpReceiver): Channel {
   return {
     send(notification) {
       const { title, body } = notificationText(notification);
+      const click = notificationLink(notification);
       return receiver.request({
         method: 'POST',
         headers: {
           'content-type': 'text/plain; charset=utf-8',
           title: encodeHeader(title),
           ...styles[notificationLevel(notification)],
+          ...(click === undefined ? {} : { click }),
           // A resent message replaces the first copy on the user's devices.
           'x-sequence-id': notification.id,
         },

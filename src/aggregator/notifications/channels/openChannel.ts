@@ -26,7 +26,15 @@ const formats = {
 };
 
 /** Creates the channel for a configuration. It connects only to send a message. */
-export function openChannel({ type, target }: ResolvedChannel, clock: Clock): Channel {
+export function openChannel(config: ResolvedChannel, clock: Clock): Channel {
+  const channel = createChannel(config, clock);
+  return {
+    ...channel,
+    send: (notification) => channel.send({ ...notification, publicUrl: config.publicUrl }),
+  };
+}
+
+function createChannel({ type, target, publicUrl }: ResolvedChannel, clock: Clock): Channel {
   switch (type) {
     case 'webhook':
       return createJsonChannel(webhookFormat(target.url), target, clock);
@@ -34,6 +42,7 @@ export function openChannel({ type, target }: ResolvedChannel, clock: Clock): Ch
       return createAlertmanagerChannel(
         new HttpReceiver({ ...target, url: withApiPath(target.url, alertsPath) }, clock),
         clock,
+        publicUrl,
       );
     case 'ntfy':
       return createNtfyChannel(new HttpReceiver(target, clock));

@@ -20,6 +20,7 @@ const maxListedNames = 20;
 export function createRollingUpdateHost(context: FlowContext): RollingUpdateHost {
   return {
     poller: context.poller,
+    hasTerminal: context.host.terminal !== undefined,
     start: (clusterId, preview) => start(context, clusterId, preview),
     confirm: (action, run, cluster) =>
       action === 'cancel' ? confirmCancel(context, cluster) : confirmSkip(context, run),

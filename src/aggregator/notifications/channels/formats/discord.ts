@@ -1,7 +1,8 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
-import { breakLinks, truncate } from '../chatText.ts';
+import { breakLinks, truncateWithLink } from '../chatText.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
 
 const maxContentLength = 2_000;
@@ -18,7 +19,11 @@ export const discordFormat: JsonFormat = {
   },
   bodies(notification) {
     const { title, body } = notificationText(notification);
-    const content = truncate(`**${escapeMarkdown(title)}**\n${escapeMarkdown(body)}`, maxContentLength);
+    const content = truncateWithLink(
+      `**${escapeMarkdown(title)}**\n${escapeMarkdown(body)}`,
+      maxContentLength,
+      notificationLink(notification),
+    );
     return [{ content, allowed_mentions: { parse: [] }, flags: suppressEmbedsFlag }];
   },
   explain({ status, body }, error) {

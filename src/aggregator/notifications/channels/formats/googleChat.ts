@@ -1,7 +1,8 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
-import { breakLinks, replaceMarkup, truncate } from '../chatText.ts';
+import { breakLinks, replaceMarkup, truncateWithLink } from '../chatText.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
 
 /** Well within the 32,000 bytes that a message may have. */
@@ -12,7 +13,9 @@ export const googleChatFormat: JsonFormat = {
   bodies(notification) {
     const { title, body } = notificationText(notification);
     const [heading, details] = [title, body].map((text) => replaceMarkup(breakLinks(text)));
-    return [{ text: truncate(`*${heading}*\n${details}`, maxTextLength) }];
+    return [
+      { text: truncateWithLink(`*${heading}*\n${details}`, maxTextLength, notificationLink(notification)) },
+    ];
   },
   explain: ({ status, body }, error) =>
     [401, 403, 404].includes(status) || (status === 400 && /API key|token/i.test(body))

@@ -1,8 +1,9 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
 import { notificationLevel } from '../../incident.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
-import { breakLinks, truncate } from '../chatText.ts';
+import { breakLinks, truncateWithLink } from '../chatText.ts';
 import { withApiPath } from '../httpReceiver.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
 
@@ -18,12 +19,16 @@ export const gotifyFormat: JsonFormat = {
   headers: (_, { token }): Record<string, string> => (token === null ? {} : { 'x-gotify-key': token }),
   bodies(notification) {
     const { title, body } = notificationText(notification);
+    const url = notificationLink(notification);
     return [
       {
         title: breakLinks(title),
-        message: truncate(breakLinks(body), maxMessageLength),
+        message: truncateWithLink(breakLinks(body), maxMessageLength, url),
         priority: priorities[notificationLevel(notification)],
-        extras: { 'client::display': { contentType: 'text/plain' } },
+        extras: {
+          'client::display': { contentType: 'text/plain' },
+          'client::notification': url && { click: { url } },
+        },
       },
     ];
   },

@@ -1,5 +1,6 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
 import { notificationLevel } from '../../incident.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
 import { breakLinks, truncate } from '../chatText.ts';
@@ -26,6 +27,7 @@ export const pushoverFormat: JsonFormat = {
         user: recipient,
         title: truncate(breakLinks(title), maxTitleLength),
         message: truncate(breakLinks(body), maxMessageLength),
+        url: notificationLink(notification),
         priority: priorities[notificationLevel(notification)],
       },
     ];

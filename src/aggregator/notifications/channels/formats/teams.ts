@@ -1,6 +1,8 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
 import { type Notification, notificationLevel } from '../../incident.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
+import { notificationTextMessages } from '../../notificationTextMessages.ts';
 import { DeliveryError } from '../channel.ts';
 import { breakLinks, replaceMarkup, truncate } from '../chatText.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
@@ -15,10 +17,12 @@ const colors = { critical: 'Attention', warning: 'Warning', info: 'Default', res
 export function teamsMessage(notification: Notification) {
   const { title, body } = notificationText(notification);
   const lines = truncate(inertText(body), maxBodyLength).split(/\n+/);
+  const url = notificationLink(notification);
   const content = {
     type: 'AdaptiveCard',
     version: '1.2',
     msteams: { width: 'Full' },
+    actions: url && [{ type: 'Action.OpenUrl', title: notificationTextMessages.openLink(), url }],
     body: [
       paragraph(inertText(title), { weight: 'Bolder', color: colors[notificationLevel(notification)] }),
       ...[...lines.slice(0, maxLines), lines.slice(maxLines).join(' ')]

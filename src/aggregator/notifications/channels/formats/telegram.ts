@@ -1,7 +1,8 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
-import { breakLinks, truncate } from '../chatText.ts';
+import { breakLinks, truncateWithLink } from '../chatText.ts';
 import { withApiPath } from '../httpReceiver.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
 
@@ -18,7 +19,7 @@ export const telegramFormat: JsonFormat = {
     return [
       {
         chat_id: recipient,
-        text: truncate(text, maxTextLength),
+        text: truncateWithLink(text, maxTextLength, notificationLink(notification)),
         entities: [{ type: 'bold', offset: 0, length: text.indexOf('\n') }],
         link_preview_options: { is_disabled: true },
       },

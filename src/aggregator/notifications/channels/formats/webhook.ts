@@ -1,8 +1,9 @@
 import { deliveryMessages as messages } from '../../deliveryMessages.ts';
 import type { Notification } from '../../incident.ts';
+import { notificationLink } from '../../notificationLink.ts';
 import { notificationText } from '../../notificationText.ts';
 import { DeliveryError } from '../channel.ts';
-import { replaceMarkup, truncate } from '../chatText.ts';
+import { replaceMarkup, truncateWithLink } from '../chatText.ts';
 import { detectService } from '../detectService.ts';
 import type { JsonFormat } from '../jsonChannel.ts';
 import { teamsMessage } from './teams.ts';
@@ -30,9 +31,14 @@ export function webhookBody(notification: Notification) {
     .map(({ incident }) => incident.alarm.id);
   return {
     status,
-    text: truncate(escapeChatMarkup(`${title}\n${body}`), maxTextLength),
+    text: truncateWithLink(
+      escapeChatMarkup(`${title}\n${body}`),
+      maxTextLength,
+      notificationLink(notification),
+    ),
     alarm: events[0].incident.alarm,
     id,
+    url: notificationLink(notification),
     alarms: events.map(({ incident }) => incident.alarm),
     ...(unmonitored.length > 0 && { unmonitored }),
   };

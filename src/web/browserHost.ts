@@ -1,0 +1,95 @@
+import { redactText } from '../base/redact.ts';
+import { chosenProtectionSchema } from '../contract/intent/protection.ts';
+import { rowIdOf } from '../ui/flows/commandArguments.ts';
+import { commandTable } from '../ui/flows/commandTable.ts';
+import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
+import { runPageAction } from '../ui/flows/pageAction.ts';
+import { readText, textName } from '../ui/flows/readText.ts';
+import type { Host } from '../ui/host/host.ts';
+import { hostMessages } from '../ui/host/hostMessages.ts';
+import { UserFacingError } from '../ui/host/userFacingError.ts';
+import type { Connection } from './connection/connect.ts';
+import { prompts, showSearch } from './dialogs/prompts.ts';
+import { editText, saveFile, showDifference, showText } from './dialogs/textDialogs.ts';
+import { toasts } from './dialogs/toasts.ts';
+import type { MemoryLog } from './memoryLog.ts';
+import { loadPreference, savePreference } from './preferences.ts';
+import { Router } from './router.ts';
+import { webMessages } from './webMessages.ts';
+
+/** Implements {@link Host} for the browser. Pages are drawn into `root`. */
+export function createBrowserHost(
+  root: HTMLElement,
+  connection: Connection,
+  log: MemoryLog,
+): { readonly context: FlowContext; readonly router: Router } {
+  const commands = new Map<string, Flow>(
+    Object.entries({
+      ...commandTable,
+      'proxbox.view.openLog': async () => showText(webMessages.log(), log.text()),
+      'proxbox.connection.test': () => host.runCommand('proxbox.view.refresh'),
+      'proxbox.row.revealInTree': openRecord,
+    }),
+  );
+  const showError = (error: unknown): void => {
+    log.error('A command failed', { error });
+    void toasts.notify(
+      'error',
+      redactText(error instanceof Error ? error.message : hostMessages.unexpectedError()),
+    );
+  };
+  const host: Host = {
+    ...prompts,
+    ...toasts,
+    search: (options) => showSearch(connection.model, options),
+    openPage: async (type, pageKey) => router.open({ type, pageKey }),
+    activePageKey: (type) => (router.address?.type === type ? router.address.pageKey : undefined),
+    isPageVisible: (type, pageKey) => !document.hidden && host.activePageKey(type) === pageKey,
+    showConsole(opener, session, options) {
+      import('./consoles/consoleViews.ts')
+        .then(({ showConsole }) => showConsole(context, opener, session, options))
+        .catch((error: unknown) => {
+          session.close();
+          log.error('Failed to show a console', { error });
+          void toasts.notify('error', webMessages.loadFailed());
+        });
+    },
+    showText: async (source) => showText(textName(source), readText(context, source)),
+    compareText: async (left, right, title) =>
+      showDifference(title, ...(await Promise.all([readText(context, left), readText(context, right)]))),
+    async editText(_key, load) {
+      const text = await load();
+      if (text !== null) editText(text, showError);
+    },
+    saveFile,
+    // Some browsers allow copying only directly after a click.
+    copy: (text) => navigator.clipboard.writeText(text).catch(() => showText(webMessages.copy(), text)),
+    async openExternal(url) {
+      if (/^https?:\/\//i.test(url)) window.open(url, '_blank', 'noreferrer');
+    },
+    async runCommand(id, argument, selection) {
+      try {
+        const flow = commands.get(id);
+        if (flow === undefined) throw new UserFacingError(webMessages.editorOnly());
+        await flow(context, argument, selection);
+      } catch (error) {
+        showError(error);
+      }
+    },
+    settings: {
+      protection: (clusterId) => chosenProtectionSchema.parse(loadPreference(`protection.${clusterId}`)),
+      setProtection: async (clusterId, level) => savePreference(`protection.${clusterId}`, level),
+      // The only documents are the drafts that the user's own commands create.
+      isTrusted: () => true,
+    },
+  };
+  const context = createFlowContext({ ...connection, host });
+  const router = new Router(root, context);
+  return { context, router };
+}
+
+/** Without a tree, a record is revealed on the page that lists it. */
+function openRecord(context: FlowContext, argument: unknown): Promise<void> {
+  const id = rowIdOf(argument) ?? '';
+  return runPageAction(context, { kind: 'open', id, ...(/^(?:ha|rule|group):/.test(id) && { tab: 'ha' }) });
+}

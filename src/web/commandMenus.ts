@@ -1,0 +1,97 @@
+import * as z from 'zod';
+import { parseJson } from '../base/parseJson.ts';
+import { commandTable } from '../ui/flows/commandTable.ts';
+import type { FlowContext } from '../ui/flows/flowContext.ts';
+import type { MenuFlag } from '../ui/host/menus/menuConditions.ts';
+import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
+import type { PickItem } from '../ui/host/prompts.ts';
+import { changesContext, paletteContext } from '../ui/palette/paletteContext.ts';
+import { webMessages } from './webMessages.ts';
+
+/** The command list and the menus of rows, from the same declarations as the editor's. */
+
+/** The build fills this in from the extension's manifest. `when` is the condition of the Command Palette. */
+declare const manifestCommands: Readonly<Record<string, { readonly title: string; readonly when: string }>>;
+
+type CommandItem = PickItem & { readonly command?: string };
+
+/** These commands open an intent document for editing. */
+const documentCommands = ['proxbox.intent.newDocument', 'proxbox.guest.change'];
+const menuFlags: readonly MenuFlag[] = ['proxbox.supportsChanges', 'proxbox.hasNetBox', 'isWorkspaceTrusted'];
+
+const rowSchema = z.object({
+  rowId: z.string(),
+  webviewSection: z.string(),
+  menuTags: z.string(),
+  hasGuest: z.boolean(),
+  hasNode: z.boolean(),
+});
+
+/** Lists the commands that have something to act on, and runs the chosen one. */
+export async function showCommands(context: FlowContext): Promise<void> {
+  const keys = await contextKeys(context);
+  const items = Object.entries(manifestCommands)
+    .filter(([, { when }]) => when === '' || when.split(' && ').every((key) => keys[key]))
+    .flatMap(([command]) => commandItem(command))
+    .sort((a, b) => a.label.localeCompare(b.label));
+  await pickCommand(context, webMessages.commands(), items);
+}
+
+/** Opens the menu of the row that was right-clicked or long-pressed. Elsewhere, the browser shows its own menu. */
+export async function showRowMenu(context: FlowContext, event: MouseEvent): Promise<void> {
+  const element =
+    event.target instanceof Element ? event.target.closest<HTMLElement>('[data-vscode-context]') : null;
+  const row = rowSchema.safeParse(parseJson(element?.dataset.vscodeContext ?? '')).data;
+  if (row === undefined || getSelection()?.isCollapsed === false) return;
+  event.preventDefault();
+  const keys = await contextKeys(context);
+  const entries = pageMenu(
+    { ...row, isSimulated: false },
+    menuFlags.filter((flag) => keys[flag]),
+  );
+  const subject = row.rowId.slice(row.rowId.indexOf('.') + 1);
+  await pickCommand(context, webMessages.actions({ subject }), flatten(entries), row);
+}
+
+async function pickCommand(
+  { host }: FlowContext,
+  title: string,
+  items: readonly CommandItem[],
+  argument?: unknown,
+): Promise<void> {
+  const command = (await host.pick(items, { title }))?.command;
+  if (command !== undefined) await host.runCommand(command, argument);
+}
+
+async function contextKeys({
+  model,
+  clock,
+  poller,
+  netbox,
+}: FlowContext): Promise<Readonly<Record<string, boolean>>> {
+  if (poller.snapshots.length === 0) await poller.refresh();
+  return {
+    ...paletteContext(model, clock.now()),
+    ...changesContext(poller.snapshots),
+    'proxbox.hasConnections': true,
+    'proxbox.hasNetBox': netbox.snapshots.length > 0,
+    isWorkspaceTrusted: true,
+  };
+}
+
+function commandItem(command: string): CommandItem | [] {
+  const label = manifestCommands[command]?.title;
+  return label === undefined || !(command in commandTable) || documentCommands.includes(command)
+    ? []
+    : { label, command };
+}
+
+/** Lists each submenu under a heading, after the top-level commands. One list is easier to filter and to touch. */
+function flatten(entries: readonly MenuEntry[]): CommandItem[] {
+  return [
+    ...entries.flatMap((entry) => ('command' in entry ? commandItem(entry.command) : [])),
+    ...entries.flatMap((entry) =>
+      'entries' in entry ? [{ label: entry.label, isSeparator: true }, ...flatten(entry.entries)] : [],
+    ),
+  ];
+}

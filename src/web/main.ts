@@ -1,0 +1,43 @@
+// Entry point of the browser console, which the aggregator serves at /ui/.
+import './disableCodeGeneration.ts';
+import '@vscode/codicons/dist/codicon.css';
+import { notifyOfRollingEvent } from '../ui/flows/rolling/rollingNotifications.ts';
+import { RollingEventDetector } from '../ui/rolling/rollingEvents.ts';
+import { createBrowserHost } from './browserHost.ts';
+import { showRowMenu } from './commandMenus.ts';
+import { connect } from './connection/connect.ts';
+import { mountToasts } from './dialogs/toasts.ts';
+import { createMemoryLog } from './memoryLog.ts';
+import { leaveIfSignedOut, requireSession } from './signIn.ts';
+import { followTheme } from './theme.ts';
+import { mountTopBar } from './topBar.ts';
+import './styles/colors.css';
+import './styles/frame.css';
+import './styles/dialogs.css';
+import './styles/phone.css';
+
+function startConsole(): void {
+  const [header, pageRoot] = [document.createElement('header'), document.createElement('div')];
+  header.className = 'top-bar';
+  pageRoot.id = 'page';
+  pageRoot.tabIndex = -1;
+  document.body.replaceChildren(header, pageRoot);
+  mountToasts();
+  const log = createMemoryLog();
+  const connection = connect(log, leaveIfSignedOut);
+  const { context, router } = createBrowserHost(pageRoot, connection, log);
+  mountTopBar(header, context, connection.catchUp);
+  connection.catchUp.onDidChange(() => router.redraw());
+  pageRoot.addEventListener('contextmenu', (event) => showRowMenu(context, event));
+  const rollingEvents = new RollingEventDetector();
+  context.poller.onDidChange(() => {
+    for (const event of rollingEvents.check(context.poller.snapshots))
+      notifyOfRollingEvent(context, event).catch((error: unknown) =>
+        log.error('Failed to show a rolling update notification', { error }),
+      );
+  });
+  router.openLocation();
+}
+
+followTheme();
+void requireSession().then(startConsole);

@@ -1,0 +1,71 @@
+import { type PageType, pageTypes } from '../ui/host/pageTypes.ts';
+import { parseRollingPageKey, runPageKey } from '../ui/rolling/rollingPageKey.ts';
+import { failedTasksPageKey } from '../ui/tasks/failedTasksPage.ts';
+import { timelinePageKey } from '../ui/timeline/timelinePage.ts';
+import { connectionId } from './connection/connect.ts';
+
+/** Converts between pages and their URLs, which have the form `/ui/NAME?id=ID`. */
+
+export interface PageAddress {
+  readonly type: PageType;
+  readonly pageKey: string;
+}
+
+/** By default, the ID is the page's key. */
+interface PageRoute {
+  readonly name: string;
+  readonly defaultKey?: string;
+  readonly toKey?: (id: string) => string;
+  readonly toId?: (pageKey: string) => string;
+}
+
+function withPrefix(name: string, prefix: string): PageRoute {
+  return { name, toKey: (id) => prefix + id, toId: (pageKey) => pageKey.slice(prefix.length) };
+}
+
+/** Notifications link to `alarm`, `alarms`, `request`, `rolling-update` and `activity`, so those URLs must stay valid. */
+const routes: Readonly<Record<PageType, PageRoute>> = {
+  'proxbox.overview': { name: '' },
+  'proxbox.alarms': { name: 'alarms' },
+  'proxbox.alarm': withPrefix('alarm', `${connectionId}/`),
+  'proxbox.haStatus': { name: 'cluster' },
+  'proxbox.node': withPrefix('node', `node:${connectionId}.`),
+  'proxbox.guest': withPrefix('guest', `guest:${connectionId}.`),
+  'proxbox.guests': { name: 'guests' },
+  'proxbox.capacity': { name: 'capacity' },
+  'proxbox.updates': { name: 'updates' },
+  'proxbox.timeline': { name: 'timeline', defaultKey: timelinePageKey(null, null) },
+  'proxbox.tasks': { name: 'failed-tasks', defaultKey: failedTasksPageKey(null) },
+  'proxbox.whatIf': { name: 'what-if' },
+  'proxbox.plan': { name: 'plan' },
+  'proxbox.approvalList': { name: 'approvals' },
+  'proxbox.activityList': { name: 'activity' },
+  'proxbox.deletion': withPrefix('request', `${connectionId}/`),
+  'proxbox.difference': { name: 'netbox', defaultKey: connectionId },
+  'proxbox.rollingUpdate': {
+    name: 'rolling-update',
+    toKey: (id) => (id.startsWith('{') ? id : runPageKey({ connectionId, runUuid: id })),
+    toId(pageKey) {
+      const address = parseRollingPageKey(pageKey);
+      return address !== null && 'runUuid' in address ? address.runUuid : pageKey;
+    },
+  },
+};
+
+const maxIdLength = 2_000;
+
+/** Returns the page that a URL names, or `null`. */
+export function parseAddress({ pathname, searchParams }: URL): PageAddress | null {
+  const type = pageTypes.find((candidate) => routes[candidate].name === pathname.split('/').at(-1));
+  const id = searchParams.get('id');
+  if (type === undefined || (id?.length ?? 0) > maxIdLength) return null;
+  const { toKey = String, defaultKey = '' } = routes[type];
+  return { type, pageKey: id === null ? defaultKey : toKey(id) };
+}
+
+/** Returns the URL of a page, relative to any other page. */
+export function formatAddress({ type, pageKey }: PageAddress): string {
+  const { name, toId = String, defaultKey = '' } = routes[type];
+  const id = encodeURIComponent(toId(pageKey)).replace(/%2F|%3A|%2C/g, decodeURIComponent);
+  return pageKey === defaultKey ? `./${name}` : `./${name}?id=${id}`;
+}

@@ -1,0 +1,97 @@
+import { mountPage } from '../../webview/pageView.ts';
+import type { PageAction } from '../contract/pageElements.ts';
+import type { FlowContext } from '../ui/flows/flowContext.ts';
+import { createPage } from '../ui/flows/pageKinds.ts';
+import { PageSession } from '../ui/flows/pageSession.ts';
+import { UserFacingError } from '../ui/host/userFacingError.ts';
+import type { PageController } from '../ui/pages/pageController.ts';
+import { formatAddress, type PageAddress, parseAddress } from './pageAddress.ts';
+import { loadPreference, savePreference } from './preferences.ts';
+import { webMessages } from './webMessages.ts';
+
+/** Shows one page at a time, and keeps the address bar and the browser's history in step with it. */
+export class Router {
+  readonly #root: HTMLElement;
+  readonly #context: FlowContext;
+  #current: { type: PageAddress['type']; page: PageController; session: PageSession } | null = null;
+
+  constructor(root: HTMLElement, context: FlowContext) {
+    this.#root = root;
+    this.#context = context;
+    window.addEventListener('popstate', () => this.openLocation());
+    // A hidden tab closes its stream, which saves a phone's battery and one of the browser's six connections.
+    document.addEventListener('visibilitychange', () => this.redraw());
+  }
+
+  get address(): PageAddress | null {
+    return this.#current && { type: this.#current.type, pageKey: this.#current.page.pageKey };
+  }
+
+  /** Shows the page that the address bar names, or else the Overview. */
+  openLocation(): void {
+    const address = parseAddress(new URL(location.href));
+    if (address !== null && this.#show(address, 'replaceState') !== null) return;
+    this.#show({ type: 'proxbox.overview', pageKey: '' }, 'replaceState');
+    void this.#context.host.notify('warning', webMessages.pageNotFound());
+  }
+
+  /** Opens a page as a new entry of the history, unless it is already shown. */
+  open(address: PageAddress): PageController {
+    const current = this.#current;
+    if (current?.type === address.type && current.page.pageKey === address.pageKey) {
+      current.page.navigateTo?.(address.pageKey);
+      return current.page;
+    }
+    const page = this.#show(address, 'pushState');
+    if (page === null) throw new UserFacingError(webMessages.pageNotFound());
+    window.scrollTo(0, 0);
+    this.#root.focus({ preventScroll: true });
+    return page;
+  }
+
+  redraw(): void {
+    this.#current?.session.updateVisibility();
+    this.#current?.session.receive({ type: 'ready' });
+  }
+
+  #show({ type, pageKey }: PageAddress, method: 'pushState' | 'replaceState'): PageController | null {
+    const page = createPage(this.#context, type, pageKey);
+    if (page === null) return null;
+    this.#current?.session.dispose();
+    history[method](null, '', formatAddress({ type, pageKey }));
+    let shownKey = page.pageKey;
+    const container = document.createElement('div');
+    this.#root.replaceChildren(container);
+    const show = mountPage(container, {
+      // The renderer can send a message while it draws, and must not be entered again.
+      post: (message) =>
+        queueMicrotask(() => {
+          if (this.#current?.session === session) session.receive(message);
+        }),
+      loadLayout: (id) => loadPreference(`layout.${type}.${id}`),
+      saveLayout: (id, layout) => savePreference(`layout.${type}.${id}`, layout),
+      supports: isSupported,
+    });
+    const session = new PageSession(this.#context, page, {
+      type,
+      isVisible: () => !document.hidden,
+      setTitle: () => undefined,
+      post(message) {
+        if (message.pageKey !== shownKey)
+          history.replaceState(null, '', formatAddress({ type, pageKey: message.pageKey }));
+        shownKey = message.pageKey;
+        show(message);
+      },
+    });
+    this.#current = { type, page, session };
+    session.receive({ type: 'ready' });
+    const link = container.querySelector<HTMLElement>('.page-nav [aria-current=page]');
+    link?.parentElement?.scrollTo({ left: link.offsetLeft - innerWidth / 2 });
+    return page;
+  }
+}
+
+/** The console has no tree, and its connection has no settings. */
+function isSupported({ kind }: PageAction): boolean {
+  return kind !== 'reveal' && kind !== 'connection';
+}

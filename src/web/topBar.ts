@@ -1,0 +1,73 @@
+import { html, nothing, render } from 'lit';
+import { formatTime } from '../base/formatTime.ts';
+import { actorName } from '../domain/text/actorName.ts';
+import type { FlowContext } from '../ui/flows/flowContext.ts';
+import type { PickItem } from '../ui/host/prompts.ts';
+import { summarizeQuorum } from '../ui/quorum/quorumSummary.ts';
+import { escapeIcons } from '../ui/text/markdown.ts';
+import { showCommands } from './commandMenus.ts';
+import type { CatchUpMonitor } from './connection/catchUpMonitor.ts';
+import { iconButton } from './dialogs/dialog.ts';
+import { icon, iconText } from './dialogs/iconText.ts';
+import { signOut } from './signIn.ts';
+import { chooseTheme, chosenTheme, themes } from './theme.ts';
+import { webMessages } from './webMessages.ts';
+
+/** Draws the bar above every page: the worst problem of the fleet, search, commands and the account. */
+export function mountTopBar(root: HTMLElement, context: FlowContext, catchUp: CatchUpMonitor): void {
+  const { host, model, clock } = context;
+  const search = () => host.runCommand('proxbox.view.search');
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const draw = (): void => {
+    const { text, background, target, nextTickMs } = summarizeQuorum(model, clock.now());
+    const { staleSinceMs } = catchUp;
+    clearTimeout(timer);
+    if (nextTickMs !== null) timer = setTimeout(draw, nextTickMs);
+    document.documentElement.classList.toggle('stale', staleSinceMs !== null);
+    render(
+      html`<div class="top-row"><strong class="product">${webMessages.product()}</strong>
+        <button type="button" class="fleet-status ${background}" @click=${() => host.runCommand(target.command, target.argument)}>${iconText(text)}</button>
+        ${iconButton('search', webMessages.search(), search)}
+        ${iconButton('menu', webMessages.commands(), () => showCommands(context))}
+        ${iconButton('account', webMessages.account(), () => showAccountMenu(context))}</div>
+      <div role="status">${staleSinceMs === null ? nothing : html`<p class="stale-notice">${icon('history')} ${webMessages.catchingUp({ time: formatTime(staleSinceMs) })}</p>`}</div>`,
+      root,
+    );
+  };
+  model.onDidChange(draw);
+  catchUp.onDidChange(draw);
+  draw();
+  document.addEventListener('keydown', (event) => {
+    const isSearch = event.key === 'k' && (event.ctrlKey || event.metaKey);
+    if (
+      (!isSearch && event.key !== 'F1') ||
+      event.defaultPrevented ||
+      document.querySelector('dialog') !== null
+    )
+      return;
+    event.preventDefault();
+    void (isSearch ? search() : showCommands(context));
+  });
+}
+
+async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {
+  const me = poller.snapshots[0]?.me;
+  const choice = await host.pick(
+    [
+      { label: webMessages.theme(), isSeparator: true },
+      ...themes.map((theme) => ({
+        label: `$(${theme === chosenTheme() ? 'check' : 'blank'}) ${webMessages[`${theme}Theme`]()}`,
+        run: () => chooseTheme(theme),
+      })),
+      { label: webMessages.account(), isSeparator: true },
+      { label: `$(sign-out) ${webMessages.signOut()}`, run: signOut },
+    ] as (PickItem & { run?(): unknown })[],
+    {
+      title:
+        me == null
+          ? webMessages.account()
+          : webMessages.signedInAs({ user: escapeIcons(actorName(me.actor)) }),
+    },
+  );
+  await choice?.run?.();
+}

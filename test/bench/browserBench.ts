@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process';
+import type { Page } from 'playwright-core';
+import { rootDir } from '../../scripts/lib/base.mjs';
+import { launchBrowser } from '../../scripts/lib/browser.ts';
+import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
+import { serviceKey, startService } from '../service/harness.ts';
+import type { Figure } from './figure.ts';
+
+const filesScript = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/'))
+  .reduce((sum, { transferSize }) => sum + transferSize, 0)`;
+
+/** Measures the first load of the browser console, with an empty cache and an existing session. */
+export async function measureBrowserConsole(): Promise<Figure[]> {
+  execFileSync(process.execPath, ['esbuild.mjs', '--production'], { cwd: rootDir, stdio: 'ignore' });
+  const clusterNames = ['a', 'b', 'c', 'd', 'e'];
+  const specs = generateClusterSpecs({ clusterNames, nodes: 8, guests: 1_000, ha: 200, releases: ['9.2'] });
+  const service = await startService({ simulator: { specs } });
+  const browser = await launchBrowser();
+  try {
+    const load = async (page: Page): Promise<void> => {
+      await page
+        .locator('#clusters tbody tr')
+        .nth(clusterNames.length - 1)
+        .waitFor();
+      await page
+        .locator('#totals')
+        .getByText(/[45],\d{3}/)
+        .first()
+        .waitFor();
+    };
+    const first = await browser.newPage();
+    await first.goto(`${service.url}/ui/`);
+    await first.locator('input').fill(serviceKey);
+    await first.keyboard.press('Enter');
+    await load(first);
+    const page = await browser.newPage({ storageState: await first.context().storageState() });
+    await first.close();
+    const startMs = performance.now();
+    await page.goto(`${service.url}/ui/`);
+    await load(page);
+    return [
+      {
+        name: 'browser console: Overview of 5,000 guests',
+        value: performance.now() - startMs,
+        unit: 'ms',
+        goal: 2_000,
+      },
+      {
+        name: '  compressed files',
+        value: Number(await page.evaluate(filesScript)) / 1_000,
+        unit: 'kB',
+        goal: 600,
+      },
+    ];
+  } finally {
+    await browser.close();
+    await service.stop();
+  }
+}
