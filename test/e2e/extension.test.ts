@@ -281,6 +281,7 @@ describe('the extension in a workbench', function () {
       (await strip('px-01:')) ?? '',
       stateChange(recordedStateMessages.offline(), recordedStateMessages.online()),
     );
+    await frame.locator('strip-chart > a').click();
     // This guest has no HA, so only its node's state shows that it was down.
     assert.match(
       (await strip('VM 1062 (backup-proxy):')) ?? '',

@@ -93,7 +93,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
 
   // This test must run first, because a recently reported alarm triggers no second notification.
   it('shows a critical alarm as an error whose button opens the alarm', async () => {
-    const paused = withSubject('db-01', guestAlarmMessages.ioError());
+    const paused = withSubject('VM 1010 (db-01)', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
     setDatabaseStatus('io-error')(simulator, workbench);

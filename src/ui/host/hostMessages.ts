@@ -8,7 +8,7 @@ export const hostMessages = defineMessages('host', {
   openLog: 'Open Log',
   openSettings: 'Open Settings',
   openTaskLog: 'Open Task Log',
-  timedNotification: '{time} {text}',
+  timedNotification: '{time} · {text}',
   turnOnWrites: 'Enable Write Access…',
   current: 'Current',
   unexpectedError: 'An unexpected error occurred.',
