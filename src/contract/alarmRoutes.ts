@@ -24,7 +24,7 @@ export const alarmRoutes = {
     summary: 'Lists the current alarms, most severe first',
     params: noParams,
     query: z.strictObject(alarmFilters),
-    reply: z.object({ alarms: lenientRows(fleetAlarmSchema) }),
+    reply: z.object({ alarms: lenientRows(fleetAlarmSchema).describe('The alarms, most severe first.') }),
   }),
   alarmHistory: route({
     method: 'GET',
@@ -45,15 +45,16 @@ export const alarmRoutes = {
         .describe('The `next` value of the previous page.'),
     }),
     reply: z.object({
-      /** `memory`: there is no store, so the history is lost on restart. */
-      persistence: openEnum(['store', 'memory']),
-      retentionDays: lenientNumber,
-      /** Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed. */
-      alarms: lenientRows(
-        fleetAlarmSchema.omit({ acknowledgement: true }).extend({ endedMs: lenientNumber }),
+      persistence: openEnum(['store', 'memory']).describe(
+        '`memory`: there is no store, so the history is lost on restart.',
       ),
-      /** Pass as `before` for older alarms; `null` at the end. */
-      next: lenientText,
+      retentionDays: lenientNumber.describe('How long ended alarms are kept.'),
+      alarms: lenientRows(
+        fleetAlarmSchema
+          .omit({ acknowledgement: true })
+          .extend({ endedMs: lenientNumber.describe('When it ended, in epoch milliseconds.') }),
+      ).describe('Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed.'),
+      next: lenientText.describe('Pass as `before` for older alarms; `null` at the end.'),
     }),
   }),
 } as const;

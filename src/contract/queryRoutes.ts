@@ -33,6 +33,8 @@ export const queryRoutes = {
     summary: 'Summarizes each cluster: guests by effective state, offline nodes and the worst problem',
     params: noParams,
     query: z.strictObject({ cluster }),
-    reply: z.object({ clusters: z.array(clusterSummarySchema) }),
+    reply: z.object({
+      clusters: z.array(clusterSummarySchema).describe('One summary for each visible cluster.'),
+    }),
   }),
 } as const;

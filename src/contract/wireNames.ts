@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { outputSchemaOf, withOutputSchema } from './outputSchemas.ts';
+import { outputSchemaOf } from './outputSchemas.ts';
 
 /**
  * Maps released field names and enum values to the names that the code uses. Schemas declare the code's names, and
@@ -12,14 +12,12 @@ type Direction = 'toWire' | 'fromWire';
 type Mapper = (value: unknown) => unknown;
 
 const fieldNames = new WeakMap<Schema, string>();
-const enumValues = new WeakMap<Schema, ReadonlyMap<unknown, string>>();
+const enumValues = new WeakMap<z.core.$ZodTypeDef, ReadonlyMap<unknown, string>>();
 
 /** Declares the wire name of the object field that has this schema. */
 export function wireName<Field extends z.ZodType>(name: string, schema: Field): Field {
   // Several fields can share one schema, so attach the name to a clone.
   const field = schema.clone();
-  const output = outputSchemaOf(schema);
-  if (output !== undefined) withOutputSchema<z.ZodType>(field, output);
   fieldNames.set(field, name);
   return field;
 }
@@ -33,13 +31,15 @@ export function wireEnum<const Values extends readonly string[]>(
   wireValues: WireValues<string>,
 ) {
   const schema = z.enum(values);
-  enumValues.set(schema, new Map(Object.entries(wireValues) as [string, string][]));
+  enumValues.set(schema._zod.def, new Map(Object.entries(wireValues) as [string, string][]));
   return schema;
 }
 
 /** Returns the wire name of a field. */
 export function wireNameOf(key: string, field: Schema): string {
-  return fieldNames.get(field) ?? key;
+  // `describe` returns a copy, whose parent has the name.
+  const { parent } = field._zod;
+  return fieldNames.get(field) ?? (parent === undefined ? key : wireNameOf(key, parent));
 }
 
 /** Converts a value to wire names before it is serialized. Nested values that need no renaming are not copied. */
@@ -93,7 +93,7 @@ function createMapper(schema: Schema, direction: Direction): Mapper | null {
     case 'object':
       return objectMapper(def.shape, direction);
     case 'enum':
-      return enumMapper(enumValues.get(schema), direction);
+      return enumMapper(enumValues.get(def), direction);
     case 'array': {
       const map = inner(def.element);
       return map && ((value) => (Array.isArray(value) ? value.map(map) : value));

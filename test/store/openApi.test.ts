@@ -2,6 +2,12 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { openApiDocument } from '../../src/aggregator/serve/openApi.ts';
+import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
+import { intentRoutes } from '../../src/contract/intent/intentRoutes.ts';
+import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { routes } from '../../src/contract/routes.ts';
+import { isJsonObject } from '../../src/pve/values.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { miraKey, startWriteServer, viewerKey, type WriteServer } from './support/writeServer.ts';
 
@@ -67,5 +73,41 @@ describe('the OpenAPI document of an aggregator with a store', () => {
       ['/intent/deletion-requests/{id}/execute', 'intent_update_lxc'],
     ] as const)
       assert.ok(operation('post', route)['x-permission-one-of']?.includes(permission), route);
+  });
+
+  it('gives every operation its own ID', async () => {
+    const { paths } = (await server.request(miraKey, 'GET', '/openapi.json')).body;
+    const operations = Object.values(paths as object).flatMap((methods) =>
+      Object.values<{ operationId?: string }>(methods),
+    );
+    assert.equal(new Set(operations.flatMap(({ operationId }) => operationId ?? [])).size, operations.length);
+  });
+
+  it('describes every response field of the fleet, alarm, prediction and plan routes', () => {
+    const undescribed = (value: unknown): string[] => {
+      if (!isJsonObject(value) && !Array.isArray(value)) return [];
+      const fields =
+        isJsonObject(value) && isJsonObject(value.properties) ? Object.entries(value.properties) : [];
+      return [
+        ...fields.flatMap(([name, field]) => (isJsonObject(field) && field.description ? [] : name)),
+        ...Object.values(value).flatMap(undescribed),
+      ];
+    };
+    const replies = [
+      routes.fleet,
+      routes.whatIf,
+      routes.maintenanceReadiness,
+      routes.outageCheck,
+      routes.explainPlacement,
+      intentRoutes.plan,
+      intentRoutes.apply,
+      ...Object.values({ ...alarmRoutes, ...queryRoutes }),
+    ];
+    const { paths, components } = openApiDocument(replies);
+    const records = Object.entries((components as { schemas: object }).schemas).filter(([name]) =>
+      name.startsWith('Fleet'),
+    );
+    const operations = Object.values(paths).flatMap((methods) => Object.values(methods as object));
+    assert.deepEqual(undescribed([records, operations.map(({ responses }) => responses)]), []);
   });
 });

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { productVersion } from '../../base/productVersion.ts';
+import { capitalize } from '../../base/text.ts';
 import { clusterSchema } from '../../contract/model/cluster.ts';
 import { guestSchema } from '../../contract/model/guest.ts';
 import { clusterNodeSchema } from '../../contract/model/node.ts';
@@ -16,7 +17,7 @@ import {
   haWireRuleSchema,
 } from '../../contract/wire/ha.ts';
 import { toWire, wireNameOf } from '../../contract/wireNames.ts';
-import { openApiMessages } from './openApiMessages.ts';
+import { commonFieldMessages, openApiMessages } from './openApiMessages.ts';
 import type { AnyRoute } from './routeRegistrar.ts';
 
 /** Generates the OpenAPI document from the route table. */
@@ -84,6 +85,7 @@ function toOperation(route: AnyRoute): JsonSchema {
   const permission = route.isPublic || route.permission === null ? null : (route.permission ?? 'view');
   const description = describePermissions(permission, route);
   return {
+    operationId: toOperationId(route),
     summary: route.summary,
     ...(description === '' ? {} : { description }),
     ...(permission === null ? {} : { 'x-permission': permission }),
@@ -115,6 +117,12 @@ function toOperation(route: AnyRoute): JsonSchema {
       ? []
       : [{ apiKey: [] }, ...(route.acceptsBearerToken === true ? [{ bearer: [] }] : [])],
   };
+}
+
+/** Returns an ID such as `getIntentRunsByRunUuid`. It is as stable as the route's method and path. */
+function toOperationId({ method, path }: AnyRoute): string {
+  const words = path.replaceAll('{', 'by/').match(/[a-z\d]+/gi) ?? ['root'];
+  return method.toLowerCase() + words.map(capitalize).join('');
 }
 
 const successDescriptions = {
@@ -152,6 +160,7 @@ function toParameters(schema: z.ZodType, location: 'path' | 'query'): JsonSchema
   return Object.entries(schema.shape as Record<string, z.ZodType>).map(([name, field]) => ({
     name,
     in: location,
+    description: field.description,
     required: location === 'path' || !field.safeParse(undefined).success,
     schema: toSchema(field),
   }));
@@ -178,7 +187,19 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
       jsonSchema.$ref = `#/components/schemas/${name}`;
     },
   });
+  describeCommonFields(plain);
   return plain;
+}
+
+function describeCommonFields(schema: unknown): void {
+  if (typeof schema !== 'object' || schema === null) return;
+  for (const part of Object.values(schema)) describeCommonFields(part);
+  const { properties } = schema as z.core.JSONSchema.BaseSchema;
+  if (properties === undefined) return;
+  for (const [name, describe] of Object.entries(commonFieldMessages)) {
+    const field = properties[name];
+    if (typeof field === 'object') field.description ??= describe();
+  }
 }
 
 /** Replaces internal field names and enum values with their wire names in the JSON Schema of one object or enum. */

@@ -20,3 +20,17 @@ export const openApiMessages = defineMessages('openApi', {
   requiresPermission: 'Requires the {permission} permission.',
   requiresOneOf: 'Depending on the request, requires one of these permissions: {permissions}.',
 });
+
+/** The default descriptions of fields that have the same meaning in many schemas. */
+export const commonFieldMessages = defineMessages('openApiField', {
+  cluster: 'The cluster. Requests identify it by its key.',
+  node: 'The name of the node.',
+  vmid: 'The ID of the guest, which is unique within its cluster.',
+  name: 'The name of this object.',
+  comment: 'Free text from a user.',
+  error: 'Why the last attempt failed, if it did.',
+  upid: 'The ID of the Proxmox task.',
+  votesBefore: 'The votes that are present now.',
+  votesAfter: 'The votes that will remain.',
+  neededVotes: 'The votes that quorum requires.',
+});

@@ -30,83 +30,94 @@ export type Verdict = z.infer<typeof verdictSchema>;
 
 /** One result of checking a change against the live cluster. */
 export const planFindingSchema = z.object({
-  /** Stable code, such as `vmid_taken`. */
-  code: z.string(),
-  verdict: verdictSchema,
-  /** Explains the problem and its fix to the operator. */
-  message: z.string(),
-  /** The affected payload field, such as `memory_mib` or `disks.0`. */
-  field: lenientText,
-  /** Not in proxbox-api: a suggested value for the field. */
-  suggestion: lenientText.optional(),
+  code: z.string().describe('Stable code, such as `vmid_taken`.'),
+  verdict: verdictSchema.describe('Whether this finding blocks the change.'),
+  message: z.string().describe('Explains the problem and its fix to the operator.'),
+  field: lenientText.describe('The affected payload field, such as `memory_mib` or `disks.0`.'),
+  suggestion: lenientText.optional().describe('Not in proxbox-api: a suggested value for the field.'),
 });
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 
 /** One configuration key before and after the change; `null` means unset. It never contains secrets. */
 export const planChangeSchema = z.object({
-  key: z.string(),
-  before: lenientText,
-  after: lenientText,
+  key: z.string().describe('The configuration key.'),
+  before: lenientText.describe('The current value; `null` if unset.'),
+  after: lenientText.describe('The new value; `null` if unset.'),
 });
 export type PlanChange = z.infer<typeof planChangeSchema>;
 
 /** The effect of a change on an HA resource, rule or group. */
 export const haConsequenceSchema = z.object({
-  subject: openEnum(['resource', 'rule', 'group']),
-  id: z.string(),
-  effect: openEnum(['removed', 'changed', 'unchanged']),
-  message: z.string(),
-  /**
-   * Not in proxbox-api: the code and parameters of `message`. They are absent in requests stored by earlier releases.
-   */
-  code: z.string().optional().catch(undefined),
+  subject: openEnum(['resource', 'rule', 'group']).describe('The type of the HA object.'),
+  id: z.string().describe('Its ID or name.'),
+  effect: openEnum(['removed', 'changed', 'unchanged']).describe('What will happen to it.'),
+  message: z.string().describe('The effect, as a sentence.'),
+  code: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Not in proxbox-api: the code and parameters of `message`. They are absent in requests stored by earlier releases.',
+    ),
   params: z
     .record(z.string(), z.union([z.string(), z.number()]))
     .optional()
-    .catch(undefined),
+    .catch(undefined)
+    .describe('The values in `message`.'),
 });
 export type HaConsequence = z.infer<typeof haConsequenceSchema>;
 
 export const planVerdictSchema = z.object({
-  /** Index of the diff in the request. */
-  index: z.number(),
-  netbox_id: lenientNumber,
-  op: openEnum(intentOps),
-  kind: openEnum(['qemu', 'lxc']),
+  index: z.number().describe('Index of the diff in the request.'),
+  netbox_id: lenientNumber.describe('The NetBox ID that the diff named, if any.'),
+  op: openEnum(intentOps).describe('The requested operation.'),
+  kind: openEnum(['qemu', 'lxc']).describe('`qemu` for a VM, `lxc` for a container.'),
   vmid: lenientNumber,
   name: lenientText,
   node: lenientText,
-  verdict: verdictSchema,
-  /** Code of the deciding finding, or `default_permit`, `no_change` or `delete_routed_to_deletion_request`. */
-  reason: lenientText,
-  message: lenientText,
-  findings: lenientRows(planFindingSchema),
-  changes: lenientRows(planChangeSchema),
-  ha: lenientRows(haConsequenceSchema),
-  /** Whether the guest already has the desired configuration. */
-  no_change: z.boolean().catch(false).default(false),
+  verdict: verdictSchema.describe('The worst result of its checks.'),
+  reason: lenientText.describe(
+    'Code of the deciding finding, or `default_permit`, `no_change` or `delete_routed_to_deletion_request`.',
+  ),
+  message: lenientText.describe('Explains the verdict.'),
+  findings: lenientRows(planFindingSchema).describe('The results of the checks against the live cluster.'),
+  changes: lenientRows(planChangeSchema).describe('The configuration keys that will change.'),
+  ha: lenientRows(haConsequenceSchema).describe('The effects on HA.'),
+  no_change: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Whether the guest already has the desired configuration.'),
 });
 export type PlanVerdict = z.infer<typeof planVerdictSchema>;
 
 /** Why a plan as a whole cannot be applied now, such as `writes_disabled` or `not_quorate`. */
-export const planBlockerSchema = z.object({ code: z.string(), message: z.string() });
+export const planBlockerSchema = z.object({
+  code: z.string().describe('A stable code, such as `not_quorate`.'),
+  message: z.string().describe('The problem, as a sentence.'),
+});
 export type PlanBlocker = z.infer<typeof planBlockerSchema>;
 
 export const planReplySchema = z.object({
-  /** Whether there are no blocked diffs and no blockers. Defaults to false. */
-  permitted: z.boolean().catch(false).default(false),
-  verdicts: lenientRows(planVerdictSchema),
-  summary: lenientText,
-  /** Identifies the plan. An apply that is bound to it is rejected once the live state has changed. */
-  plan_hash: lenientText,
+  permitted: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Whether there are no blocked diffs and no blockers. Defaults to false.'),
+  verdicts: lenientRows(planVerdictSchema).describe('One result for each diff.'),
+  summary: lenientText.describe('The totals, as text.'),
+  plan_hash: lenientText.describe(
+    'Identifies the plan. An apply that is bound to it is rejected once the live state has changed.',
+  ),
   cluster: lenientText,
-  /** Seconds since the epoch. */
-  created_at: lenientNumber,
-  expires_at: lenientNumber,
-  /** The actor of the requesting key. */
-  actor: lenientText,
-  blockers: lenientRows(planBlockerSchema),
-  /** Quorum at the time of planning; `null` when the cluster did not report it. */
-  quorum: z.object({ quorate: lenientFlag }).catch({ quorate: null }).default({ quorate: null }),
+  created_at: lenientNumber.describe('Seconds since the epoch.'),
+  expires_at: lenientNumber.describe('When `plan_hash` stops being accepted, in epoch seconds.'),
+  actor: lenientText.describe('The actor of the requesting key.'),
+  blockers: lenientRows(planBlockerSchema).describe('Why the plan as a whole cannot be applied now.'),
+  quorum: z
+    .object({ quorate: lenientFlag.describe('Whether the cluster had quorum.') })
+    .catch({ quorate: null })
+    .default({ quorate: null })
+    .describe('Quorum at the time of planning; `null` when the cluster did not report it.'),
 });
 export type PlanReply = z.infer<typeof planReplySchema>;

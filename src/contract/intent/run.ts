@@ -49,29 +49,32 @@ export const itemStatusSchema = openEnum(itemStatuses);
 export type ItemStatus = z.infer<typeof itemStatusSchema>;
 
 export const runItemSchema = z.object({
-  index: z.number(),
-  netbox_id: lenientNumber,
-  /** 0 when the diff has no VMID, as in proxbox-api. */
-  vmid: lenientNumber,
-  op: openEnum([...intentOps, ...operationNames]),
-  kind: openEnum(['qemu', 'lxc']),
+  index: z.number().describe('The position of the step in the request.'),
+  netbox_id: lenientNumber.describe('The NetBox ID that the diff named, if any.'),
+  vmid: lenientNumber.describe('0 when the diff has no VMID, as in proxbox-api.'),
+  op: openEnum([...intentOps, ...operationNames]).describe('The requested operation.'),
+  kind: openEnum(['qemu', 'lxc']).describe('`qemu` for a VM, `lxc` for a container.'),
   name: lenientText,
   node: lenientText,
-  /** Not in proxbox-api: the node that a migration moves the guest to. */
-  target_node: lenientText.optional(),
-  status: itemStatusSchema,
-  reason: lenientText,
-  message: lenientText,
-  /** Not in proxbox-api: the verified outcome. */
-  outcome: outcomeSchema,
-  /** Not in proxbox-api: the risks that were found before a reboot or shutdown of a node. */
-  risks: z.array(outageRiskSchema).optional().catch(undefined),
-  proxmox_upid: lenientText,
-  deletion_request_id: lenientNumber,
-  /** From 0 to 1 while the task reports progress, otherwise `null`. */
-  progress: lenientNumber,
-  started_at: lenientNumber,
-  ended_at: lenientNumber,
+  target_node: lenientText
+    .optional()
+    .describe('Not in proxbox-api: the node that a migration moves the guest to.'),
+  status: itemStatusSchema.describe(
+    '`outcome_unknown`: the call was sent, but its effect could not be determined.',
+  ),
+  reason: lenientText.describe('A stable code that explains the status.'),
+  message: lenientText.describe('Explains the status.'),
+  outcome: outcomeSchema.describe('Not in proxbox-api: the verified outcome.'),
+  risks: z
+    .array(outageRiskSchema)
+    .optional()
+    .catch(undefined)
+    .describe('Not in proxbox-api: the risks that were found before a reboot or shutdown of a node.'),
+  proxmox_upid: lenientText.describe('The ID of its Proxmox task.'),
+  deletion_request_id: lenientNumber.describe('The approval request that it filed.'),
+  progress: lenientNumber.describe('From 0 to 1 while the task reports progress, otherwise `null`.'),
+  started_at: lenientNumber.describe('When it started, in epoch seconds.'),
+  ended_at: lenientNumber.describe('When it ended, in epoch seconds.'),
 });
 export type RunItem = z.infer<typeof runItemSchema>;
 
@@ -80,31 +83,48 @@ export const overallResults = ['no_op', 'succeeded', 'failed', 'partial'] as con
 
 /** Guests that were still active on a drained node when the run ended; `null` when unknown. */
 export const remainingGuestsSchema = z
-  .array(z.object({ vmid: z.number(), kind: openEnum(['qemu', 'lxc']), name: lenientText }))
+  .array(
+    z.object({
+      vmid: z.number(),
+      kind: openEnum(['qemu', 'lxc']).describe('`qemu` for a VM, `lxc` for a container.'),
+      name: lenientText,
+    }),
+  )
   .nullable()
   .catch(null)
   .default(null);
 export type RemainingGuests = z.infer<typeof remainingGuestsSchema>;
 
 export const runSchema = z.object({
-  run_uuid: z.string(),
-  state: openEnum(runStates),
-  /** `null` while the run is in progress. */
-  overall: openEnum(overallResults).nullable().catch('unknown').default(null),
+  run_uuid: z.string().describe('The ID that the client chose.'),
+  state: openEnum(runStates).describe('`done` does not imply success. See `overall`.'),
+  overall: openEnum(overallResults)
+    .nullable()
+    .catch('unknown')
+    .default(null)
+    .describe('`null` while the run is in progress.'),
   cluster: lenientText,
-  actor: lenientText,
-  plan_hash: lenientText,
-  /** Not in proxbox-api: a paused run starts no further steps. */
-  is_paused: z.boolean().catch(false).default(false),
-  /** Not in proxbox-api: why the aggregator paused the run; `null` when it is not paused or a user paused it. */
-  pause_reason: lenientText.optional(),
-  /** Not in proxbox-api: the node that the run drains. */
-  drain_node: lenientText.optional(),
-  /** Not in proxbox-api: set at the end of a drain. `overall` is `succeeded` only when this list is empty. */
-  remaining_guests: remainingGuestsSchema.optional(),
-  created_at: lenientNumber,
-  ended_at: lenientNumber,
-  results: lenientRows(runItemSchema),
+  actor: lenientText.describe('The user who started it.'),
+  plan_hash: lenientText.describe('The plan that it applies, if any.'),
+  is_paused: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Not in proxbox-api: a paused run starts no further steps.'),
+  pause_reason: lenientText
+    .optional()
+    .describe(
+      'Not in proxbox-api: why the aggregator paused the run; `null` when it is not paused or a user paused it.',
+    ),
+  drain_node: lenientText.optional().describe('Not in proxbox-api: the node that the run drains.'),
+  remaining_guests: remainingGuestsSchema
+    .optional()
+    .describe(
+      'Not in proxbox-api: set at the end of a drain. `overall` is `succeeded` only when this list is empty.',
+    ),
+  created_at: lenientNumber.describe('When it was created, in epoch seconds.'),
+  ended_at: lenientNumber.describe('When it ended, in epoch seconds.'),
+  results: lenientRows(runItemSchema).describe('One entry for each step.'),
 });
 export type IntentRun = z.infer<typeof runSchema>;
 

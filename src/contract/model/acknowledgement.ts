@@ -9,42 +9,41 @@ import { silenceScheduleSchema } from './silenceSchedule.ts';
 
 /** An acknowledgment of one alarm. It stops notifications until the alarm ends or gets worse. */
 export const sharedAcknowledgementSchema = z.object({
-  /** The alarm's ID, which contains this server's record IDs. */
-  alarm: z.string(),
-  /** The actor of the API key. */
-  by: z.string(),
-  /** Epoch milliseconds. */
-  atMs: z.number(),
-  /** VMIDs of the guests that were affected at that time. */
-  guests: z.array(z.number()),
-  /** The alarm's severity at that time. `null` if the server did not know the alarm. */
-  severity: z.enum(alarmSeverities).nullable().catch(null).default(null),
+  alarm: z.string().describe("The alarm's ID, which contains this server's record IDs."),
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('Epoch milliseconds.'),
+  guests: z.array(z.number()).describe('VMIDs of the guests that were affected at that time.'),
+  severity: z
+    .enum(alarmSeverities)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe("The alarm's severity at that time. `null` if the server did not know the alarm."),
   comment: lenientText,
-  /** `null` if it lasts as long as the alarm. */
-  expiresAtMs: lenientNumber,
+  expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
 });
 export type SharedAcknowledgement = z.infer<typeof sharedAcknowledgementSchema>;
 
 /** A silence stops the notifications of all current and future alarms that match every criterion that is not `null`. */
 export const silenceSchema = z.object({
-  id: z.string(),
+  id: z.string().describe('The ID of the silence.'),
   node: lenientText,
   vmid: lenientNumber,
-  storage: lenientText,
-  /** An alarm kind. */
-  kind: lenientText,
-  /** The actor of the API key. */
-  by: z.string(),
-  atMs: z.number(),
+  storage: lenientText.describe('The silenced storage, if any.'),
+  kind: lenientText.describe('An alarm kind.'),
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('When it was created, in epoch milliseconds.'),
   comment: lenientText,
-  startsAtMs: z.number(),
-  /** `null` if it lasts until it is removed. */
-  expiresAtMs: lenientNumber,
-  /**
-   * Set if the silence repeats, until `untilMs` or until it is removed. `startsAtMs` and `expiresAtMs` are then those of
-   * the current or next window, so a client needs no knowledge of schedules.
-   */
-  repeat: silenceScheduleSchema.extend({ untilMs: lenientNumber }).optional().catch(undefined),
+  startsAtMs: z.number().describe('When it starts, in epoch milliseconds.'),
+  expiresAtMs: lenientNumber.describe('`null` if it lasts until it is removed.'),
+  repeat: silenceScheduleSchema
+    .extend({ untilMs: lenientNumber.describe('When it stops repeating, in epoch milliseconds.') })
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set if the silence repeats, until `untilMs` or until it is removed. `startsAtMs` and `expiresAtMs` ' +
+        'are then those of the current or next window, so a client needs no knowledge of schedules.',
+    ),
 });
 export type Silence = z.infer<typeof silenceSchema>;
 
@@ -55,21 +54,21 @@ export const intentionallyOffTypes = ['node', 'storage'] as const;
 
 /** Marks a node or a storage as intentionally off, so that being off is not a failure. */
 export const intentionallyOffMarkSchema = z.object({
-  type: z.enum(intentionallyOffTypes),
+  type: z.enum(intentionallyOffTypes).describe('The type of the marked object.'),
   name: z.string(),
-  /** The actor of the API key. `null` for a mark in the configuration file. */
-  by: lenientText,
-  atMs: lenientNumber,
+  by: lenientText.describe('The actor of the API key. `null` for a mark in the configuration file.'),
+  atMs: lenientNumber.describe('When it was marked, in epoch milliseconds.'),
   comment: lenientText,
-  /** `null` if it lasts until it is removed. */
-  expiresAtMs: lenientNumber,
+  expiresAtMs: lenientNumber.describe('`null` if it lasts until it is removed.'),
 });
 export type IntentionallyOffMark = z.infer<typeof intentionallyOffMarkSchema>;
 
 /** The acknowledgments, silences and marks of one cluster. */
 export const suppressionsSchema = z.object({
-  acknowledgements: lenientRows(sharedAcknowledgementSchema),
-  silences: lenientRows(silenceSchema),
-  intentionallyOff: lenientRows(intentionallyOffMarkSchema),
+  acknowledgements: lenientRows(sharedAcknowledgementSchema).describe('The acknowledged alarms.'),
+  silences: lenientRows(silenceSchema).describe('The active and scheduled silences.'),
+  intentionallyOff: lenientRows(intentionallyOffMarkSchema).describe(
+    'The nodes and storages that are marked as intentionally off.',
+  ),
 });
 export type Suppressions = z.infer<typeof suppressionsSchema>;

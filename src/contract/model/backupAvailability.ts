@@ -13,8 +13,9 @@ import { lenientText, openEnum } from '../lenient.ts';
  * - `unknown`: a storage could not be listed.
  */
 export const backupAvailabilitySchema = z.object({
-  state: openEnum(['usable', 'newestCorrupt', 'corrupt', 'notFound', 'none', 'notVisible']),
-  /** Which backup is corrupt, or why the backups were not checked. */
-  reason: lenientText,
+  state: openEnum(['usable', 'newestCorrupt', 'corrupt', 'notFound', 'none', 'notVisible']).describe(
+    '`usable` and `newestCorrupt` have a backup that can be restored. `notVisible` and `unknown` could not be checked.',
+  ),
+  reason: lenientText.describe('Which backup is corrupt, or why the backups were not checked.'),
 });
 export type BackupAvailability = z.infer<typeof backupAvailabilitySchema>;

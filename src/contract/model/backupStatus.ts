@@ -34,27 +34,29 @@ export const backupJobStateSchema = openEnum([
 const vmids = z.array(z.number()).catch([]).default([]);
 
 export const backupJobSchema = z.object({
-  id: z.string(),
+  id: z.string().describe('The ID of the job in Proxmox.'),
   comment: lenientText,
-  schedule: lenientText,
-  storage: lenientText,
-  /** The worst state that the job has for any of its guests. */
-  state: backupJobStateSchema,
-  /** Why the state is unknown for some of its guests. */
-  reason: lenientText,
-  guestCount: z.number().catch(0),
-  /** When the latest run started on any node. */
-  lastRunMs: lenientNumber,
-  /** The guests for which a scheduled run did not start. */
-  missedVmids: vmids,
-  /** When the first of the missed runs was due. */
-  missedAtMs: lenientNumber,
-  /** Present if the run was missed because the previous one had not ended. */
-  isOverrunning: z.boolean().optional().catch(undefined),
-  /** The guests that this job has backed up, but whose backups are no longer on its storage. */
-  missingVmids: vmids,
-  /** Whether the storage's content has been listed, so that `missingVmids` is complete. */
-  isStorageChecked: z.boolean().catch(false).default(false),
+  schedule: lenientText.describe('Its calendar event.'),
+  storage: lenientText.describe('The target storage.'),
+  state: backupJobStateSchema.describe('The worst state that the job has for any of its guests.'),
+  reason: lenientText.describe('Why the state is unknown for some of its guests.'),
+  guestCount: z.number().catch(0).describe('The number of guests that it covers.'),
+  lastRunMs: lenientNumber.describe('When the latest run started on any node.'),
+  missedVmids: vmids.describe('The guests for which a scheduled run did not start.'),
+  missedAtMs: lenientNumber.describe('When the first of the missed runs was due.'),
+  isOverrunning: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if the run was missed because the previous one had not ended.'),
+  missingVmids: vmids.describe(
+    'The guests that this job has backed up, but whose backups are no longer on its storage.',
+  ),
+  isStorageChecked: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe("Whether the storage's content has been listed, so that `missingVmids` is complete."),
 });
 export type BackupJob = z.infer<typeof backupJobSchema>;
 
@@ -62,36 +64,60 @@ export type BackupJob = z.infer<typeof backupJobSchema>;
 export const stalledBackupSchema = z.object({
   upid: z.string(),
   node: z.string(),
-  startMs: z.number(),
-  /** The guests on the node that are in the task or in an enabled job. */
-  vmids,
+  startMs: z.number().describe('When the task started, in epoch milliseconds.'),
+  vmids: vmids.describe('The guests on the node that are in the task or in an enabled job.'),
 });
 export type StalledBackup = z.infer<typeof stalledBackupSchema>;
 
 export const backupStatusSchema = z.object({
-  /** `null` if the jobs could not be read. */
-  jobs: z.array(backupJobSchema).nullable().catch(null).default(null),
-  /** The backup tasks that have been running for too long. */
-  stalled: lenientRows(stalledBackupSchema),
-  /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
-  tooOldVmids: vmids,
-  /** The lowest of the limits that those guests exceed. Absent if there are none. */
-  tooOldHours: z.number().optional().catch(undefined),
-  /** The guests whose newest backup failed verification. Omitted by older servers, like the next two fields. */
-  corruptVmids: z.array(z.number()).optional().catch(undefined),
-  /** The number of guests that have no usable backup, without templates. */
-  withoutBackupCount: z.number().optional().catch(undefined),
-  /** The number of guests whose backups could not be listed, without templates. */
-  uncheckedCount: z.number().optional().catch(undefined),
-  /** The earliest of the last successful backup times, across all guests in an enabled job that have a backup. */
-  oldestSuccessMs: lenientNumber,
-  /** The number of guests in no enabled job, without templates. `null` if it is unknown. */
-  uncoveredCount: lenientNumber,
-  /** The first 100 of those guests. `GET /fleet/backups` lists all of them. */
-  uncoveredVmids: vmids,
-  /** Whether the jobs, and the tasks of every online node, have been read. */
-  isComplete: z.boolean().catch(false).default(false),
-  /** What could not be read, as one sentence each. */
-  unknown: z.array(z.string()).catch([]).default([]),
+  jobs: z
+    .array(backupJobSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('`null` if the jobs could not be read.'),
+  stalled: lenientRows(stalledBackupSchema).describe('The backup tasks that have been running for too long.'),
+  tooOldVmids: vmids.describe(
+    'The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold.',
+  ),
+  tooOldHours: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The lowest of the limits that those guests exceed. Absent if there are none.'),
+  corruptVmids: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The guests whose newest backup failed verification. Omitted by older servers, like the next two fields.',
+    ),
+  withoutBackupCount: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The number of guests that have no usable backup, without templates.'),
+  uncheckedCount: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The number of guests whose backups could not be listed, without templates.'),
+  oldestSuccessMs: lenientNumber.describe(
+    'The earliest of the last successful backup times, across all guests in an enabled job that have a backup.',
+  ),
+  uncoveredCount: lenientNumber.describe(
+    'The number of guests in no enabled job, without templates. `null` if it is unknown.',
+  ),
+  uncoveredVmids: vmids.describe('The first 100 of those guests. `GET /fleet/backups` lists all of them.'),
+  isComplete: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Whether the jobs, and the tasks of every online node, have been read.'),
+  unknown: z
+    .array(z.string())
+    .catch([])
+    .default([])
+    .describe('What could not be read, as one sentence each.'),
 });
 export type BackupStatus = z.infer<typeof backupStatusSchema>;

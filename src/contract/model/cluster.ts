@@ -26,11 +26,10 @@ const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** The quorum state at one endpoint. Endpoints that disagree indicate a network partition. */
 export const quorumViewSchema = z.object({
-  endpoint: z.string(),
-  /** The node that responded at this endpoint. */
-  node: lenientText,
-  quorate: lenientFlag,
-  atMs: lenientNumber,
+  endpoint: z.string().describe('The address of the endpoint.'),
+  node: lenientText.describe('The node that responded at this endpoint.'),
+  quorate: lenientFlag.describe('Whether it reported quorum.'),
+  atMs: lenientNumber.describe('When it was read, in epoch milliseconds.'),
   error: nullableError,
 });
 export type QuorumView = z.infer<typeof quorumViewSchema>;
@@ -41,56 +40,60 @@ export type QuorumView = z.infer<typeof quorumViewSchema>;
  * `null` if an input is missing.
  */
 export const quorumSchema = z.object({
-  state: openEnum(['quorate', 'notQuorate', 'split', 'standalone']),
-  /** Votes present now (nodes online and a connected quorum device). */
-  votes: lenientNumber,
-  /** Sum of all configured votes, quorum device included. */
-  expectedVotes: lenientNumber,
-  /** floor(expected / 2) + 1. */
-  neededVotes: lenientNumber,
-  /**
-   * How many more nodes or devices can fail in the worst case. If quorum is lost, the number of missing votes,
-   * negated.
-   */
-  margin: lenientNumber,
-  /** True if the votes were calculated rather than reported. */
-  approximate: z.boolean().catch(true).default(true),
+  state: openEnum(['quorate', 'notQuorate', 'split', 'standalone']).describe(
+    'The quorum that the nodes report. `split`: they disagree.',
+  ),
+  votes: lenientNumber.describe('Votes present now (nodes online and a connected quorum device).'),
+  expectedVotes: lenientNumber.describe('Sum of all configured votes, quorum device included.'),
+  neededVotes: lenientNumber.describe('floor(expected / 2) + 1.'),
+  margin: lenientNumber.describe(
+    'How many more nodes or devices can fail in the worst case. If quorum is lost, the number of missing votes, negated.',
+  ),
+  approximate: z
+    .boolean()
+    .catch(true)
+    .default(true)
+    .describe('True if the votes were calculated rather than reported.'),
   device: z
     .object({
-      state: openEnum(['connected', 'notConnected', 'none']),
-      votes: lenientNumber,
-      algorithm: lenientText,
-      host: lenientText,
-      /** The state as Proxmox reports it. */
-      rawState: lenientText,
+      state: openEnum(['connected', 'notConnected', 'none']).describe('Whether the device is connected.'),
+      votes: lenientNumber.describe('Its votes.'),
+      algorithm: lenientText.describe('Its algorithm, such as `ffsplit`.'),
+      host: lenientText.describe('The address of its server.'),
+      rawState: lenientText.describe('The state as Proxmox reports it.'),
     })
-    .catch({ state: 'unknown', votes: null, algorithm: null, host: null, rawState: null }),
-  /** The node that reported this state. */
-  respondingNode: wireName('answeringNode', lenientText),
-  /** The Proxmox API path that each value comes from, or `null` if it was not reported. */
+    .catch({ state: 'unknown', votes: null, algorithm: null, host: null, rawState: null })
+    .describe('The quorum device (QDevice).'),
+  respondingNode: wireName('answeringNode', lenientText).describe('The node that reported this state.'),
   provenance: z
-    .object({ quorate: lenientText, expectedVotes: lenientText, votes: lenientText, device: lenientText })
-    .catch({ quorate: null, expectedVotes: null, votes: null, device: null }),
-  /** The quorum state that each endpoint reported. */
-  views: lenientRows(quorumViewSchema),
+    .object({
+      quorate: lenientText.describe('The source of the quorum flag.'),
+      expectedVotes: lenientText.describe('The source of the expected votes.'),
+      votes: lenientText.describe('The source of the current votes.'),
+      device: lenientText.describe('The source of the device state.'),
+    })
+    .catch({ quorate: null, expectedVotes: null, votes: null, device: null })
+    .describe('The Proxmox API path that each value comes from, or `null` if it was not reported.'),
+  views: lenientRows(quorumViewSchema).describe('The quorum state that each endpoint reported.'),
 });
 export type Quorum = z.infer<typeof quorumSchema>;
 
 /** The CRM master row of `/cluster/ha/status/current`, parsed. */
 export const haMasterSchema = z.object({
   node: lenientText,
-  /**
-   * `unresponsive`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `neverUsed`: there
-   * is no master row yet.
-   */
   state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'neverUsed'], {
     unresponsive: 'silent',
     neverUsed: 'never',
-  }),
-  /** The scheduler mode from the row's suffix, or `basic` if there is none. */
-  scheduler: openEnum(['basic', 'static', 'dynamic']),
-  timestampSeconds: wireName('timestampS', lenientNumber),
-  rawStatus: lenientText,
+  }).describe(
+    '`silent`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is no master row yet.',
+  ),
+  scheduler: openEnum(['basic', 'static', 'dynamic']).describe(
+    "The scheduler mode from the row's suffix, or `basic` if there is none.",
+  ),
+  timestampSeconds: wireName('timestampS', lenientNumber).describe(
+    'Its last status update, in epoch seconds.',
+  ),
+  rawStatus: lenientText.describe('The status text from Proxmox.'),
 });
 export type HaMaster = z.infer<typeof haMasterSchema>;
 
@@ -101,13 +104,16 @@ export type HaMaster = z.infer<typeof haMasterSchema>;
 export const haFencingSchema = z.object({
   state: openEnum(['armed', 'standby', 'disarming', 'disarmed', 'unsupported'], {
     unsupported: 'notOffered',
-  }),
-  resourceMode: openEnum(['freeze', 'ignore']).nullable().default(null),
-  rawStatus: lenientText,
-  /** When the aggregator first saw disarming or disarmed, epoch milliseconds. */
-  sinceMs: lenientNumber,
-  /** When HA was last seen armed before that. If `null`, it may have been disarmed for any length of time. */
-  lastArmedMs: lenientNumber,
+  }).describe('Whether HA is armed. `notOffered`: this version does not report it.'),
+  resourceMode: openEnum(['freeze', 'ignore'])
+    .nullable()
+    .default(null)
+    .describe('How resources are treated while HA is disarmed.'),
+  rawStatus: lenientText.describe('The status text from Proxmox.'),
+  sinceMs: lenientNumber.describe('When the aggregator first saw disarming or disarmed, epoch milliseconds.'),
+  lastArmedMs: lenientNumber.describe(
+    'When HA was last seen armed before that. If `null`, it may have been disarmed for any length of time.',
+  ),
 });
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
@@ -119,12 +125,14 @@ export const sectionSchema = z.object({
   state: openEnum(['read', 'unsupported', 'movedToRules', 'failed', 'notLoaded'], {
     unsupported: 'notOffered',
     notLoaded: 'never',
-  }),
-  /** When it was last read successfully, epoch milliseconds. */
-  readAtMs: lenientNumber,
+  }).describe('The result of the last read. A failed section keeps its old data.'),
+  readAtMs: lenientNumber.describe('When it was last read successfully, epoch milliseconds.'),
   error: nullableError,
-  /** Number of rows in the last response that could not be parsed. */
-  droppedRows: z.number().catch(0).default(0),
+  droppedRows: z
+    .number()
+    .catch(0)
+    .default(0)
+    .describe('Number of rows in the last response that could not be parsed.'),
 });
 export type Section = z.infer<typeof sectionSchema>;
 export type { SectionName } from './sectionNames.ts';
@@ -133,44 +141,49 @@ const neverLoaded: Section = { state: 'notLoaded', readAtMs: null, error: null, 
 
 /** An endpoint of a cluster and the result of the last request to it. It never contains credentials. */
 export const clusterEndpointSchema = z.object({
-  /** The endpoint's stable ID, as used in selectors. */
-  endpointId: z.number(),
-  /** `https://host:port`. Other schemes are rejected, because the editor opens this URL. */
+  endpointId: z.number().describe("The endpoint's stable ID, as used in selectors."),
   url: z
     .string()
     .regex(/^https?:\/\/[^\s/?#@\\]+$/i)
-    .refine((url) => url.length <= 300),
-  /** The node at this endpoint, once known. */
-  node: lenientText,
+    .refine((url) => url.length <= 300)
+    .describe('`https://host:port`. Other schemes are rejected, because the editor opens this URL.'),
+  node: lenientText.describe('The node at this endpoint, once known.'),
   state: openEnum(['responding', 'standby', 'failing', 'pending'], {
     responding: 'answering',
     pending: 'never',
-  }),
-  tls: openEnum(['verified', 'pinned', 'customCa', 'notVerified', 'plain']),
+  }).describe('The result of the last request.'),
+  tls: openEnum(['verified', 'pinned', 'customCa', 'notVerified', 'plain']).describe(
+    'How its certificate is verified.',
+  ),
   error: nullableError,
 });
 export type ClusterEndpoint = z.infer<typeof clusterEndpointSchema>;
 
 /** A Proxmox cluster (or standalone node) as the aggregator sees it. */
 export const clusterSchema = z.object({
-  /** `cluster:<key>`. */
-  id: z.string(),
-  /** The cluster's unique name in the aggregator's configuration. */
-  key: z.string(),
-  /** The name reported by Proxmox (the node name if standalone), or the key until it has been loaded. */
-  name: z.string(),
-  mode: openEnum(['cluster', 'standalone', 'undefined']),
-  pveVersion: lenientText,
-  pveMajor: lenientNumber,
-  /** Corosync configuration version. */
-  configVersion: lenientNumber,
+  id: z.string().describe('`cluster:<key>`.'),
+  key: z.string().describe("The cluster's unique name in the aggregator's configuration."),
+  name: z
+    .string()
+    .describe(
+      'The name reported by Proxmox (the node name if standalone), or the key until it has been loaded.',
+    ),
+  mode: openEnum(['cluster', 'standalone', 'undefined']).describe(
+    'Whether it is a cluster or a single host.',
+  ),
+  pveVersion: lenientText.describe('The Proxmox VE version.'),
+  pveMajor: lenientNumber.describe('Its major version.'),
+  configVersion: lenientNumber.describe('Corosync configuration version.'),
   freshness: z
     .object({
-      lastSuccessMs: lenientNumber,
-      lastAttemptMs: lenientNumber,
-      consecutiveFailures: z.number().catch(0).default(0),
-      /** The current poll interval for this cluster, in milliseconds. */
-      intervalMs: lenientNumber,
+      lastSuccessMs: lenientNumber.describe('The last successful poll, in epoch milliseconds.'),
+      lastAttemptMs: lenientNumber.describe('The last attempted poll, in epoch milliseconds.'),
+      consecutiveFailures: z
+        .number()
+        .catch(0)
+        .default(0)
+        .describe('The number of failed polls since the last success.'),
+      intervalMs: lenientNumber.describe('The current poll interval for this cluster, in milliseconds.'),
       error: nullableError,
     })
     .catch({
@@ -179,7 +192,8 @@ export const clusterSchema = z.object({
       consecutiveFailures: 0,
       intervalMs: null,
       error: null,
-    }),
+    })
+    .describe('How current the data is.'),
   sections: withOutputSchema(
     z
       .partialRecord(z.enum(sectionNames), sectionSchema)
@@ -192,84 +206,140 @@ export const clusterSchema = z.object({
           >,
       ),
     z.record(z.enum(sectionNames), sectionSchema),
+  ).describe('The load state of each list.'),
+  quorum: quorumSchema.describe('The quorum state and votes.'),
+  master: haMasterSchema.describe('The HA manager (CRM).'),
+  fencing: haFencingSchema.describe('The arming state of HA.'),
+  placementModel: openEnum(['groups', 'rules', 'both', 'none']).describe(
+    'Whether placement uses groups (Proxmox VE 8 and earlier), rules (Proxmox VE 9), both (during an upgrade) or neither.',
   ),
-  quorum: quorumSchema,
-  master: haMasterSchema,
-  fencing: haFencingSchema,
-  /**
-   * Whether placement uses groups (Proxmox VE 8 and earlier), rules (Proxmox VE 9), both (during an upgrade) or
-   * neither.
-   */
-  placementModel: openEnum(['groups', 'rules', 'both', 'none']),
-  endpoints: lenientRows(clusterEndpointSchema),
-  /** Another configured cluster that looks like the same Proxmox cluster. */
-  duplicateOf: lenientText,
-  /** SHA-256 fingerprint of the cluster CA, which identifies the cluster. */
-  caFingerprint: wireName('authority', lenientText),
-  /** The read privileges that the credential lacks, and the data that each one hides. `null` if unknown. */
+  endpoints: lenientRows(clusterEndpointSchema).describe('The addresses through which the cluster is read.'),
+  duplicateOf: lenientText.describe('Another configured cluster that looks like the same Proxmox cluster.'),
+  caFingerprint: wireName('authority', lenientText).describe(
+    'SHA-256 fingerprint of the cluster CA, which identifies the cluster.',
+  ),
   missingReadPrivileges: wireName(
     'missingRights',
     z.array(missingPrivilegeSchema).nullable().catch(null).default(null),
+  ).describe(
+    'The read privileges that the credential lacks, and the data that each one hides. `null` if unknown.',
   ),
-  /** The privileges that operations need and that the credential lacks on every path. Empty if unknown. */
-  missingPrivileges: z.array(z.string()).catch([]).default([]),
-  /** Backups that failed or had warnings. `null` until the task list has been loaded. */
-  failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
-  /** The backup jobs and the guests that they do not protect. `null` until they have been loaded. */
-  backups: backupStatusSchema.nullable().catch(null).default(null),
-  /** Unexpected stops: guests that stopped without a task that requested it. */
-  unexpectedStops: wireName('unaskedStops', lenientRows(unexpectedStopSchema)),
-  /** The stopped guests whose last start failed, with Proxmox's error. Omitted if there are none. */
+  missingPrivileges: z
+    .array(z.string())
+    .catch([])
+    .default([])
+    .describe(
+      'The privileges that operations need and that the credential lacks on every path. Empty if unknown.',
+    ),
+  failedBackups: z
+    .array(failedBackupSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('Backups that failed or had warnings. `null` until the task list has been loaded.'),
+  backups: backupStatusSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The backup jobs and the guests that they do not protect. `null` until they have been loaded.'),
+  unexpectedStops: wireName('unaskedStops', lenientRows(unexpectedStopSchema)).describe(
+    'Unexpected stops: guests that stopped without a task that requested it.',
+  ),
   failedStarts: z
     .array(z.object({ vmid: z.number(), error: z.string() }))
     .optional()
-    .catch(undefined),
-  /** VMIDs of guests that have stopped, where the task list does not yet show whether the stop was requested. */
-  unexplainedStops: z.array(z.number()).catch([]).default([]),
-  /** Why the task list cannot be read; `null` if it can. */
-  taskListError: nullableError,
-  /** VMIDs of guests that should have started at boot and are off, although they were not stopped since. */
-  missedStarts: z.array(z.number()).catch([]).default([]),
-  /** Failing replication jobs. `null` until their status has been loaded. */
-  failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
-  /** Stale, stalled and never completed replication jobs. `null` until their status has been loaded. */
-  delayedReplications: z.array(delayedReplicationSchema).nullable().catch(null).default(null),
-  /** Absent if no replication job is disabled. */
-  disabledReplications: z.array(disabledReplicationSchema).optional().catch(undefined),
-  /** The age of the copies on each target node. */
-  replicationTargets: lenientRows(replicationTargetSchema),
-  /** Why the replication jobs or their status could not be loaded. */
-  replicationError: lenientText,
-  /** The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported. */
-  certificateExpiryMs: wireName('certificateEndMs', lenientNumber),
-  /** The node with that certificate. Servers without this field report the responding node's certificate. */
-  certificateNode: lenientText,
-  /** How many configurations of HA guests have been read. Present only while some are waiting for their first read. */
-  configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
-  /** `null` if the cluster does not use Ceph. */
-  ceph: cephSchema.nullable().catch(null).default(null),
-  /** The unfinished rolling update. `position` is the number of its current node, from 1 to `total`. */
-  rollingUpdate: z
-    .object({ mode: z.string(), position: z.number(), total: z.number() })
+    .catch(undefined)
+    .describe("The stopped guests whose last start failed, with Proxmox's error. Omitted if there are none."),
+  unexplainedStops: z
+    .array(z.number())
+    .catch([])
+    .default([])
+    .describe(
+      'VMIDs of guests that have stopped, where the task list does not yet show whether the stop was requested.',
+    ),
+  taskListError: nullableError.describe('Why the task list cannot be read; `null` if it can.'),
+  missedStarts: z
+    .array(z.number())
+    .catch([])
+    .default([])
+    .describe(
+      'VMIDs of guests that should have started at boot and are off, although they were not stopped since.',
+    ),
+  failedReplications: z
+    .array(failedReplicationSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('Failing replication jobs. `null` until their status has been loaded.'),
+  delayedReplications: z
+    .array(delayedReplicationSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe(
+      'Stale, stalled and never completed replication jobs. `null` until their status has been loaded.',
+    ),
+  disabledReplications: z
+    .array(disabledReplicationSchema)
     .optional()
-    .catch(undefined),
-  /** The node that a rolling update has taken out of service. */
-  updatingNode: z.string().optional().catch(undefined),
-  /** Present while a rolling update is paused, or has been waiting for a long time. */
-  blockedRollingUpdate: z
+    .catch(undefined)
+    .describe('Absent if no replication job is disabled.'),
+  replicationTargets: lenientRows(replicationTargetSchema).describe(
+    'The age of the copies on each target node.',
+  ),
+  replicationError: lenientText.describe('Why the replication jobs or their status could not be loaded.'),
+  certificateExpiryMs: wireName('certificateEndMs', lenientNumber).describe(
+    'The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported.',
+  ),
+  certificateNode: lenientText.describe(
+    "The node with that certificate. Servers without this field report the responding node's certificate.",
+  ),
+  configProgress: z
     .object({
-      runUuid: z.string(),
-      node: z.string(),
-      isPaused: z.boolean(),
-      reason: z.string(),
-      sinceMs: z.number(),
+      loaded: z.number().describe('The number read so far.'),
+      total: z.number().describe('The number to read.'),
     })
     .optional()
-    .catch(undefined),
-  /** Absent if the server runs no background checks. */
-  checks: healthChecksSchema.optional().catch(undefined),
-  /** The alarm thresholds from the server's configuration. */
-  thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
+    .catch(undefined)
+    .describe(
+      'How many configurations of HA guests have been read. Present only while some are waiting for their first read.',
+    ),
+  ceph: cephSchema.nullable().catch(null).default(null).describe('`null` if the cluster does not use Ceph.'),
+  rollingUpdate: z
+    .object({
+      mode: z.string().describe('`update` or `reboot`.'),
+      position: z.number().describe('The number of the current node.'),
+      total: z.number().describe('The number of nodes in the run.'),
+    })
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The unfinished rolling update. `position` is the number of its current node, from 1 to `total`.',
+    ),
+  updatingNode: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('The node that a rolling update has taken out of service.'),
+  blockedRollingUpdate: z
+    .object({
+      runUuid: z.string().describe('The ID of the run.'),
+      node: z.string(),
+      isPaused: z.boolean().describe('`false` if the run is only waiting.'),
+      reason: z.string().describe('Why it does not continue.'),
+      sinceMs: z.number().describe('When it stopped, in epoch milliseconds.'),
+    })
+    .optional()
+    .catch(undefined)
+    .describe('Present while a rolling update is paused, or has been waiting for a long time.'),
+  checks: healthChecksSchema
+    .optional()
+    .catch(undefined)
+    .describe('Absent if the server runs no background checks.'),
+  thresholds: thresholdsSchema
+    .catch(defaultThresholds)
+    .default(defaultThresholds)
+    .describe("The alarm thresholds from the server's configuration."),
   ...suppressionsSchema.shape,
 });
 export type Cluster = z.infer<typeof clusterSchema>;

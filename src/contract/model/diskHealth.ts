@@ -5,59 +5,78 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 
 export const zfsPoolSchema = z.object({
   name: z.string(),
-  /** The state that ZFS reports: `ONLINE`, `DEGRADED`, `FAULTED`, `SUSPENDED`, … */
-  health: lenientText,
-  /** The names of the storages in this pool. */
-  storages: z.array(z.string()).catch([]),
-  /** ZFS's report of permanent data errors, such as `7 data errors`. Omitted if none is known. */
-  dataErrors: z.string().optional().catch(undefined),
-  /** The devices with read, write or checksum errors. Omitted if none is known. */
-  errorDevices: z.array(z.string()).optional().catch(undefined),
-  /** Why the pool's errors could not be read. The previous ones are kept. */
-  detailsError: z.string().optional().catch(undefined),
-  /** The devices that are not working, with their state in ZFS. Omitted if none is known. */
-  failedMembers: z
-    .array(z.object({ name: z.string(), state: z.string() }))
+  health: lenientText.describe('The state that ZFS reports: `ONLINE`, `DEGRADED`, `FAULTED`, `SUSPENDED`, …'),
+  storages: z.array(z.string()).catch([]).describe('The names of the storages in this pool.'),
+  dataErrors: z
+    .string()
     .optional()
-    .catch(undefined),
+    .catch(undefined)
+    .describe("ZFS's report of permanent data errors, such as `7 data errors`. Omitted if none is known."),
+  errorDevices: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The devices with read, write or checksum errors. Omitted if none is known.'),
+  detailsError: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe("Why the pool's errors could not be read. The previous ones are kept."),
+  failedMembers: z
+    .array(z.object({ name: z.string(), state: z.string().describe('The state that ZFS reports.') }))
+    .optional()
+    .catch(undefined)
+    .describe('The devices that are not working, with their state in ZFS. Omitted if none is known.'),
 });
 export type ZfsPool = z.infer<typeof zfsPoolSchema>;
 
 /** A disk that failed its SMART check or is worn out. */
 export const flaggedDiskSchema = z.object({
-  /** `/dev/sda`. */
-  path: z.string(),
-  model: lenientText,
-  serial: lenientText,
-  /** SMART's verdict if the disk failed the check, such as `FAILED!`. Otherwise `null`. */
-  smartFailure: lenientText,
-  /** The remaining write endurance of an SSD, from 0 to 100. */
-  lifeLeftPercent: lenientNumber,
+  path: z.string().describe('`/dev/sda`.'),
+  model: lenientText.describe('The disk model.'),
+  serial: lenientText.describe('Its serial number.'),
+  smartFailure: lenientText.describe(
+    "SMART's verdict if the disk failed the check, such as `FAILED!`. Otherwise `null`.",
+  ),
+  lifeLeftPercent: lenientNumber.describe('The remaining write endurance of an SSD, from 0 to 100.'),
 });
 export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
 
 export const diskHealthSchema = z.object({
-  /** `null` until the pools have been read. */
-  zfsPools: z.array(zfsPoolSchema).nullable().catch(null).default(null),
-  /** The physical disks. `null` until they have been read. */
+  zfsPools: z
+    .array(zfsPoolSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('`null` until the pools have been read.'),
   disks: z
     .object({
-      count: z.number(),
-      /** The number of disks without a SMART result, such as those behind a RAID controller. */
-      unknownCount: z.number(),
-      /** The lowest remaining write endurance of any SSD, from 0 to 100. */
-      minLifeLeftPercent: lenientNumber,
-      flagged: lenientRows(flaggedDiskSchema),
+      count: z.number().describe('The number of disks.'),
+      unknownCount: z
+        .number()
+        .describe('The number of disks without a SMART result, such as those behind a RAID controller.'),
+      minLifeLeftPercent: lenientNumber.describe(
+        'The lowest remaining write endurance of any SSD, from 0 to 100.',
+      ),
+      flagged: lenientRows(flaggedDiskSchema).describe('The disks that need attention.'),
     })
     .nullable()
     .catch(null)
-    .default(null),
-  /** Present if SMART reads are turned off for the node. */
-  isSmartOff: z.boolean().optional().catch(undefined),
-  /** The parts whose last read failed, with the reason. Their previous values are kept. */
+    .default(null)
+    .describe('The physical disks. `null` until they have been read.'),
+  isSmartOff: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if SMART reads are turned off for the node.'),
   readErrors: lenientRows(
-    z.object({ part: openEnum(['zfsPools', 'disks', 'thinPools', 'zfsCache']), reason: z.string() }),
-  ),
+    z.object({
+      part: openEnum(['zfsPools', 'disks', 'thinPools', 'zfsCache']).describe(
+        'The data that could not be read.',
+      ),
+      reason: z.string().describe('Why it could not be read.'),
+    }),
+  ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
 });
 export type DiskHealth = z.infer<typeof diskHealthSchema>;
 

@@ -3,14 +3,12 @@ import { lenientNumber, lenientText } from '../lenient.ts';
 
 /** A replication job whose latest attempts failed. */
 export const failedReplicationSchema = z.object({
-  /** `105-0`. */
-  id: z.string(),
+  id: z.string().describe('`105-0`.'),
   vmid: z.number(),
-  /** The target node. */
-  target: z.string(),
-  /** The error of the latest attempt. */
-  error: lenientText,
-  /** The time of the last successful sync, in epoch milliseconds. `null` if there was none. */
-  lastSyncMs: lenientNumber,
+  target: z.string().describe('The target node.'),
+  error: lenientText.describe('The error of the latest attempt.'),
+  lastSyncMs: lenientNumber.describe(
+    'The time of the last successful sync, in epoch milliseconds. `null` if there was none.',
+  ),
 });
 export type FailedReplication = z.infer<typeof failedReplicationSchema>;

@@ -10,14 +10,15 @@ import { clusterStorageSchema } from './storage.ts';
 
 /** The lists of fleet records. Every record has a stable `id` that starts with its kind. */
 const recordLists = {
-  clusters: lenientRows(clusterSchema),
-  nodes: lenientRows(clusterNodeSchema),
-  groups: lenientRows(haGroupSchema),
-  rules: lenientRows(haRuleSchema),
-  resources: lenientRows(haResourceSchema),
-  /** Missing in older versions. */
-  storages: lenientRows(clusterStorageSchema),
-  guests: lenientRows(guestSchema),
+  clusters: lenientRows(clusterSchema).describe('The clusters.'),
+  nodes: lenientRows(clusterNodeSchema).describe('The nodes.'),
+  groups: lenientRows(haGroupSchema).describe('The HA groups.'),
+  rules: lenientRows(haRuleSchema).describe('The HA rules.'),
+  resources: lenientRows(haResourceSchema).describe('The HA resources.'),
+  storages: lenientRows(clusterStorageSchema).describe('The storages. Missing in older versions.'),
+  guests: lenientRows(guestSchema).describe(
+    'The guests as Proxmox reports them. `/fleet/guest-states` has their effective state.',
+  ),
 };
 
 export const fleetRecordsSchema = z.object(recordLists);
@@ -36,19 +37,22 @@ export const fleetRecordSchema = z.union([
 export type FleetRecord = z.infer<typeof fleetRecordSchema>;
 
 const position = {
-  schemaVersion: z.number(),
-  /** Identifies one run of the aggregator. Sequence numbers of different runs are not comparable. */
-  epoch: z.string(),
-  /** Increases by one with every change. */
-  seq: z.number(),
-  /** The aggregator's time, in epoch milliseconds, so that clients can calculate ages despite clock differences. */
-  serverTimeMs: z.number(),
+  schemaVersion: z.number().describe('The version of this format.'),
+  epoch: z
+    .string()
+    .describe('Identifies one run of the aggregator. Sequence numbers of different runs are not comparable.'),
+  seq: z.number().describe('Increases by one with every change.'),
+  serverTimeMs: z
+    .number()
+    .describe(
+      "The aggregator's time, in epoch milliseconds, so that clients can calculate ages despite clock differences.",
+    ),
 };
 
 /** Body of `GET /fleet` and of the stream event `snapshot`. */
 export const fleetSnapshotSchema = z.object({
   ...position,
-  aggregatorVersion: z.string().catch('unknown'),
+  aggregatorVersion: z.string().catch('unknown').describe('The product version of the server.'),
   ...recordLists,
 });
 export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;

@@ -6,43 +6,45 @@ import { alarmSeverities } from './alarmSeverity.ts';
 
 /** The acknowledgment or silence that suppresses an alarm's notifications. It never affects the severity. */
 export const alarmAcknowledgementSchema = z.object({
-  /** The actor of the API key. */
-  by: z.string(),
-  atMs: z.number(),
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('When it was made, in epoch milliseconds.'),
   comment: lenientText,
-  /** `null` if it lasts as long as the alarm. */
-  expiresAtMs: lenientNumber,
-  /** Set if a silence covers the alarm. */
-  silenceId: z.string().optional().catch(undefined),
+  expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
+  silenceId: z.string().optional().catch(undefined).describe('Set if a silence covers the alarm.'),
 });
 export type AlarmAcknowledgement = z.infer<typeof alarmAcknowledgementSchema>;
 
 /** A current condition that needs attention. */
 export const fleetAlarmSchema = z.object({
-  /** Stable for as long as the alarm lasts, and the same on all aggregators. */
-  id: z.string(),
-  kind: z.string(),
-  severity: z.enum(alarmSeverities).catch('warning'),
-  /** The key of the cluster, or `null` for an alarm about the aggregator itself. */
-  cluster: lenientText,
-  /** The name of the affected node, guest, storage, cluster or channel. */
-  subject: z.string(),
-  /** One line that contains no elapsed time. */
-  summary: z.string(),
-  /** The consequences, including what HA will do. */
-  explanation: z.string().catch(''),
-  nextStep: z.string().catch(''),
+  id: z.string().describe('Stable for as long as the alarm lasts, and the same on all aggregators.'),
+  kind: z.string().describe('A stable code for the condition, such as `nodeLost`.'),
+  severity: z
+    .enum(alarmSeverities)
+    .catch('warning')
+    .describe('How urgent it is. An acknowledgment does not change it.'),
+  cluster: lenientText.describe(
+    'The key of the cluster, or `null` for an alarm about the aggregator itself.',
+  ),
+  subject: z.string().describe('The name of the affected node, guest, storage, cluster or channel.'),
+  summary: z.string().describe('One line that contains no elapsed time.'),
+  explanation: z.string().catch('').describe('The consequences, including what HA will do.'),
+  nextStep: z.string().catch('').describe('What to do about it.'),
   guests: lenientRows(
     z.object({
       vmid: z.number(),
       name: z.string(),
-      /** Set in an alarm about guests that are down if this one only may be. */
-      isStatusUnknown: z.boolean().optional().catch(undefined),
+      isStatusUnknown: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('Set in an alarm about guests that are down if this one only may be.'),
     }),
-  ),
-  /** When the condition started or was first observed, in epoch milliseconds. */
-  sinceMs: z.number(),
-  /** The acknowledgment or silence that covers the alarm. */
-  acknowledgement: alarmAcknowledgementSchema.nullable().catch(null).default(null),
+  ).describe('The affected guests.'),
+  sinceMs: z.number().describe('When the condition started or was first observed, in epoch milliseconds.'),
+  acknowledgement: alarmAcknowledgementSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The acknowledgment or silence that covers the alarm.'),
 });
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;

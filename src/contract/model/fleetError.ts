@@ -58,28 +58,30 @@ export type FleetErrorCode = z.infer<typeof fleetErrorCodeSchema>;
 
 /** The certificate that a server presented, which the user compares before trusting it. */
 export const certificateSchema = z.object({
-  subject: z.string(),
-  issuer: z.string(),
-  validFrom: z.string(),
-  validTo: z.string(),
-  /** SHA-256 of the DER form, as uppercase hex pairs separated by colons. */
-  fingerprint256: z.string(),
+  subject: z.string().describe('The subject of the certificate.'),
+  issuer: z.string().describe('Its issuer.'),
+  validFrom: z.string().describe('The start of its validity.'),
+  validTo: z.string().describe('The end of its validity.'),
+  fingerprint256: z.string().describe('SHA-256 of the DER form, as uppercase hex pairs separated by colons.'),
 });
 export type Certificate = z.infer<typeof certificateSchema>;
 
 export const fleetErrorSchema = z.object({
-  code: fleetErrorCodeSchema,
-  /** Redacted, at most 300 characters, and not prefixed with the cluster or endpoint. */
-  message: z.string(),
-  httpStatus: lenientNumber,
-  /** The `host:port` of the request. */
-  endpoint: lenientText,
-  /** When this kind of failure began, epoch milliseconds. */
-  sinceMs: lenientNumber,
-  /** Seconds to wait before retrying (Retry-After). */
-  retryAfterSeconds: wireName('retryAfterS', lenientNumber),
-  certificate: certificateSchema.nullable().catch(null).default(null),
-  /** Fingerprint that was expected, for `tlsFingerprintMismatch`. */
-  expectedFingerprint: lenientText,
+  code: fleetErrorCodeSchema.describe('A stable code for the cause.'),
+  message: z
+    .string()
+    .describe('Redacted, at most 300 characters, and not prefixed with the cluster or endpoint.'),
+  httpStatus: lenientNumber.describe('The status of the response, if there was one.'),
+  endpoint: lenientText.describe('The `host:port` of the request.'),
+  sinceMs: lenientNumber.describe('When this kind of failure began, epoch milliseconds.'),
+  retryAfterSeconds: wireName('retryAfterS', lenientNumber).describe(
+    'Seconds to wait before retrying (Retry-After).',
+  ),
+  certificate: certificateSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The certificate that was not trusted.'),
+  expectedFingerprint: lenientText.describe('Fingerprint that was expected, for `tlsFingerprintMismatch`.'),
 });
 export type FleetError = z.infer<typeof fleetErrorSchema>;

@@ -48,23 +48,30 @@ const count = z.number();
 export const clusterSummarySchema = dataStatusSchema.extend({
   guests: z
     .object({
-      running: count,
-      frozen: count,
-      down: count,
-      stopped: count,
-      paused: count,
-      unknown: count,
-      template: count,
+      running: count.describe('Running normally.'),
+      frozen: count.describe('Running, but without storage I/O.'),
+      down: count.describe('Should be running, and are not.'),
+      stopped: count.describe('Not running, and not expected to.'),
+      paused: count.describe('Paused or suspended.'),
+      unknown: count.describe('The data is missing, old or inconclusive.'),
+      template: count.describe('Templates.'),
     })
     .describe('The number of guests in each effective state.'),
   nodes: z
-    .object({ total: count, offline: z.array(z.string()) })
+    .object({
+      total: count.describe('The number of nodes.'),
+      offline: z.array(z.string()).describe('The names of the offline nodes.'),
+    })
     .nullable()
     .describe('The nodes; `null` while the data is old.'),
   nodeNames: z.array(z.string()).catch([]).describe('The names of its nodes, as they were last reported.'),
   headline: lenientText.describe('The summary of the most urgent alarm that needs attention.'),
   failureTolerance: z
-    .object({ code: z.string(), label: z.string(), explanation: z.string() })
+    .object({
+      code: z.string().describe('A stable code for the result.'),
+      label: z.string().describe('The result as the pages show it.'),
+      explanation: z.string().describe('The reason for the result.'),
+    })
     .nullable()
     .describe('What the failure of one node would do; `null` until computed, and for a single host.'),
 });

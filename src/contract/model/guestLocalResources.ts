@@ -10,34 +10,38 @@ const optionalNames = z.array(z.string()).optional().catch(undefined);
 /** A storage that a guest's configuration refers to. */
 export const guestStorageSchema = z.object({
   name: z.string(),
-  /**
-   * Whether every node sees the same volumes, because the storage is shared or the volume is marked as shared. `null`
-   * if no node reports the storage (missing privilege, or it exists nowhere).
-   */
-  shared: lenientFlag,
-  /**
-   * The most restrictive use. `disk`: a data disk that the guest needs to start. `cloudInit`: its cloud-init drive.
-   * `file`: only ISO images and snippets, which it also needs to start, but which another node may have under the
-   * same name.
-   */
-  use: openEnum(['disk', 'cloudInit', 'file']),
-  /** The total size of the guest's disks on it. Absent if the storage is shared or no size is configured. */
-  sizeBytes: z.number().optional().catch(undefined),
-  /** Whether a disk on it is excluded from replication (`replicate=0`). */
-  skipsReplication: optionalFlag,
-  /** Whether an ISO image from it is in a drive. */
-  hasImage: optionalFlag,
-  /** Whether a disk on it is based on a template's disk. Present only for a linked clone. */
-  isLinkedClone: optionalFlag,
+  shared: lenientFlag.describe(
+    'Whether every node sees the same volumes, because the storage is shared or the volume is marked as ' +
+      'shared. `null` if no node reports the storage (missing privilege, or it exists nowhere).',
+  ),
+  use: openEnum(['disk', 'cloudInit', 'file']).describe(
+    'The most restrictive use. `disk`: a data disk that the guest needs to start. `cloudInit`: its ' +
+      'cloud-init drive. `file`: only ISO images and snippets, which it also needs to start, but which ' +
+      'another node may have under the same name.',
+  ),
+  sizeBytes: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe(
+      "The total size of the guest's disks on it. Absent if the storage is shared or no size is configured.",
+    ),
+  skipsReplication: optionalFlag.describe(
+    'Whether a disk on it is excluded from replication (`replicate=0`).',
+  ),
+  hasImage: optionalFlag.describe('Whether an ISO image from it is in a drive.'),
+  isLinkedClone: optionalFlag.describe(
+    "Whether a disk on it is based on a template's disk. Present only for a linked clone.",
+  ),
 });
 export type GuestStorage = z.infer<typeof guestStorageSchema>;
 
 /** A host device that is passed through to a guest, which prevents live migration. */
 export const hostDeviceSchema = z.object({
-  /** Configuration key: `hostpci0`, `usb0`, `virtiofs0`, `serial0`, `dev0`, … */
-  key: z.string(),
-  /** The name of the cluster-wide resource mapping, or `null` for a device of a single node. */
-  mapping: lenientText,
+  key: z.string().describe('Configuration key: `hostpci0`, `usb0`, `virtiofs0`, `serial0`, `dev0`, …'),
+  mapping: lenientText.describe(
+    'The name of the cluster-wide resource mapping, or `null` for a device of a single node.',
+  ),
 });
 export type HostDevice = z.infer<typeof hostDeviceSchema>;
 
@@ -47,46 +51,61 @@ export type HostDevice = z.infer<typeof hostDeviceSchema>;
  * move.
  */
 export const guestLocalResourcesSchema = z.object({
-  /** When the configuration was read, epoch milliseconds. */
-  readAtMs: z.number(),
-  /** Sorted by name. Unused volumes (`unused0`) are ignored. */
-  storages: z.array(guestStorageSchema),
-  hostDevices: z.array(hostDeviceSchema),
-  /** Host paths that are mounted into a container or used as a disk, unless they are marked as shared. */
-  hostPaths: z.array(z.string()),
-  /**
-   * The targets of the guest's enabled replication jobs (`/cluster/replication`). Empty if it is not replicated, and
-   * `null` if the jobs were not loaded.
-   */
-  replicatedTo: z.array(z.string()).nullable().catch(null).default(null),
-  /** All replication jobs of the guest with their states. `null` if the jobs were not loaded. */
-  replicas: z.array(replicaSchema).nullable().catch(null).default(null),
-  /** Whether a disk is based on a template's disk, and so cannot leave a local storage without it. */
-  isLinkedClone: lenientFlag,
-  /** Whether the guest has a snapshot, which some kinds of migration cannot transfer. */
-  hasSnapshot: lenientFlag,
-  /** The bridges and SDN vnets of its network devices. */
-  bridges: optionalNames,
-  /** Sockets times cores of a VM. */
-  vcpus: z.number().optional().catch(undefined),
-  /** The CPU type of a VM, such as `host`. */
-  cpuType: z.string().optional().catch(undefined),
-  /** The QEMU machine version that a VM is pinned to, such as `9.2+pve1`. */
-  machineVersion: z.string().optional().catch(undefined),
-  /** The storages that hold only unused volumes of the guest. A migration also moves those volumes. */
-  unusedStorages: optionalNames,
-  /** Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`. */
-  unmigratableKeys: optionalNames,
+  readAtMs: z.number().describe('When the configuration was read, epoch milliseconds.'),
+  storages: z.array(guestStorageSchema).describe('Sorted by name. Unused volumes (`unused0`) are ignored.'),
+  hostDevices: z.array(hostDeviceSchema).describe('The devices of its node that it uses directly.'),
+  hostPaths: z
+    .array(z.string())
+    .describe(
+      'Host paths that are mounted into a container or used as a disk, unless they are marked as shared.',
+    ),
+  replicatedTo: z
+    .array(z.string())
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe(
+      "The targets of the guest's enabled replication jobs (`/cluster/replication`). Empty if it is not " +
+        'replicated, and `null` if the jobs were not loaded.',
+    ),
+  replicas: z
+    .array(replicaSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('All replication jobs of the guest with their states. `null` if the jobs were not loaded.'),
+  isLinkedClone: lenientFlag.describe(
+    "Whether a disk is based on a template's disk, and so cannot leave a local storage without it.",
+  ),
+  hasSnapshot: lenientFlag.describe(
+    'Whether the guest has a snapshot, which some kinds of migration cannot transfer.',
+  ),
+  bridges: optionalNames.describe('The bridges and SDN vnets of its network devices.'),
+  vcpus: z.number().optional().catch(undefined).describe('Sockets times cores of a VM.'),
+  cpuType: z.string().optional().catch(undefined).describe('The CPU type of a VM, such as `host`.'),
+  machineVersion: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('The QEMU machine version that a VM is pinned to, such as `9.2+pve1`.'),
+  unusedStorages: optionalNames.describe(
+    'The storages that hold only unused volumes of the guest. A migration also moves those volumes.',
+  ),
+  unmigratableKeys: optionalNames.describe(
+    'Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`.',
+  ),
 });
 export type GuestLocalResources = z.infer<typeof guestLocalResourcesSchema>;
 
 /** A storage that a node has (row `storage` of `/cluster/resources`). */
 export const nodeStorageSchema = z.object({
   name: z.string(),
-  shared: lenientFlag,
-  /** Whether it is available now. `null` if the node is not reporting, for example because it is offline. */
-  available: lenientFlag,
-  /** The Proxmox type of a local storage, such as `lvmthin`. Not every type supports disk migration. */
-  type: lenientText,
+  shared: lenientFlag.describe('Whether the storage is marked as shared.'),
+  available: lenientFlag.describe(
+    'Whether it is available now. `null` if the node is not reporting, for example because it is offline.',
+  ),
+  type: lenientText.describe(
+    'The Proxmox type of a local storage, such as `lvmthin`. Not every type supports disk migration.',
+  ),
 });
 export type NodeStorage = z.infer<typeof nodeStorageSchema>;

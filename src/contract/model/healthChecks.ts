@@ -21,48 +21,62 @@ export type CheckName = (typeof checkNames)[number];
 
 /** A check that has no current result for some nodes or guests. If it names neither, it applies to the cluster. */
 const skippedCheckSchema = z.object({
-  check: openEnum(checkNames),
-  /** `pending`: it has not run yet. `off`: a setting or the guest's configuration rules it out. */
-  cause: openEnum(['pending', 'failed', 'off']),
-  reason: z.string(),
-  nodes: z.array(z.string()),
-  /** The first 100 of `guestCount` guests. */
-  vmids: z.array(z.number()),
-  guestCount: z.number(),
+  check: openEnum(checkNames).describe('The name of the check.'),
+  cause: openEnum(['pending', 'failed', 'off']).describe(
+    "`pending`: it has not run yet. `off`: a setting or the guest's configuration rules it out.",
+  ),
+  reason: z.string().describe('Why it has no result.'),
+  nodes: z.array(z.string()).describe('The nodes that were not checked.'),
+  vmids: z.array(z.number()).describe('The first 100 of `guestCount` guests.'),
+  guestCount: z.number().describe('The number of guests that were not checked.'),
 });
 export type SkippedCheck = z.infer<typeof skippedCheckSchema>;
 
 /** The fullest file system of a guest, if it has reached a threshold. */
 export const fullFilesystemSchema = z.object({
   vmid: z.number(),
-  mountPoint: z.string(),
-  usedRatio: z.number(),
-  isCritical: z.boolean(),
+  mountPoint: z.string().describe('The path inside the guest.'),
+  usedRatio: z.number().describe('Usage from 0 to 1.'),
+  isCritical: z.boolean().describe('Whether it has reached the critical threshold.'),
 });
 export type FullFilesystem = z.infer<typeof fullFilesystemSchema>;
 
 /** A recent boot of a node that was not shut down first. `count` includes those shortly before it. */
 export const uncleanRestartSchema = z.object({
   node: z.string(),
-  bootMs: z.number(),
-  detectedMs: z.number(),
-  count: z.number(),
+  bootMs: z.number().describe('When the node booted, in epoch milliseconds.'),
+  detectedMs: z.number().describe('When the restart was detected, in epoch milliseconds.'),
+  count: z.number().describe('The number of such restarts in a short time.'),
 });
 export type UncleanRestart = z.infer<typeof uncleanRestartSchema>;
 
 /** A problem stays listed until its check has run again and found it resolved. */
 export const healthChecksSchema = z.object({
-  notChecked: lenientRows(skippedCheckSchema),
-  fullFilesystems: lenientRows(fullFilesystemSchema),
-  /** The guests with a lock that no running task owns. */
-  staleLocks: z.array(z.number()).catch([]),
-  /** How far a node is ahead of the others. With `node: null`, how far all are ahead of the aggregator. */
-  clockOffsets: lenientRows(z.object({ node: z.string().nullable(), seconds: z.number() })),
-  stoppedServices: lenientRows(z.object({ node: z.string(), service: z.string() })),
-  restarts: lenientRows(uncleanRestartSchema),
-  /** The aggregator's tokens and users that have an expiration date. */
-  credentials: lenientRows(z.object({ id: z.string(), expiresMs: z.number() })),
-  /** The cluster's only node, if no guest was running on it when it was last seen. It survives a restart. */
-  idleHost: lenientText,
+  notChecked: lenientRows(skippedCheckSchema).describe('The checks without a current result.'),
+  fullFilesystems: lenientRows(fullFilesystemSchema).describe(
+    'The guest file systems that have reached a threshold.',
+  ),
+  staleLocks: z.array(z.number()).catch([]).describe('The guests with a lock that no running task owns.'),
+  clockOffsets: lenientRows(
+    z.object({
+      node: z.string().nullable(),
+      seconds: z.number().describe('The offset. It is negative for a clock that is behind.'),
+    }),
+  ).describe(
+    'How far a node is ahead of the others. With `node: null`, how far all are ahead of the aggregator.',
+  ),
+  stoppedServices: lenientRows(
+    z.object({ node: z.string(), service: z.string().describe('The name of the service.') }),
+  ).describe('The Proxmox services that should be running.'),
+  restarts: lenientRows(uncleanRestartSchema).describe('Recent boots without a preceding shutdown.'),
+  credentials: lenientRows(
+    z.object({
+      id: z.string().describe('The ID of the token or user.'),
+      expiresMs: z.number().describe('When it expires, in epoch milliseconds.'),
+    }),
+  ).describe("The aggregator's tokens and users that have an expiration date."),
+  idleHost: lenientText.describe(
+    "The cluster's only node, if no guest was running on it when it was last seen. It survives a restart.",
+  ),
 });
 export type HealthChecks = z.infer<typeof healthChecksSchema>;

@@ -8,29 +8,30 @@ import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
 /** A guest that stays on the node and stops when the node is powered off. */
 export const remainingGuestSchema = z.object({
-  /** `vm:101` or `ct:201`. */
-  sid: z.string(),
+  sid: z.string().describe('`vm:101` or `ct:201`.'),
   name: lenientText,
-  /** Why HA does not move it, as a sentence. */
-  reason: wireName('why', lenientText),
+  reason: wireName('why', lenientText).describe('Why HA does not move it, as a sentence.'),
 });
 export type RemainingGuest = z.infer<typeof remainingGuestSchema>;
 
 /** The drain progress of a node in maintenance. The numbers count HA resources. */
 export const drainProgressSchema = z.object({
-  /**
-   * `inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. `poweredOff`: drained
-   * and offline. `failed`: went offline before it was drained.
-   */
-  state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'failed'], { failed: 'lost' }),
-  /** Running resources that remain, including those being migrated. */
-  remainingCount: wireName('left', lenientNumber),
-  /** The remaining resources that are being migrated. */
-  migratingCount: wireName('underway', lenientNumber),
-  /** The remaining resources that have no eligible node. */
-  stuckCount: wireName('stuck', lenientNumber),
-  /** Resources that have left and will return after maintenance. `null` if the manager status was not loaded. */
-  movedCount: wireName('moved', lenientNumber),
+  state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'failed'], { failed: 'lost' }).describe(
+    '`inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. ' +
+      '`poweredOff`: drained and offline. `lost`: went offline before it was drained.',
+  ),
+  remainingCount: wireName('left', lenientNumber).describe(
+    'Running resources that remain, including those being migrated.',
+  ),
+  migratingCount: wireName('underway', lenientNumber).describe(
+    'The remaining resources that are being migrated.',
+  ),
+  stuckCount: wireName('stuck', lenientNumber).describe(
+    'The remaining resources that have no eligible node.',
+  ),
+  movedCount: wireName('moved', lenientNumber).describe(
+    'Resources that have left and will return after maintenance. `null` if the manager status was not loaded.',
+  ),
 });
 export type DrainProgress = z.infer<typeof drainProgressSchema>;
 
@@ -41,28 +42,32 @@ export type DrainProgress = z.infer<typeof drainProgressSchema>;
 export const maintenanceReadinessSchema = z.object({
   cluster: z.string(),
   node: z.string(),
-  /**
-   * `ready`: all running guests move and quorum holds. `attention`: possible, but guests will stop or capacity is
-   * tight. `blocked`: the node cannot be drained, or quorum needs it. `unknown`: an input is missing.
-   */
-  verdict: wireName('answer', openEnum(['ready', 'attention', 'blocked'])),
-  /** Sentences that explain a verdict other than `ready`, most severe first. */
-  reasons: lenientRows(z.string()),
-  /** True if HA uses the basic or static scheduler and every input was reported. */
-  isExact: z.boolean().catch(false).default(false),
-  /** One sentence for each missing input. */
-  missingInputs: wireName('unknowns', lenientRows(z.string())),
-  drain: drainProgressSchema,
-  /** The votes before and after the node is powered off. */
+  verdict: wireName('answer', openEnum(['ready', 'attention', 'blocked'])).describe(
+    '`ready`: all running guests move and quorum holds. `attention`: possible, but guests will stop or ' +
+      'capacity is tight. `blocked`: the node cannot be drained, or quorum needs it. `unknown`: an input is' +
+      ' missing.',
+  ),
+  reasons: lenientRows(z.string()).describe(
+    'Sentences that explain a verdict other than `ready`, most severe first.',
+  ),
+  isExact: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('True if HA uses the basic or static scheduler and every input was reported.'),
+  missingInputs: wireName('unknowns', lenientRows(z.string())).describe(
+    'One sentence for each missing input.',
+  ),
+  drain: drainProgressSchema.describe('The progress of HA maintenance mode.'),
   quorum: z
     .object({
       votesBefore: lenientNumber,
       votesAfter: lenientNumber,
       neededVotes: lenientNumber,
-      /** How many more voters can fail while the node is off. */
-      marginAfter: lenientNumber,
-      /** Whether the cluster keeps quorum; `null` if unknown. */
-      remainsQuorate: wireName('holds', lenientFlag),
+      marginAfter: lenientNumber.describe('How many more voters can fail while the node is off.'),
+      remainsQuorate: wireName('holds', lenientFlag).describe(
+        'Whether the cluster keeps quorum; `null` if unknown.',
+      ),
     })
     .catch({
       votesBefore: null,
@@ -70,18 +75,24 @@ export const maintenanceReadinessSchema = z.object({
       neededVotes: null,
       marginAfter: null,
       remainsQuorate: null,
-    }),
-  /** The HA resources that are affected. `from` is a different node for those that move because of a rule. */
-  resources: lenientRows(resourceOutcomeSchema),
-  /** Running guests that stay and stop with the node. */
-  remainingGuests: wireName('staying', lenientRows(remainingGuestSchema)),
-  /** The I/O on Ceph afterward. `null` if no running guest uses Ceph. */
-  ceph: cephPredictionSchema.nullable().catch(null).default(null),
-  /** Guests that hang because their Ceph storage blocks, including those that a drain migrates off the node. */
-  frozen: lenientRows(frozenGuestSchema),
-  targets: lenientRows(targetNodeSchema),
-  /** One sentence for each rule that will be violated. */
-  brokenRules: lenientRows(z.string()),
+    })
+    .describe('The votes before and after the node is powered off.'),
+  resources: lenientRows(resourceOutcomeSchema).describe(
+    'The HA resources that are affected. `from` is a different node for those that move because of a rule.',
+  ),
+  remainingGuests: wireName('staying', lenientRows(remainingGuestSchema)).describe(
+    'Running guests that stay and stop with the node.',
+  ),
+  ceph: cephPredictionSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The I/O on Ceph afterward. `null` if no running guest uses Ceph.'),
+  frozen: lenientRows(frozenGuestSchema).describe(
+    'Guests that hang because their Ceph storage blocks, including those that a drain migrates off the node.',
+  ),
+  targets: lenientRows(targetNodeSchema).describe('The remaining nodes with their predicted load.'),
+  brokenRules: lenientRows(z.string()).describe('One sentence for each rule that will be violated.'),
 });
 export type MaintenanceReadiness = z.infer<typeof maintenanceReadinessSchema>;
 

@@ -13,14 +13,16 @@ export const hiddenDataKinds = ['guests', 'load', 'storages', 'pools', 'ha', 'ta
  * shorter list, which does not mean that the objects do not exist.
  */
 export const missingPrivilegeSchema = z.object({
-  /** The kind of data that is hidden. */
-  part: openEnum(hiddenDataKinds),
-  /** `some`: the credential has the privilege on only some of the objects. */
-  extent: openEnum(['all', 'some']),
-  /** Such as `VM.Audit`. */
-  privilege: z.string(),
-  /** The path on which to grant the privilege, such as `/vms`, or a single hidden object, such as `/vms/105`. */
-  path: z.string(),
+  part: openEnum(hiddenDataKinds).describe('The kind of data that is hidden.'),
+  extent: openEnum(['all', 'some']).describe(
+    '`some`: the credential has the privilege on only some of the objects.',
+  ),
+  privilege: z.string().describe('Such as `VM.Audit`.'),
+  path: z
+    .string()
+    .describe(
+      'The path on which to grant the privilege, such as `/vms`, or a single hidden object, such as `/vms/105`.',
+    ),
 });
 export type MissingPrivilege = z.infer<typeof missingPrivilegeSchema>;
 export type HiddenDataKind = (typeof hiddenDataKinds)[number];

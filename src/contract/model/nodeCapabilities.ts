@@ -32,32 +32,47 @@ export const comparedCpuFeatures: readonly string[] = level4Features;
 
 /** The CPU of a node. */
 export const nodeCpuSchema = z.object({
-  /** `Intel`, `AMD`, or the raw name of another vendor. */
-  vendor: lenientText,
-  /** The flags that the generic CPU types depend on, separated by spaces. `null` if not reported. */
-  features: lenientText,
+  vendor: lenientText.describe('`Intel`, `AMD`, or the raw name of another vendor.'),
+  features: lenientText.describe(
+    'The flags that the generic CPU types depend on, separated by spaces. `null` if not reported.',
+  ),
 });
 export type NodeCpu = z.infer<typeof nodeCpuSchema>;
 
 /** A cluster-wide resource mapping that has a device or directory on a node. */
 export const nodeMappingSchema = z.object({
-  /** `pci/<name>`, `usb/<name>` or `dir/<name>`. */
-  id: z.string(),
-  isLiveMigratable: z.boolean().catch(false),
+  id: z.string().describe('`pci/<name>`, `usb/<name>` or `dir/<name>`.'),
+  isLiveMigratable: z.boolean().catch(false).describe('Whether the mapping allows live migration.'),
 });
 export type NodeMapping = z.infer<typeof nodeMappingSchema>;
 
 /** The last known capabilities of a node. Each is read only if a guest needs it, and is `null` until then. */
 export const nodeCapabilitiesSchema = z.object({
-  /** The active bridges and SDN vnets that the token can see. */
-  bridges: z.array(z.string()).nullable().catch(null),
-  /** The bridges that are configured but not active, for example because the change has not been applied. */
-  inactiveBridges: z.array(z.string()).catch([]),
-  cpu: nodeCpuSchema.nullable().catch(null),
-  /** The newest machine version that its QEMU supports, such as `10.1`. Aggregators before 0.4.0 omit it. */
-  newestMachineVersion: z.string().nullable().optional().catch(null),
-  /** The mappings that the token can see. */
-  mappings: z.array(nodeMappingSchema).nullable().catch(null),
+  bridges: z
+    .array(z.string())
+    .nullable()
+    .catch(null)
+    .describe('The active bridges and SDN vnets that the token can see.'),
+  inactiveBridges: z
+    .array(z.string())
+    .catch([])
+    .describe(
+      'The bridges that are configured but not active, for example because the change has not been applied.',
+    ),
+  cpu: nodeCpuSchema.nullable().catch(null).describe('The processor of the node.'),
+  newestMachineVersion: z
+    .string()
+    .nullable()
+    .optional()
+    .catch(null)
+    .describe(
+      'The newest machine version that its QEMU supports, such as `10.1`. Aggregators before 0.4.0 omit it.',
+    ),
+  mappings: z
+    .array(nodeMappingSchema)
+    .nullable()
+    .catch(null)
+    .describe('The mappings that the token can see.'),
 });
 export type NodeCapabilities = z.infer<typeof nodeCapabilitiesSchema>;
 

@@ -13,12 +13,15 @@ export const outageRiskKinds = ['quorum', 'ceph_io', 'ceph_health', 'migration']
 export type OutageRiskKind = (typeof outageRiskKinds)[number];
 
 export const outageRiskSchema = z.object({
-  kind: openEnum(outageRiskKinds),
+  kind: openEnum(outageRiskKinds).describe('What is at risk.'),
   certain: z.boolean().catch(false).describe('`false` if the risk could not be ruled out for lack of data.'),
   temporary: z.boolean().catch(false).describe('Whether the risk is expected to end without intervention.'),
-  code: z.string(),
-  params: z.record(z.string(), z.union([z.string(), z.number()])).catch({}),
-  text: z.string(),
+  code: z.string().describe('A stable code for `text`.'),
+  params: z
+    .record(z.string(), z.union([z.string(), z.number()]))
+    .catch({})
+    .describe('The values in `text`.'),
+  text: z.string().describe('The risk, as a sentence.'),
 });
 export type OutageRisk = z.infer<typeof outageRiskSchema>;
 
@@ -26,12 +29,13 @@ export const outageCheckSchema = z.object({
   node: z.string(),
   risks: z.array(outageRiskSchema).describe('Empty only if the node can safely be powered off now.'),
   shuttingDownNodes: lenientRows(z.string()).describe('Nodes that are still online, but count as offline.'),
-  /** The votes without the node, and without those that are shutting down. */
-  quorum: z.object({
-    votesBefore: lenientNumber,
-    votesAfter: lenientNumber,
-    neededVotes: lenientNumber,
-    remainsQuorate: lenientFlag,
-  }),
+  quorum: z
+    .object({
+      votesBefore: lenientNumber,
+      votesAfter: lenientNumber,
+      neededVotes: lenientNumber,
+      remainsQuorate: lenientFlag.describe('Whether the cluster keeps quorum; `null` if unknown.'),
+    })
+    .describe('The votes without the node, and without those that are shutting down.'),
 });
 export type OutageCheck = z.infer<typeof outageCheckSchema>;

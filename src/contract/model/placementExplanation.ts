@@ -8,56 +8,61 @@ import { sidPattern } from './placement.ts';
 /** The eligibility of one node for an HA resource. */
 export const evaluatedNodeSchema = z.object({
   node: z.string(),
-  isCurrent: z.boolean().catch(false).default(false),
-  /**
-   * `candidate`: the rules prefer no other node. `lessPreferred`: allowed, but another node has a higher priority or
-   * more colocated resources. `excluded`: the resource cannot run there now.
-   */
-  verdict: openEnum(['candidate', 'lessPreferred', 'excluded'], { lessPreferred: 'lower' }),
-  /** Priority by its rule or group; `null` without one. */
-  priority: lenientNumber,
-  /** The number of HA resources on the node, or `null` if the node is unavailable. */
-  resources: lenientNumber,
-  /** The reason for the verdict, as a sentence. */
-  reason: wireName('why', lenientText),
+  isCurrent: z.boolean().catch(false).default(false).describe('Whether the resource is on this node.'),
+  verdict: openEnum(['candidate', 'lessPreferred', 'excluded'], { lessPreferred: 'lower' }).describe(
+    '`candidate`: the rules prefer no other node. `lower`: allowed, but another node has a higher ' +
+      'priority or more colocated resources. `excluded`: the resource cannot run there now.',
+  ),
+  priority: lenientNumber.describe('Priority by its rule or group; `null` without one.'),
+  resources: lenientNumber.describe(
+    'The number of HA resources on the node, or `null` if the node is unavailable.',
+  ),
+  reason: wireName('why', lenientText).describe('The reason for the verdict, as a sentence.'),
 });
 export type EvaluatedNode = z.infer<typeof evaluatedNodeSchema>;
 
 /** A rule or group that lists the resource, or lists another resource that must run on the same node. */
 export const consideredRuleSchema = z.object({
   name: z.string(),
-  kind: openEnum(['rule', 'group']),
-  /** `restricts`: it narrows the choice of nodes. `satisfied`: it is met either way. `ignored`: HA ignores it. */
-  effect: openEnum(['restricts', 'satisfied', 'ignored'], { restricts: 'decides', satisfied: 'holds' }),
-  /** The rule's constraint, or the reason why it is ignored. */
-  text: z.string(),
+  kind: openEnum(['rule', 'group']).describe('Whether it is an HA rule or an HA group.'),
+  effect: openEnum(['restricts', 'satisfied', 'ignored'], {
+    restricts: 'decides',
+    satisfied: 'holds',
+  }).describe(
+    '`decides`: it narrows the choice of nodes. `holds`: it is met either way. `ignored`: HA ignores it.',
+  ),
+  text: z.string().describe("The rule's constraint, or the reason why it is ignored."),
 });
 export type ConsideredRule = z.infer<typeof consideredRuleSchema>;
 
 /** `POST /fleet/placement`: why an HA resource is where it is, and whether it would move. */
 export const placementExplanationSchema = z.object({
   cluster: z.string(),
-  /** `vm:101`. */
-  sid: z.string(),
+  sid: z.string().describe('`vm:101`.'),
   name: lenientText,
   node: lenientText,
-  /** The main explanation. */
-  summary: wireName('answer', z.string()),
-  /** `moves`: in the manager's next round. `later`: after an event described in `moveConditions`. */
-  movement: openEnum(['stays', 'moves', 'later']),
-  /** Sentences that describe when the resource would move. */
-  moveConditions: wireName('outlook', lenientRows(z.string())),
-  /** The node that HA would choose for a fresh start. `null` if none is eligible or the choice is unpredictable. */
-  bestNode: wireName('best', lenientText),
-  scheduler: openEnum(['basic', 'static', 'dynamic']),
-  /** Whether it fails back to a preferred node. `null` if not reported. */
-  failback: lenientFlag,
-  rules: lenientRows(consideredRuleSchema),
-  nodes: lenientRows(evaluatedNodeSchema),
-  /** True if HA uses the basic or static scheduler and every input was reported. */
-  isExact: z.boolean().catch(false).default(false),
-  /** One sentence for each missing input. */
-  missingInputs: wireName('unknowns', lenientRows(z.string())),
+  summary: wireName('answer', z.string()).describe('The main explanation.'),
+  movement: openEnum(['stays', 'moves', 'later']).describe(
+    "`moves`: in the manager's next round. `later`: after an event described in `outlook`.",
+  ),
+  moveConditions: wireName('outlook', lenientRows(z.string())).describe(
+    'Sentences that describe when the resource would move.',
+  ),
+  bestNode: wireName('best', lenientText).describe(
+    'The node that HA would choose for a fresh start. `null` if none is eligible or the choice is unpredictable.',
+  ),
+  scheduler: openEnum(['basic', 'static', 'dynamic']).describe('The scheduler mode of HA.'),
+  failback: lenientFlag.describe('Whether it fails back to a preferred node. `null` if not reported.'),
+  rules: lenientRows(consideredRuleSchema).describe('The rules and groups that were considered.'),
+  nodes: lenientRows(evaluatedNodeSchema).describe('The eligibility of each node.'),
+  isExact: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('True if HA uses the basic or static scheduler and every input was reported.'),
+  missingInputs: wireName('unknowns', lenientRows(z.string())).describe(
+    'One sentence for each missing input.',
+  ),
 });
 export type PlacementExplanation = z.infer<typeof placementExplanationSchema>;
 

@@ -3,12 +3,17 @@ import * as z from 'zod';
 /** A guest that stopped without a Proxmox task that requested it. */
 export const unexpectedStopSchema = z.object({
   vmid: z.number(),
-  /** When the aggregator first saw it off, epoch milliseconds. */
-  sinceMs: z.number(),
-  /** Set if it stopped because its node restarted. */
-  isAfterRestart: z.boolean().optional().catch(undefined),
-  /** Its `onboot` setting. Omitted until that has been read. */
-  startsOnBoot: z.boolean().optional().catch(undefined),
+  sinceMs: z.number().describe('When the aggregator first saw it off, epoch milliseconds.'),
+  isAfterRestart: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if it stopped because its node restarted.'),
+  startsOnBoot: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Its `onboot` setting. Omitted until that has been read.'),
 });
 export type UnexpectedStop = z.infer<typeof unexpectedStopSchema>;
 

@@ -66,7 +66,10 @@ describe('GET /openapi.json', () => {
     assert.deepEqual(undescribed, []);
     const reply = (path: string, method: string) => JSON.stringify(document.paths[path]?.[method]?.responses);
     assert.match(reply('/fleet/what-if', 'post'), /"fate":/);
-    assert.match(reply('/fleet', 'get'), /"storages":{"type":"array","items":{"\$ref":"[^"]+FleetStorage"/);
+    assert.match(
+      reply('/fleet', 'get'),
+      /"storages":{[^{]*"type":"array","items":{"\$ref":"[^"]+FleetStorage"/,
+    );
   });
 
   it('describes the location of parameters and whether they are required', () => {
