@@ -56,6 +56,8 @@ export function importViolations(imports: readonly Import[]): string[] {
 }
 
 function layerOf(file: string): string | null {
+  // The former entry point, which only forwards to the current one.
+  if (file === 'src/aggregator/cli.ts') return 'cli';
   return /^src\/([^/]+)\//.exec(file)?.[1] ?? /^(webview|test|scripts)\//.exec(file)?.[1] ?? null;
 }
 
