@@ -40,6 +40,7 @@ const activationEntry = 'src/extension/extension.ts';
 
 const programEntries = {
   aggregator: 'src/cli/aggregator.ts',
+  mcpSdk: 'src/aggregator/serve/mcp/mcpSdk.ts',
   proxbox: 'src/cli/proxbox.ts',
   simulator: 'src/simulator/cli.ts',
   demo: 'src/extension/demo/cli.ts',
@@ -148,6 +149,14 @@ const writeAsAscii = {
   },
 };
 
+/** Makes the aggregator load the MCP SDK from the file next to it. */
+const separateMcpSdk = {
+  name: 'separate-mcp-sdk',
+  setup({ onResolve }) {
+    onResolve({ filter: /^\.\/mcpSdk\.ts$/ }, () => ({ path: './mcpSdk.js', external: true }));
+  },
+};
+
 /** Packages that the programs never load. They are left out, because Node parses the whole bundle at every start. */
 const unusedPackages = [
   // Optional native addons of ssh2, which falls back to Node's own crypto without them.
@@ -228,7 +237,7 @@ function configurations({ production, tests, outdir }) {
           ...node,
           entryPoints: { [program]: entry },
           outdir,
-          plugins: [requireNodeModules, writeAsAscii],
+          plugins: [requireNodeModules, separateMcpSdk, writeAsAscii],
           external: unusedPackages,
         },
       });
@@ -373,7 +382,9 @@ export async function build(options = {}) {
 /** Builds only the programs of the npm package. */
 export async function buildPrograms(outdir) {
   const { list } = configurations({ production: true, tests: false, outdir });
-  const programs = list.filter(({ name }) => ['aggregator', 'proxbox', 'simulator', 'web'].includes(name));
+  const programs = list.filter(({ name }) =>
+    ['aggregator', 'mcpSdk', 'proxbox', 'simulator', 'web'].includes(name),
+  );
   await Promise.all(programs.map(({ options }) => esbuild.build(options)));
 }
 

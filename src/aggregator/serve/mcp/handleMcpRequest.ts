@@ -1,4 +1,4 @@
-import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
+import type { McpServer } from '@modelcontextprotocol/server';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { parseJson } from '../../../base/parseJson.ts';
 import { productVersion } from '../../../base/productVersion.ts';
@@ -14,7 +14,10 @@ import { presentedKey } from '../access/presentedKey.ts';
 
 /** Responds to one MCP message. No state outlives the request, so any aggregator behind a load balancer can respond. */
 export async function handleMcpRequest(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
-  const handler = createMcpHandler(() => createServer(callerFor(request)), { maxSubscriptions: 0 });
+  const sdk = await import('./mcpSdk.ts');
+  const handler = sdk.createMcpHandler(() => createServer(sdk.McpServer, callerFor(request)), {
+    maxSubscriptions: 0,
+  });
   const headers = Object.entries(request.headers).flatMap(([name, value]): [string, string][] =>
     /^(accept$|content-type$|mcp-)/.test(name) ? [[name, String(value)]] : [],
   );
@@ -33,8 +36,8 @@ export async function handleMcpRequest(request: FastifyRequest, reply: FastifyRe
   }
 }
 
-function createServer(call: RouteCaller): McpServer {
-  const server = new McpServer(
+function createServer(Server: typeof McpServer, call: RouteCaller): McpServer {
+  const server = new Server(
     { name: 'proxbox', version: productVersion },
     { instructions: toolMessages.instructions(), capabilities: { tools: { listChanged: false } } },
   );
