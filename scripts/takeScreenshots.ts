@@ -89,9 +89,8 @@ async function showTopCpu(): Promise<void> {
 async function failNode(): Promise<void> {
   const alarms = (await showOverview()).locator('#alarms');
   await workbench.tree('Clusters').chooseInContextMenu('px-04', 'Demo > Pull the Plug…');
-  await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
   await alarms.locator('[aria-expanded="false"]').first().click();
-  await alarms.locator('.row-details').waitFor();
+  await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
   await workbench.waitForNotification(/px-04/);
 }
 

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmStatusMessages } from '../../src/domain/alarms/alarmStatusMessages.ts';
-import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { stateMessages } from '../../src/domain/states/stateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
@@ -205,10 +205,7 @@ describe('the extension in a workbench', function () {
     const outage = withImpact(nodeOffline('px-01'), guestsDown);
     await waitForStatus(withCluster('prod', outage));
     const frame = await workbench.webviewFrame(clusterTab);
-    await waitForText(
-      frame,
-      inSequence(outage, messagePattern(recoveryMessages.unmanaged, { names: 'backup-proxy' })),
-    );
+    await waitForText(frame, inSequence(outage, messagePattern(stateMessages.checkPowerAndNetwork)));
     await workbench.saveForReview('plug-pulled');
   });
 
@@ -230,7 +227,9 @@ describe('the extension in a workbench', function () {
     if ((await outage.count()) > 0) await workbench.choose(/prod: px-01/);
     await workbench.choose(duration);
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
-    await waitForStatus(inSequence(withCluster('prod', nodeOffline('px-01')), acknowledged));
+    // The visible text omits the acknowledgment if other alarms take its space.
+    await workbench.page.locator('.part.statusbar').getByLabel(acknowledged).first().waitFor();
+    await waitForStatus(withCluster('prod', nodeOffline('px-01')));
     assert.match(String(await background()), /error-kind/);
     await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
     await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));

@@ -52,7 +52,7 @@ describe('npm start', function () {
       await waitForText(overview.locator('#alarms'), guestsDown);
       await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
       await tree.row('prod').locator('.codicon-error').waitFor();
-      assert.deepEqual(await tree.labels(), ['edge-01', 'lab', 'prod']);
+      assert.deepEqual(await tree.labels(), ['prod', 'edge-01', 'lab']);
 
       const { consoleUrl, demoKeys } = JSON.parse(/^\{"ready".*/m.exec(program.output())?.[0] ?? '');
       await page.goto(consoleUrl);
