@@ -153,6 +153,8 @@ describe('timeline page in a browser', () => {
     assert.ok((await strips.count()) > 50);
     assert.equal(label, webviewMessages.showMoreRows({ count: (await strips.count()) - collapsed }));
     await link.click();
+    // The table keeps its rows while the pointer is over it.
+    await shown.page.mouse.move(0, 0);
   });
 
   it('draws all healthy states in the color of the legend', async () => {
