@@ -139,7 +139,8 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
         : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
-    { env: { ...neutralEditorEnv(), ...options.env } },
+    // By default, links to local ports go through code-server's proxy, which is not started.
+    { env: { ...neutralEditorEnv(), VSCODE_PROXY_URI: 'http://127.0.0.1:{{port}}/', ...options.env } },
   );
   let hasExited = false;
   void owned.exited.then(() => {

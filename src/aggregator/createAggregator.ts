@@ -274,8 +274,9 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxWaitMs: options.maxWaitMs ?? 9_000,
     pluginClusters: plugin == null ? undefined : () => plugin.endpoints.clustersById(),
   });
-  registerMetaRoutes(registrar, storeHealth);
   registerBrowserConsole(app);
+  const signIn = { sessions, verifier, access, cookies, publicUrl, logger };
+  registerMetaRoutes(registrar, storeHealth, signIn);
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
@@ -312,11 +313,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   registerHistoryRoutes(registrar, { recorder: options.history, clusters: collector.readers, clock });
-  registerSignInRoutes(registrar, { sessions, verifier, access, cookies, publicUrl, logger });
+  registerSignInRoutes(registrar, signIn);
   registerSessionRoutes(registrar, sessions, verifier);
   registerIdentityRoutes(registrar, {
     store: writeServices?.store ?? null,
     keyRing: writeServices?.keyRing ?? null,
+    configuredKeys: writeServices?.configuredKeys ?? null,
     keys,
     clusters: collector.readers,
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,

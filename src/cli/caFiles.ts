@@ -5,12 +5,16 @@ import type { ReceiverTls } from '../aggregator/notifications/resolveNotificatio
 import { parseCaCertificates } from '../http/caCertificates.ts';
 
 /**
- * Verifies the CA files that the clusters, channels and heartbeat use. Startup does not require them, because a running
+ * Verifies the CA files that the clusters, channels, heartbeat and provider use. Startup does not require them, because a running
  * aggregator can report the failing connections as alarms.
  *
  * @throws ConfigError that lists every file that cannot be read or contains no certificate.
  */
-export function requireCaFiles({ clusters, notifications: { channels, heartbeat } }: ResolvedConfig): void {
+export function requireCaFiles({
+  clusters,
+  oidc,
+  notifications: { channels, heartbeat },
+}: ResolvedConfig): void {
   const problems = [
     ...clusters.flatMap(({ endpoints }, clusterIndex) =>
       endpoints.flatMap((endpoint, index) =>
@@ -22,6 +26,7 @@ export function requireCaFiles({ clusters, notifications: { channels, heartbeat 
     ...channels.flatMap(({ type, target }, index) =>
       checkCaFile(`notifications.channels[${index}]${type === 'email' ? '.smtp' : ''}`, target),
     ),
+    ...checkCaFile('oidc', { verifyTls: true, caFile: oidc?.caFile ?? null }),
     ...(heartbeat === null ? [] : checkCaFile('notifications.heartbeat', heartbeat.target)),
   ];
   if (problems.length > 0) throw new ConfigError(problems);

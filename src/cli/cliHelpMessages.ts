@@ -24,6 +24,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   keys: 'Manages the API keys in the store. You do not need to stop the aggregator.',
   action: 'one of the actions below',
   actor: 'owner of the new key (bootstrap, create)',
+  roles: 'comma-separated roles for the new key: {roles} (bootstrap, create)',
   permissions: 'comma-separated permissions for the new key (bootstrap, create)',
   clusters: 'comma-separated clusters that the new key is limited to (create; default: all)',
   label: 'label for the new key (bootstrap, create)',

@@ -34,7 +34,8 @@ export const cliMessages = defineMessages('cli', {
     '--actor requires a valid name. Use at most 80 ASCII letters, digits, spaces and the characters . _ - @ +',
   labelTooLong: '--label must be at most 80 characters long.',
   invalidPermissions:
-    '--permissions must be a comma-separated list without duplicates. Valid permissions: {permissions}.',
+    'Pass --roles, or --permissions with a comma-separated list without duplicates. Valid permissions: {permissions}.',
+  invalidRoles: '--roles must be a comma-separated list. Valid roles: {roles}.',
   invalidClusters: '--clusters must be a comma-separated list of cluster names.',
   clustersOnlyOnCreate:
     '--clusters works only with "keys create". The first key has access to all clusters, and a key\'s cluster access cannot be changed later.',

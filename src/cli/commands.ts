@@ -6,6 +6,8 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { runInitCommand } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
 import { runKeysCommand } from './keysCommand.ts';
+import { runPeopleCommand } from './peopleCommand.ts';
+import { peopleMessages } from './peopleMessages.ts';
 import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
 import { runRollingUpdateCommand } from './rolling/rollingCommand.ts';
 import { runStatusCommand } from './status/statusCommand.ts';
@@ -31,6 +33,7 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['check', { summary: checkMessages.summary, run: runCheckCommand }],
   ['status', { summary: statusMessages.summary, run: runStatusCommand }],
   ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],
+  ['people', { summary: peopleMessages.summary, run: runPeopleCommand }],
   ['writes', { summary: writesMessages.summary, run: runWritesCommand }],
   ['rolling-update', { summary: rollingCliMessages.summary, run: runRollingUpdateCommand }],
   ['backup', { summary: backupMessages.summary, run: runBackupCommand }],

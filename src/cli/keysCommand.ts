@@ -1,5 +1,6 @@
 import { isUsable, type StoredKey } from '../aggregator/identity/keyRepository.ts';
 import type { Store } from '../aggregator/store/store.ts';
+import { expandRoles, roleListSchema, roles } from '../contract/access/roles.ts';
 import { clusterListSchema } from '../contract/clusterLimit.ts';
 import {
   actorSchema,
@@ -36,6 +37,7 @@ const actions = ['list', 'bootstrap', 'create', 'rotate', 'revoke'] as const;
 interface KeysOptions {
   readonly config?: string;
   readonly actor?: string;
+  readonly roles?: string;
   readonly permissions?: string;
   readonly clusters?: readonly string[];
   readonly label?: string;
@@ -72,6 +74,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
     .argument('[ACTION]', help.action())
     .option('--config <FILE>', help.config())
     .option('--actor <NAME>', help.actor())
+    .option('--roles <LIST>', help.roles({ roles: roles.join(', ') }))
     .option('--permissions <LIST>', help.permissions())
     .option('--clusters <LIST>', help.clusters(), collect)
     .option('--label <TEXT>', help.label())
@@ -148,11 +151,15 @@ function parseOwner(values: KeysOptions): { readonly actor: string; readonly lab
 }
 
 function parsePermissionsOption(values: KeysOptions, fallback?: string) {
-  const text = values.permissions ?? fallback;
-  const list = permissionListSchema.safeParse(text?.split(',').map((part) => part.trim()));
+  const split = (text: string | undefined) => text?.split(',').map((part) => part.trim());
+  const named = roleListSchema.optional().safeParse(split(values.roles));
+  if (!named.success) throw new UsageError(cliMessages.invalidRoles({ roles: roles.join(', ') }));
+  const list = permissionListSchema.safeParse(
+    split(values.permissions ?? (named.data === undefined ? fallback : 'view')),
+  );
   if (!list.success)
     throw new UsageError(cliMessages.invalidPermissions({ permissions: permissions.join(', ') }));
-  return list.data;
+  return expandRoles({ roles: named.data, permissions: list.data });
 }
 
 function parseClustersOption({ clusters }: KeysOptions): string[] | null {

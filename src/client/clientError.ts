@@ -1,3 +1,4 @@
+import { signInRequiredReason } from '../contract/access/signInRoutes.ts';
 import { fleetError } from '../contract/model/createFleetError.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
@@ -51,6 +52,7 @@ export function errorFromResponse(
   const details = { httpStatus: status, endpoint, retryAfterSeconds: retryAfterSeconds(reply.headers) };
   if (status >= 300 && status < 400)
     return fleetError('redirected', httpMessages.redirected({ status }), details);
+  if (status === 401 && body?.reason === signInRequiredReason) return fleetError('signedOut', text, details);
   if (status === 400 && isPlainHttpOnTlsPort(reply.body ?? ''))
     return fleetError('plainToTlsPort', httpMessages.httpsExpected(), details);
   return fleetError(

@@ -56,6 +56,7 @@ export interface FleetConnectionOptions {
 /** Failures that do not resolve on their own. Retrying a wrong key would lock out everyone at this address. */
 const fatalErrorCodes: ReadonlySet<FleetErrorCode> = new Set([
   'unauthorized',
+  'signedOut',
   'tlsUntrusted',
   'tlsFingerprintMismatch',
   'tlsToPlainPort',

@@ -69,6 +69,7 @@ import type {
 } from '../contract/operate/restore.ts';
 import type { RouteCaller } from '../contract/routeCall.ts';
 import { routePath } from '../contract/routes.ts';
+import { type AccessClient, createAccessClient } from './accessClient.ts';
 import { createApiCaller, longTimeoutMs, parse, ServerRejectionError } from './apiCaller.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
@@ -100,6 +101,7 @@ export interface IntentClient {
   /** Calls any route. */
   readonly call: RouteCaller;
   readonly rolling: RollingClient;
+  readonly access: AccessClient;
   me(): Promise<Me>;
   /** Acknowledges an alarm for all users of this server. `cluster` is `null` for an alarm about the aggregator. */
   acknowledge(cluster: string | null, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
@@ -201,6 +203,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
   return {
     call,
     rolling: createRollingClient(client),
+    access: createAccessClient(client),
     me: () => call(identityRoutes.me),
     acknowledge: (cluster, body) =>
       cluster === null

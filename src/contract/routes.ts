@@ -142,7 +142,15 @@ export const routes = {
     summary: 'Identifies the server',
     params: noParams,
     query: noQuery,
-    reply: z.object({ message: z.string() }),
+    reply: z.object({
+      message: z.string(),
+      // Also here, because an older server counts a request for /auth/methods toward its lockout.
+      signIn: z
+        .object({ name: z.string(), url: z.url({ protocol: /^https?$/ }) })
+        .optional()
+        .catch(undefined)
+        .describe('The identity provider, and the address at which single sign-on starts.'),
+    }),
   }),
   health: route({
     method: 'GET',

@@ -41,6 +41,7 @@ const routes: Readonly<Record<PageType, PageRoute>> = {
   'proxbox.approvalList': { name: 'approvals' },
   'proxbox.activityList': { name: 'activity' },
   'proxbox.deletion': withPrefix('request', `${connectionId}/`),
+  'proxbox.access': { name: 'access', defaultKey: connectionId },
   'proxbox.difference': { name: 'netbox', defaultKey: connectionId },
   'proxbox.rollingUpdate': {
     name: 'rolling-update',

@@ -67,7 +67,8 @@ async function isAccepted(
 ): Promise<boolean> {
   const reply = await transport.request({ method, path, timeoutMs, body: body && JSON.stringify(body) });
   const failure = reply.status === 204 ? null : errorFromResponse(reply, location.host);
-  if (failure !== null && failure.code !== 'unauthorized') throw new ClientError(failure);
+  if (failure !== null && failure.code !== 'unauthorized' && failure.code !== 'signedOut')
+    throw new ClientError(failure);
   return failure === null;
 }
 

@@ -1,5 +1,6 @@
 import { html, nothing, render } from 'lit';
 import { formatTime } from '../base/formatTime.ts';
+import { hasPermissionAnywhere } from '../contract/access/grants.ts';
 import { actorName } from '../domain/text/actorName.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
@@ -60,6 +61,14 @@ async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {
         run: () => chooseTheme(theme),
       })),
       { label: webMessages.account(), isSeparator: true },
+      ...(me?.intent_available && hasPermissionAnywhere(me, 'admin')
+        ? [
+            {
+              label: `$(key) ${webMessages.manageAccess()}`,
+              run: () => host.runCommand('proxbox.showAccess'),
+            },
+          ]
+        : []),
       { label: `$(sign-out) ${webMessages.signOut()}`, run: signOut },
     ] as (PickItem & { run?(): unknown })[],
     {

@@ -20,6 +20,7 @@ const pages: Record<PageType, readonly [address: string, loaded: string]> = {
   'proxbox.approvalList': ['approvals', '.row-details a'],
   'proxbox.activityList': ['activity', 'tbody a'],
   'proxbox.deletion': ['request?id=1', '.banner'],
+  'proxbox.access': ['access', '#sessions tbody tr'],
   'proxbox.difference': ['netbox', '.head-actions vscode-button'],
   'proxbox.rollingUpdate': ['rolling-update?id=one', 'tbody tr'],
 };

@@ -3,29 +3,14 @@ import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts'
 import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { Guest } from '../../src/contract/model/guest.ts';
-import { type RouteScope, routePath } from '../../src/contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../src/contract/stream.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { eventually, serviceKey } from './harness.ts';
+import { type Inputs, type Operation, requestFor } from './routeRequests.ts';
 import { type ApiResponse, startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
 const limitedKey = 'limited-key-of-at-least-thirty-two-characters';
-
-const anyUuid = '00000000-0000-4000-8000-000000000000';
-
-/** The part of an OpenAPI operation from which requests are built. */
-interface Operation {
-  readonly 'x-cluster-scope': RouteScope;
-  readonly security: readonly unknown[];
-  readonly parameters: readonly { readonly name: string; readonly in: string; readonly required: boolean }[];
-  readonly requestBody?: {
-    readonly content: { 'application/json': { schema: { properties?: object; required?: string[] } } };
-  };
-}
-
-/** Values for path parameters, query parameters and body fields, by name. */
-type Inputs = Readonly<Record<string, unknown>>;
 
 /** The inputs that can refer to a cluster or to something in it. */
 const selectors = ['cluster', 'endpoint_id', 'name', 'proxmox_endpoint_ids'];
@@ -104,45 +89,6 @@ describe('a key that is limited to one cluster', function () {
     await netbox.stop();
   });
 
-  /** Valid values for all other required inputs. A route with a new required input needs one here. */
-  const commonInputs = (path: string, target: Inputs): Inputs => ({
-    ...{ vmid: guest.vmid, node: guest.node, nodes: [guest.node], kind: 'qemu', sid: `vm:${guest.vmid}` },
-    ...{ verb: 'migrate', option: 'target', steps: [{ verb: 'start', vmid: guest.vmid }], diffs: [] },
-    ...{ group: 'any', snapshot: 'before', storage: 'local', format: 'json', since: 0, address: '10.' },
-    ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },
-    ...{ mode: 'reboot', preview_id: anyUuid, step: 'update' },
-    console_id: anyUuid,
-    backup: 'local:backup/any',
-    type: 'node',
-    id: path.startsWith('/auth/') ? target.keyId : path.includes('/silences') ? anyUuid : target.requestId,
-    ...target,
-  });
-
-  /** Builds a request with the required inputs and at most one selector. */
-  function requestFor(path: string, operation: Operation, target: Inputs, selector: string | null) {
-    const inputs = commonInputs(path, target);
-    const pick = (names: readonly string[]) =>
-      Object.fromEntries(
-        names.map((name) => [name, inputs[name] ?? assert.fail(`${path} needs a value for ${name}`)]),
-      );
-    const queryNames = operation.parameters
-      .filter(({ name, required, in: place }) => place === 'query' && (required || name === selector))
-      .map(({ name }) => name);
-    const schema = operation.requestBody?.content['application/json'].schema;
-    const fields = Object.keys(schema?.properties ?? {}).filter(
-      (name) =>
-        schema?.required?.includes(name) || name === selector || name === 'vmid' || name === 'permissions',
-    );
-    const body =
-      path === '/intent/settings' && schema
-        ? { endpoints: [{ cluster: target.cluster, allow_writes: false }] }
-        : schema && pick(fields);
-    // The ID of a new run is the caller's own choice.
-    if (body !== undefined && 'run_uuid' in body) body.run_uuid = 'new-run';
-    const query = new URLSearchParams(pick(queryNames) as Record<string, string>);
-    return { url: `${routePath(path, inputs as Record<string, string>)}?${query}`, body };
-  }
-
   it('finds no trace of another cluster on any route, and cannot tell it from a missing one', async () => {
     const { paths } = (await asLimited('GET', '/openapi.json')).json<{
       paths: Record<string, Record<string, Operation>>;
@@ -169,7 +115,9 @@ describe('a key that is limited to one cluster', function () {
           continue;
         const requests = new Map(
           [null, ...selectors].map((selector) => {
-            const pair = [hidden, missing].map((target) => requestFor(path, operation, target, selector));
+            const pair = [hidden, missing].map((target) =>
+              requestFor(path, operation, target, selector, guest),
+            );
             return [JSON.stringify(pair), pair] as const;
           }),
         );

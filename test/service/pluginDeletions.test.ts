@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { OpenedAggregator } from '../../src/aggregator/openAggregator.ts';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -15,6 +16,7 @@ describe('a deletion that was approved in NetBox', () => {
   let plugin: PluginClient;
   let netbox: NetBoxUnderTest;
   let admin: PluginClient;
+  let opened: OpenedAggregator;
 
   beforeEach(async () => {
     fixture = await PluginFixture.start();
@@ -24,7 +26,7 @@ describe('a deletion that was approved in NetBox', () => {
 
   /** @param more permissions of the plugin's key in addition to requesting deletions */
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
-    ({ plugin, admin } = await fixture.open(['lab', 'edge'], {
+    ({ plugin, admin, opened } = await fixture.open(['lab', 'edge'], {
       netbox: { url: netbox.url, token: netbox.token },
       apiKeys: [
         {
@@ -46,7 +48,7 @@ describe('a deletion that was approved in NetBox', () => {
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 2));
   };
   /** Registers a NetBox in which mira, who has the ID 3, requested the deletion. */
-  const requestInNetBox = async (authorizer: number): Promise<void> => {
+  const requestInNetBox = async (authorizer: number | { id: number; username: string }): Promise<void> => {
     const branch = new BranchStandIn(netbox);
     branch.merge();
     branch.approvalRequests.push({ ...guest, id: 31, branch_id: branch.id, requested_by: 3, authorizer });
@@ -99,6 +101,15 @@ describe('a deletion that was approved in NetBox', () => {
     await requestInNetBox(3);
     assert.equal(((await execute()).body as Record<string, unknown>).reason, 'approval_needed');
     assert.equal(guestExists(), true);
+  });
+
+  it("waits for a second person if NetBox's approver is linked to its requester", async () => {
+    await open('authorize_deletion_request');
+    const account = { issuer: 'https://sso.example.net', subject: '1', userName: 'mira', groups: [] };
+    const person = await opened.writeServices?.store.people.save(account);
+    await admin.call('POST', `/auth/people/${person?.id}/links`, { type: 'netbox', name: 'mk-admin' });
+    await requestInNetBox({ id: 4, username: 'mk-admin' });
+    assert.equal(((await execute()).body as Record<string, unknown>).reason, 'approval_needed');
   });
 
   it('cannot be approved if NetBox does not reveal its requester', async () => {

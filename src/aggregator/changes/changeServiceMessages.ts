@@ -28,7 +28,7 @@ export const changeServiceMessages = defineMessages('changeService', {
   writesDisabled: 'The aggregator is read-only. Enabling write access requires the `admin` permission.',
   clusterReadOnly: '{cluster} is read-only. Enabling write access requires the `admin` permission.',
   permissionMissing:
-    'Your key lacks the {permission} permission. Ask an administrator for a key that has it.',
+    'You lack the {permission} permission in this cluster. Ask an administrator for a role or key that has it.',
   auditLogUnavailable:
     'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',

@@ -22,7 +22,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   clusterUnreachable:
     'Could not open the console because {cluster} is unreachable ({reason}). Try again later.',
   clusterRemoved: '{cluster} was removed from this aggregator.',
-  keyLimitReached: 'Your API key has reached the limit of {count} open consoles. Close one first.',
+  keyLimitReached: 'You have reached the limit of {count} open consoles. Close one first.',
   globalLimitReached: 'The aggregator has reached the limit of {count} open consoles. Close one first.',
 
   proxmoxFailed: '{cluster}: Proxmox could not open the console of {target} on {node} ({reason}).',
@@ -42,7 +42,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
 
   closedByProxmox: 'Proxmox closed the console.',
   closedByUser: 'The user closed the console.',
-  keyRevoked: 'The API key was revoked.',
+  keyRevoked: 'Your key or session is no longer valid.',
   aggregatorStopped: 'The aggregator stopped.',
   writesDisabled: 'Writes were turned off.',
   canceledWhileOpening:

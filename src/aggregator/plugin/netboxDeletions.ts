@@ -3,7 +3,7 @@ import type { ConfirmedTarget, RequestExecution } from '../../contract/intent/ap
 import { keyActorOf } from '../../contract/intent/delegatedActor.ts';
 import { decidePermission } from '../changes/approvals/approvalRules.ts';
 import { isPersonalKey, isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
-import { netboxApproverName } from '../changes/approvals/requester.ts';
+import { mayBeRequester, netboxApproverName } from '../changes/approvals/requester.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { type IntentActor, onBehalfOf } from '../changes/intentActor.ts';
@@ -63,7 +63,10 @@ export class NetBoxDeletions {
     // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
     if (request.state === 'pending') {
-      const lacksSecondPerson = deletion.request?.isSelfApproved === true && !rules.selfApprovalAllowed;
+      const { approver = null, isSelfApproved = false } = deletion.request ?? {};
+      const isSamePerson =
+        isSelfApproved || (approver !== null && mayBeRequester(approver, request, rules.people));
+      const lacksSecondPerson = isSamePerson && !rules.selfApprovalAllowed;
       if (!isTrusted || !actor.has(decidePermission) || lacksSecondPerson)
         throw new ChangeRejectedError(
           409,

@@ -130,7 +130,7 @@ export const rollingMessages = defineMessages('rolling', {
   pausedByUser: '{actor} paused the run.',
   interrupted: 'The run was interrupted for more than {minutes} minutes.',
   keyRevoked:
-    'The API key for {actor} is no longer authorized for this run. Resume the run with another key.',
+    '{actor} is no longer authorized for this run. Resume the run with another key or as another user.',
   writesDisabled: 'The run cannot make changes to the cluster. {reason}',
   operationFailed: 'An operation on {subject} did not complete successfully. {error}',
   flagFailed: 'The Ceph flag "noout" could not be changed. {error}',

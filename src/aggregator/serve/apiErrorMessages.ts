@@ -6,9 +6,9 @@ export const apiErrorMessages = defineMessages('apiError', {
     'The aggregator does not accept requests for this host name. If you use a reverse proxy, set publicUrl in the configuration.',
   crossOrigin: 'Cross-origin requests are not allowed.',
   permissionMissing:
-    'Your API key lacks the {permission} permission. Ask an administrator for a key that has it.',
+    'You lack the {permission} permission. Ask an administrator for a role or key that has it.',
   fleetAccessRequired:
-    'This request affects all clusters, but your API key is restricted to specific clusters. Use a key that has access to all clusters.',
+    'This request affects all clusters, but your permission is restricted to specific clusters. Ask an administrator for access to all clusters.',
 
   storeUnreachable: "The aggregator's store is unreachable",
   storeUnreachableHint:
@@ -41,7 +41,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   tooManyAcknowledgements:
     'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgments are removed when their alarm ends, or after 30 days.',
   consoleNotFound:
-    'No console session was found for your API key. It may have expired or already been used. Open a new console.',
+    'No console was found for your key or session. It may have expired or already been used. Open a new console.',
   websocketRequired: 'This path requires a WebSocket connection.',
 
   runNotFound: 'Run {run} was not found.',

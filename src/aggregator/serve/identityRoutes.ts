@@ -6,7 +6,13 @@ import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
 import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
-import { type ApiKeyVerifier, isPluginKey, type KeyIdentity, ownerIdOf } from '../identity/apiKeys.ts';
+import {
+  type ApiKeyVerifier,
+  type ConfiguredKeys,
+  isPluginKey,
+  type KeyIdentity,
+  ownerIdOf,
+} from '../identity/apiKeys.ts';
 import type { BootstrapSecret } from '../identity/bootstrapSecret.ts';
 import { type AuditActor, isUsable, KeyChangeError, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
@@ -23,6 +29,7 @@ export interface IdentityRoutesOptions {
   /** `null` on a read-only aggregator. */
   readonly store: Store | null;
   readonly keyRing: KeyRing | null;
+  readonly configuredKeys: ConfiguredKeys | null;
   /** All keys, including those in the configuration. */
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
   /** The current clusters. */
@@ -73,6 +80,9 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       keys: stored
         .filter((key) => coversClusters(administrator, key))
         .map((key) => toRow(key, store?.clock.now() ?? 0)),
+      configured_keys: (options.configuredKeys?.identities ?? [])
+        .filter((key) => coversClusters(administrator, key))
+        .map(({ id, label, actor, permissions, clusters }) => ({ id, label, actor, permissions, clusters })),
     };
   });
   if (store !== null && options.keyRing !== null)

@@ -3,12 +3,18 @@ import { routes, type StoreState } from '../../contract/routes.ts';
 import type { StoreHealth } from '../store/storeHealth.ts';
 import { type OpenApiDocument, openApiDocument } from './openApi.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
+import { describeSingleSignOn, type SignInRoutesOptions } from './signInRoutes.ts';
 
 /** Registers the routes for the server's identity, health, readiness, version and OpenAPI document. */
-export function registerMetaRoutes(registrar: RouteRegistrar, storeHealth: StoreHealth | null): void {
+export function registerMetaRoutes(
+  registrar: RouteRegistrar,
+  storeHealth: StoreHealth | null,
+  signIn: SignInRoutesOptions,
+): void {
   registrar.route(routes.root, () => ({
     // The NetBox plugin recognizes its backend by the first two words.
     message: 'Proxbox Backend: quorum and high-availability state of Proxmox VE clusters.',
+    signIn: describeSingleSignOn(signIn),
   }));
   const checkStore = async (): Promise<{ readonly store: StoreState; readonly isReady: boolean }> => {
     const store = (await storeHealth?.check()) ?? 'none';

@@ -42,16 +42,14 @@ const maxNextLength = 2_000;
 /** Registers the routes that start and end sessions. */
 export function registerSignInRoutes(registrar: RouteRegistrar, options: SignInRoutesOptions): void {
   const { sessions, verifier, access, cookies, logger } = options;
-  // Without a public URL, only refusals are redirected, relative to /auth/oidc/.
-  const baseUrl = (): string => options.publicUrl()?.replace(/\/*([?#].*)?$/, '') ?? '../..';
-  const callbackUrl = (): URL => new URL(`${baseUrl()}${signInRoutes.finishOidc.path}`);
+  const callbackUrl = (): URL => new URL(`${baseUrl(options)}${signInRoutes.finishOidc.path}`);
   const setSessionCookie = (reply: FastifyReply, { token }: StartedSession): void =>
     cookies.set('session', reply, token, sessions.limits.maxHours * 3_600);
   const refuse = (reply: FastifyReply, attempt: Attempt | null, error: unknown): FastifyReply => {
     const code = error instanceof SignInError ? error.code : 'failed';
     logger.warn('refused a sign-in', { reason: code, error });
     if (attempt?.challenge != null) return sendRefusalPage(reply, signInErrorMessages[code]());
-    return reply.redirect(`${baseUrl()}${consolePath(attempt?.next ?? '', code)}`, 303);
+    return reply.redirect(`${baseUrl(options)}${consolePath(attempt?.next ?? '', code)}`, 303);
   };
 
   registrar.route(signInRoutes.signInMethods, () => {
@@ -110,9 +108,9 @@ export function registerSignInRoutes(registrar: RouteRegistrar, options: SignInR
       cookies.clear('sign-in', reply);
       const callback = new URL(request.url.replace(/^[^?]*/, ''), callbackUrl());
       const session = await sessions.startWithProvider(callback, attempt, attempt.challenge);
-      if (attempt.challenge !== null) return sendCodePage(reply, session);
+      if (attempt.challenge !== null) return sendCodePage(reply, session, callback.host);
       setSessionCookie(reply, session);
-      return reply.redirect(`${baseUrl()}${consolePath(attempt.next, null)}`, 303);
+      return reply.redirect(`${baseUrl(options)}${consolePath(attempt.next, null)}`, 303);
     } catch (error) {
       return refuse(reply, attempt, error);
     }
@@ -123,6 +121,19 @@ export function registerSignInRoutes(registrar: RouteRegistrar, options: SignInR
     if (session === null) throw ReplyError.rejection(400, 'invalid_code', sessionMessages.invalidCode());
     return session;
   });
+}
+
+/** Returns the provider's name and the address at which a browser starts to sign in, if single sign-on is configured. */
+export function describeSingleSignOn(
+  options: SignInRoutesOptions,
+): { name: string; url: string } | undefined {
+  const name = options.sessions.provider?.name;
+  return name == null ? undefined : { name, url: `${baseUrl(options)}${signInRoutes.startOidc.path}` };
+}
+
+/** Without a public URL, only refusals are redirected, relative to `/auth/oidc/`. */
+function baseUrl({ publicUrl }: SignInRoutesOptions): string {
+  return publicUrl()?.replace(/\/*([?#].*)?$/, '') ?? '../..';
 }
 
 function readAttempt(cookies: SessionCookies, request: FastifyRequest): Attempt | null {

@@ -56,5 +56,8 @@ export const checkMessages = defineMessages('cliCheck', {
     'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
   channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',
   netboxConnected: 'Connected to NetBox {version}.',
+  providerFound: 'Found the identity provider at {issuer}. Sign in to test the client and the groups.',
+  providerFailed:
+    "Cannot read the identity provider's configuration ({reason}). Check oidc.issuer and oidc.caFile.",
   netboxFailed: 'Cannot use NetBox ({reason}). Check its URL and token.',
 });

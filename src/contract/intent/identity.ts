@@ -148,7 +148,14 @@ export const identityRoutes = {
     params: noParams,
     query: noQuery,
     oneOf: ['admin', 'netbox_plugin'],
-    reply: z.object({ keys: lenientRows(keyRowSchema) }),
+    reply: z.object({
+      keys: lenientRows(keyRowSchema),
+      configured_keys: lenientRows(
+        keyRowSchema.pick({ id: true, label: true, actor: true, permissions: true, clusters: true }),
+      ).describe(
+        'The keys in the configuration file of an aggregator with a store. They can be changed only there.',
+      ),
+    }),
   }),
   createKey: route({
     method: 'POST',

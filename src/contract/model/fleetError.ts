@@ -30,6 +30,8 @@ export const fleetErrorCodeSchema = openEnum(
     'tlsHandshake',
     /** 401: token, ticket or key rejected. */
     'unauthorized',
+    /** 401 from the aggregator: there is no session, or it has ended. */
+    'signedOut',
     /** 403: credential accepted but lacks a privilege. */
     'forbidden',
     /** 429 after too many requests. */

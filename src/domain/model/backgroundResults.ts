@@ -125,6 +125,7 @@ export class BackgroundResults {
           ? null
           : {
               permissions: me.permissions,
+              grants: me.grants,
               writes_enabled: me.writes_enabled,
               writable_clusters: me.writable_clusters,
             },

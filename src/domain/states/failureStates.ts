@@ -97,6 +97,13 @@ const failures: Readonly<Record<FleetErrorCode, FailureDefinition>> = {
     explanation: messages.keyRejectedExplanation,
     nextStep: messages.updateKey,
   },
+  signedOut: {
+    label: messages.signedOut,
+    tone: 'fail',
+    icon: 'sign-in',
+    explanation: messages.signedOutExplanation,
+    nextStep: messages.signIn,
+  },
   forbidden: {
     label: messages.forbidden,
     tone: 'fail',

@@ -189,6 +189,7 @@ export function clusterRejection(cluster: Cluster): FleetError | null {
 export function isRejection(code: FleetErrorCode): boolean {
   return (
     code === 'unauthorized' ||
+    code === 'signedOut' ||
     code === 'forbidden' ||
     code === 'lockedOut' ||
     code === 'rateLimited' ||

@@ -3,5 +3,5 @@ import { labelMessages } from './labelMessages.ts';
 
 /** Returns the name of the user who performed an action, or a placeholder if the server did not report one. */
 export function actorName(actor: string | null): string {
-  return actor === null ? labelMessages.unknownUser() : plainText(actor, 40);
+  return actor === null ? labelMessages.unknownUser() : plainText(actor, 90);
 }

@@ -50,6 +50,8 @@ export const connectionErrorMessages = defineMessages('connectionError', {
 
   tokenRejected: 'Proxmox rejected the API token. It may have expired.',
   tokenRejectedNextStep: 'Enter a valid token.',
+  signedOut: 'Your session has ended.',
+  signedOutNextStep: 'Sign in again to resume monitoring.',
   keyRejected: 'The server rejected the key.',
   keyRejectedRepeatedly:
     'The server received too many invalid keys from this IP address. A valid key will still be accepted.',
@@ -117,6 +119,7 @@ export const connectionErrorMessages = defineMessages('connectionError', {
 
   testConnectionButton: 'Test Connection',
   editButton: 'Edit',
+  signInButton: 'Sign In',
   updateKeyButton: 'Update Key',
   reviewCertificateButton: 'Review Certificate',
   disableVerifyButton: 'Turn Off Verify SSL',

@@ -229,6 +229,12 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
           nextStep: messages.keyRejectedNextStep(),
           actions: [updateKeyAction],
         },
+  signedOut: () => ({
+    summary: messages.signedOut(),
+    cause: null,
+    nextStep: messages.signedOutNextStep(),
+    actions: [[messages.signInButton(), 'updateKey']],
+  }),
   forbidden: (error, _context, isCluster) =>
     isCluster
       ? {

@@ -22,6 +22,7 @@ import { editConnection } from './connection/editConnection.ts';
 import { removeConnection } from './connection/removeConnection.ts';
 import { reviewCertificate } from './connection/reviewCertificate.ts';
 import { selectConnections } from './connection/selectConnections.ts';
+import { signIn, signOut } from './connection/signIn.ts';
 import { testConnection } from './connection/testConnection.ts';
 import { updateKey } from './connection/updateKey.ts';
 import { changeCluster } from './demo/changeCluster.ts';
@@ -79,6 +80,8 @@ export function editorCommands(
     'proxbox.connection.edit': (argument) => editConnection(services, argument),
     'proxbox.connection.remove': (argument) => removeConnection(services, argument),
     'proxbox.connection.test': (argument) => testConnection(services, argument),
+    'proxbox.connection.signIn': (argument) => signIn(services, argument),
+    'proxbox.connection.signOut': (argument) => signOut(services, argument),
     'proxbox.connection.updateKey': (argument) => updateKey(services, argument),
     'proxbox.connection.reviewCertificate': (argument) => reviewCertificate(services, argument),
     'proxbox.connection.select': () => selectConnections(services),

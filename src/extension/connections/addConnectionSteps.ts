@@ -13,7 +13,7 @@ import {
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
-import { promptForTokenId, promptForTokenSecret, unquote } from './tokenPrompts.ts';
+import { promptForTokenId, promptForTokenSecret } from './tokenPrompts.ts';
 import {
   type PickItem,
   type StepAnswer,
@@ -189,18 +189,6 @@ export const timeoutStep: Step = async (draft, position) =>
       const seconds = Number(text);
       draft.callDeadlineSeconds =
         seconds === 5 && draft.callDeadlineSeconds === undefined ? undefined : seconds;
-    },
-  );
-
-export const keyStep: Step = async (draft, position) =>
-  applyAnswer(
-    await showInputStep(position, {
-      prompt: connectionSetupMessages.keyPrompt(),
-      password: true,
-      check: (text) => (text.length === 0 ? connectionSetupMessages.keyRequired() : null),
-    }),
-    (key) => {
-      draft.secret = unquote(key);
     },
   );
 

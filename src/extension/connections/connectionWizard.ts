@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
+import { toFleetError } from '../../client/clientError.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
@@ -9,7 +10,6 @@ import { localHomeUri } from '../localHomeUri.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
-  keyStep,
   kindStep,
   nodesStep,
   timeoutStep,
@@ -33,6 +33,7 @@ import { isEndpoint } from './endpointAddress.ts';
 import { nodeTrustStep, trustReportedNodes } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from './probeConnection.ts';
+import { findProvider, promptForCredential } from './singleSignOn.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmCertificate, confirmFirstNode } from './trustCertificate.ts';
 import {
@@ -117,7 +118,7 @@ export async function runConnectionWizard(
     ({ draft: current }) => [
       ...(scope.includeKindStep ? [withDraft(kindStep)] : []),
       ...addressSteps(current, scope).map(withDraft),
-      ...(scope.includeSecretSteps ? secretSteps(current).map(withDraft) : []),
+      ...(scope.includeSecretSteps ? secretSteps(current, options).map(withDraft) : []),
       probe,
       ...(current.kind === 'proxmox' ? [nodes] : []),
       ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
@@ -153,10 +154,32 @@ const newNodesStep: WizardStep<ConnectionDraft> = async (draft, position) => {
   return outcome;
 };
 
-function secretSteps(draft: ConnectionDraft): WizardStep<ConnectionDraft>[] {
-  if (draft.kind === 'aggregator') return [keyStep];
+function secretSteps(draft: ConnectionDraft, options: WizardOptions): WizardStep<ConnectionDraft>[] {
+  if (draft.kind === 'aggregator') return [credentialStep(options)];
   if (draft.kind !== 'proxmox') return [];
   return [tokenSourceStep, tokenIdStep, ...(draft.hasFullToken ? [] : [tokenSecretStep])];
+}
+
+/** Signing in needs a connection, so an untrusted certificate is reviewed first. The test reports any other failure. */
+function credentialStep({ open }: WizardOptions): WizardStep<ConnectionDraft> {
+  const step: WizardStep<ConnectionDraft> = async (draft, position) => {
+    const setting = draftToSetting(draft, 'test');
+    if (setting.kind !== 'aggregator') return 'next';
+    const { provider, error } = await findProvider({ setting, open }).then(
+      (found) => ({ provider: found, error: null }),
+      (failure: unknown) => ({ provider: null, error: toFleetError(failure) }),
+    );
+    if (error?.certificate) {
+      const choice = await promptAfterFailure(position, failureOf(draft, { state: 'failed', error }));
+      const result = typeof choice === 'object' ? await applyChoice(choice.value, draft, error) : choice;
+      if (result !== 'next') return result ?? step(draft, position);
+    }
+    const answer = await promptForCredential(position, { setting, open }, provider);
+    if (typeof answer !== 'object') return answer;
+    draft.secret = answer.value;
+    return 'next';
+  };
+  return step;
 }
 
 type ProbeChoice = 'save' | 'retry' | 'back' | 'pin' | 'caFile' | 'unverified';

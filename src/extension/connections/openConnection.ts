@@ -280,7 +280,8 @@ async function connectEmbedded(url: string, apiKey: () => string, logger: Logger
   });
 }
 
-async function connectAggregator(
+/** Creates the HTTP client for a remote aggregator. */
+export async function connectAggregator(
   setting: AggregatorSetting,
   options: OpenConnectionOptions,
 ): Promise<HttpClient> {

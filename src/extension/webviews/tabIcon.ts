@@ -15,6 +15,7 @@ const outlines: Readonly<Record<PageType, string>> = {
   'proxbox.plan': 'M3 2h10v12H3zM8 4v4M6 6h4M6 11h4',
   'proxbox.deletion': 'M3 2h10v12H3zM5 8l2 2 4-4',
   'proxbox.difference': 'M2 5h11l-3-3M14 11H3l3 3',
+  'proxbox.access': 'M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2M8 9v3',
   'proxbox.updates': 'M8 2v9M4 7l4 4 4-4M2 14h12',
   'proxbox.rollingUpdate': 'M14 8a6 6 0 1 1-1-3.3M13 1v4H9',
   'proxbox.timeline': 'M14 8A6 6 0 1 1 2 8a6 6 0 0 1 12 0M8 4v4l3 2',

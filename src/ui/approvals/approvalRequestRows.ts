@@ -1,10 +1,12 @@
 import { formatAge, formatCoarseDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { describeGrants } from '../access/describeGrants.ts';
 import { approvalRequestState, needsMyApproval, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
@@ -136,7 +138,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
   const name = plainText(connectionName, 60);
   const rows: ListRow[] = [];
   if (me !== null) {
-    const isApprover = me.permissions.includes('authorize_deletion_request');
+    const isApprover = hasPermissionAnywhere(me, 'authorize_deletion_request');
     const user = actorName(me.actor);
     const label = isApprover
       ? approvalViewMessages.approver({ user })
@@ -152,7 +154,9 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
         approvalViewMessages.userOnServer({ user, connection: name }),
         me.permissions.length === 0
           ? approvalViewMessages.noPermissions()
-          : approvalViewMessages.permissions({ permissions: me.permissions.join(', ') }),
+          : approvalViewMessages.permissions({
+              permissions: me.grants === undefined ? me.permissions.join(', ') : describeGrants(me.grants),
+            }),
         me.self_approval_allowed === true
           ? approvalViewMessages.selfApprovalExplanation()
           : approvalViewMessages.ownRequestsNeedApproval(),

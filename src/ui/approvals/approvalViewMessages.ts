@@ -12,7 +12,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
   groupApproved: 'Approved',
   groupClosed: 'Closed (last 30 days)',
 
-  approver: '{user} (approver)',
+  approver: '{user}, approver',
   nonApprover: '{user} (cannot approve)',
   userOnServer: '{user} on {connection}',
   permissions: 'Permissions: {permissions}',

@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
+import { hasPermission } from '../../contract/access/grants.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageHead } from '../../contract/page.ts';
@@ -134,7 +135,7 @@ export function requestContent(input: RequestPageInput): PageContent {
         section(
           'fourEyes',
           requestPageMessages.fourEyesTitle(),
-          explainedState(twoPersonRuleState(input.me)),
+          explainedState(twoPersonRuleState(input.me, request.cluster)),
           request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
           request.upid === null
             ? null
@@ -259,10 +260,10 @@ function disabledReason(permission: ActionPermission | undefined): string | null
   return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 200);
 }
 
-function twoPersonRuleState(me: Me | null): StateView {
+function twoPersonRuleState(me: Me | null, cluster: string | null): StateView {
   if (me === null) return notReportedState(requestPageMessages.identityNotReported());
   const user = actorName(me.actor);
-  const identity = me.permissions.includes('authorize_deletion_request')
+  const identity = hasPermission(me, 'authorize_deletion_request', cluster)
     ? requestPageMessages.youCanApprove({ user })
     : requestPageMessages.youCannotApprove({ user });
   const state = approvalRuleState(me);

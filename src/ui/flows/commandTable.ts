@@ -1,5 +1,6 @@
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { editMessages } from '../drafts/editMessages.ts';
+import { showAccess } from './access/manageAccess.ts';
 import { acknowledgeAlarm, acknowledgeImmediately } from './alarms/acknowledge.ts';
 import { manageSuppressions, unmarkIntentionallyOff } from './alarms/manageSuppressions.ts';
 import { markIntentionallyOff } from './alarms/markIntentionallyOff.ts';
@@ -189,6 +190,7 @@ export const commandTable: Readonly<Record<string, Flow>> = {
   'proxbox.deletion.reject': rejectRequest,
   'proxbox.deletion.execute': executeRequest,
   'proxbox.deletion.refresh': ({ poller }) => poller.refresh(),
+  'proxbox.showAccess': showAccess,
   'proxbox.audit.open': openJournal,
   'proxbox.audit.verify': verifyJournal,
   'proxbox.audit.export': exportJournal,

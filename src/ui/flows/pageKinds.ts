@@ -1,3 +1,4 @@
+import { AccessPage } from '../access/accessPage.ts';
 import { openActivityPage, openApprovalsPage } from '../activity/changeListPages.ts';
 import { openAlarmPage } from '../alarms/alarmPage.ts';
 import { openAlarmsPage } from '../alarms/alarmsPage.ts';
@@ -17,6 +18,7 @@ import { openRollingUpdatePage } from '../rolling/rollingUpdatePage.ts';
 import { openFailedTasksPage } from '../tasks/failedTasksPage.ts';
 import { openTimelinePage } from '../timeline/timelinePage.ts';
 import { openUpdatesPage } from '../updates/updatesPage.ts';
+import { createAccessSource } from './access/manageAccess.ts';
 import type { FlowContext } from './flowContext.ts';
 import { createRollingUpdateHost } from './rolling/rollingActions.ts';
 
@@ -30,6 +32,7 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.plan': (key, services, { plans, poller }) => openPlanPage(key, services, plans, poller),
   'proxbox.deletion': (key, services, { poller }) => openRequestPage(key, services, poller),
   'proxbox.difference': (key, services, { netbox }) => openNetBoxPage(key, services, netbox),
+  'proxbox.access': (key, { clock }, context) => new AccessPage(key, createAccessSource(context, key), clock),
   'proxbox.updates': (key, services, { poller }) => openUpdatesPage(key, services, poller),
   'proxbox.rollingUpdate': (key, services, context) =>
     openRollingUpdatePage(key, services, createRollingUpdateHost(context)),

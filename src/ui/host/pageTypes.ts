@@ -7,6 +7,7 @@ export const pageTypes = [
   'proxbox.deletion',
   'proxbox.difference',
   'proxbox.updates',
+  'proxbox.access',
   'proxbox.rollingUpdate',
   'proxbox.overview',
   'proxbox.alarms',

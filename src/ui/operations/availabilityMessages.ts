@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Reasons why an operation is not available. */
 export const availabilityMessages = defineMessages('availability', {
   missingPermission:
-    'Your API key for {connection} does not have the {permission} permission. Ask an administrator to grant it.',
+    'Your key or role on {connection} does not have the {permission} permission. Ask an administrator to grant it.',
   clusterReadOnly: '{cluster} is read-only in Proxbox.',
   missingPrivilege:
     "The cluster's API token does not have the {privilege} privilege on {path}. Grant it in Proxmox, then refresh.",

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { hasPermission } from '../../contract/access/grants.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -48,7 +49,7 @@ export function checkWriteAccess(
       readOnlyMessages.serverIsReadOnly({ connection: permissions.connectionName }),
     );
   if (permissions === undefined || me === null) return null;
-  if (!me.permissions.includes(permission))
+  if (!hasPermission(me, permission, cluster))
     return rejection(
       'notPermitted',
       availabilityMessages.missingPermission({ connection: permissions.connectionName, permission }),

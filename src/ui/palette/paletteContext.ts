@@ -1,3 +1,4 @@
+import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -34,6 +35,10 @@ const clusterTests = {
     entry.record.missingPrivileges.length > 0,
   writableCluster: (model, { connection, record }) =>
     model.permissions(connection.id)?.me?.writable_clusters.includes(record.key) === true,
+  administeredAggregator: (model, { connection }) => {
+    const me = model.permissions(connection.id)?.me;
+    return connection.kind === 'aggregator' && me != null && hasPermissionAnywhere(me, 'admin');
+  },
   offlineNode: hasOfflineNode,
   offlineDemoNode: (model, entry) => entry.connection.kind === 'demo' && hasOfflineNode(model, entry),
   nodeInMaintenance: (model, entry) => nodesOf(model, entry).some((node) => isInMaintenance(node) === true),
@@ -71,6 +76,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
         entries.some((entry) => test(model, entry)),
       ]),
     ),
+    aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
     alarm: model.alarms.all().length > 0,
     silence: suppressionRows(model, null, nowMs).length > 0,
   };

@@ -1,5 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import type { RollingClient } from '../../client/rollingClient.ts';
+import { hasPermission } from '../../contract/access/grants.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
@@ -153,7 +154,8 @@ export class ProgressPage extends BasePage implements PageController {
   #controlRejection({ cluster }: RollingUpdate): string | null {
     const snapshot = this.#host.poller.snapshot(this.#address.connectionId);
     const rejection = checkWriteAccess(snapshot, cluster, 'operate_nodes');
-    return rejection?.reason !== 'notPermitted' || snapshot?.me?.permissions.includes('admin') === true
+    return rejection?.reason !== 'notPermitted' ||
+      (snapshot?.me && hasPermission(snapshot.me, 'admin', cluster))
       ? null
       : rejection.text;
   }

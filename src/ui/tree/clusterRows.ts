@@ -207,6 +207,7 @@ function accessibleFailureTolerance(tolerance: FailureTolerance | undefined): st
 function remedyTags(error: FleetError | null): string {
   switch (error?.code) {
     case 'unauthorized':
+    case 'signedOut':
     case 'secretUnavailable':
       return '+key';
     case 'tlsUntrusted':

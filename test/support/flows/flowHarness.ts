@@ -25,9 +25,10 @@ export type FlowHarness = Awaited<ReturnType<typeof openFlows>>;
 
 /** Connects the command table to an aggregator, as the connection `main`, through a scripted host. */
 export async function openFlows(
-  service: IntentService,
+  service: Pick<IntentService, 'urls'>,
   kind: ModelConnection['kind'],
   person: Person = 'mira',
+  cluster = 'lab',
 ) {
   const [clock, logger, disposables] = [systemClock, nullLogger, new DisposableStore()];
   const transport = disposables.add(
@@ -93,11 +94,12 @@ export async function openFlows(
   disposables.add(connection.watch());
   await poller.refresh();
   const until = (isDone: () => boolean) => eventually(async () => isDone(), Boolean);
-  await until(() => model.cluster('cluster:main.lab')?.sections.resources.state === 'read');
+  await until(() => model.cluster(`cluster:main.${cluster}`)?.sections.resources.state === 'read');
   return {
     context,
     server,
     shown,
+    answers,
     until,
     /** Runs `proxbox.<command>` on a row or on an array of rows, and resolves to its prompts. It must use every answer. */
     async run(command: string, argument: unknown, ...script: Answer[]): Promise<Prompt[]> {

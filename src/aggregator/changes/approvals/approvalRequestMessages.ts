@@ -76,8 +76,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   haEffectUnknown: 'The effect on HA is unknown.',
 
   executionExpired: 'Execution did not start within {minutes} minutes. Execute the request again.',
-  executorKeyRevoked:
-    '{actor} started executing this request but no longer has a key with the required permission.',
+  executorKeyRevoked: '{actor} started executing this request but no longer has the required permission.',
   otherUserCanExecute: 'Another user can execute the request.',
   resumedAfterRestart: 'Resumed after the aggregator restarted.',
   stoppedBeforeSending:

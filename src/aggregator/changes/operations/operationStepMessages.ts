@@ -9,8 +9,8 @@ export const operationStepMessages = defineMessages('operationStep', {
   lockedGuestStatus: 'The guest is {state} on {node} and locked ({lock}).',
   nodeStatus: 'The node is {state}.',
 
-  keyRevoked: 'The API key for {actor} is no longer valid.',
-  permissionMissing: 'The API key for {actor} lacks the {permission} permission.',
+  keyRevoked: 'The key or role of {actor} is no longer valid.',
+  permissionMissing: '{actor} lacks the {permission} permission.',
   subjectNotFound: 'Cannot find {subject} in {cluster}.',
   renamed: 'The name of {subject} in {cluster} has changed from {expected} to {name}.',
   nameRemoved: 'The name of {subject} in {cluster} is no longer {expected}.',

@@ -109,6 +109,7 @@ export interface NetBoxDeletionRequest {
   readonly synced: SyncedGuest | null;
   /** The user name, or `null` if NetBox does not reveal it. */
   readonly requester: string | null;
+  readonly approver: string | null;
   readonly isSelfApproved: boolean;
 }
 
@@ -131,6 +132,7 @@ export async function readDeletionRequest(
         name: row.name,
         synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data),
         requester: await readUserName(client, row.requested_by, row.branch_id),
+        approver: await readUserName(client, row.authorizer, null),
         isSelfApproved: row.authorizer?.id != null && row.authorizer.id === row.requested_by?.id,
       };
 }

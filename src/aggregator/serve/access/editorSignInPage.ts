@@ -17,11 +17,15 @@ code { display: block; padding: 1rem; border: 1px solid; border-radius: 6px; fon
 const policy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 
 /** Shows the single-use code. */
-export function sendCodePage(reply: FastifyReply, { token, actor }: StartedSession): FastifyReply {
+export function sendCodePage(
+  reply: FastifyReply,
+  { token, actor }: StartedSession,
+  host: string,
+): FastifyReply {
   return sendPage(reply, sessionMessages.codeTitle(), [
     element('p', sessionMessages.codeInstruction()),
     element('code', token),
-    element('p', sessionMessages.codeWarning({ actor })),
+    element('p', sessionMessages.codeWarning({ actor, host })),
   ]);
 }
 

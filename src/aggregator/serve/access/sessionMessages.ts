@@ -13,6 +13,6 @@ export const sessionMessages = defineMessages('session', {
   codeTitle: 'Finish signing in',
   codeInstruction: 'Copy this code and paste it into your editor within five minutes.',
   codeWarning:
-    'The code signs in as {actor}. Never send it to another person. If you did not start this sign-in in your own editor, close this page.',
+    'The code signs in to {host} as {actor}. Never send it to another person. If you did not start this sign-in in your own editor, close this page.',
   failedTitle: 'Sign-in failed',
 });

@@ -2,6 +2,7 @@ import { connectionSetupMessages } from '../../connections/connectionSetupMessag
 import { showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import { pickConnection } from './pickConnection.ts';
+import { discardSession } from './signIn.ts';
 
 /** Removes a connection and its stored key after confirmation. */
 export async function removeConnection(services: Services, argument: unknown): Promise<void> {
@@ -13,5 +14,7 @@ export async function removeConnection(services: Services, argument: unknown): P
     connectionSetupMessages.removeDetail(),
     remove,
   );
-  if (answer === remove) await services.registry.remove(setting.id);
+  if (answer !== remove) return;
+  const change = () => services.registry.remove(setting.id);
+  await (setting.kind === 'aggregator' ? discardSession(services, setting, change) : change());
 }

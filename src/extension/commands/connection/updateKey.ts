@@ -1,10 +1,11 @@
 import { formatPveToken, type PveToken, parsePveToken } from '../../../contract/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
-import { promptForTokenId, promptForTokenSecret, unquote } from '../../connections/tokenPrompts.ts';
-import { type StepPosition, showInputStep } from '../../connections/wizardSteps.ts';
+import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenPrompts.ts';
+import type { StepPosition } from '../../connections/wizardSteps.ts';
 import type { Services } from '../../services.ts';
-import type { AggregatorSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
+import type { ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
+import { signIn } from './signIn.ts';
 
 /** Prompts for a new API key or token and stores it. The connection then reconnects automatically. */
 export async function updateKey(services: Services, argument: unknown): Promise<void> {
@@ -16,21 +17,8 @@ export async function updateKey(services: Services, argument: unknown): Promise<
     (candidate) => candidate.kind !== 'demo',
   );
   if (setting === undefined) return;
-  if (setting.kind === 'aggregator') await updateAggregatorKey(services, setting);
+  if (setting.kind === 'aggregator') await signIn(services, setting.id);
   if (setting.kind === 'proxmox') await updateTokens(services, setting);
-}
-
-async function updateAggregatorKey(services: Services, setting: AggregatorSetting): Promise<void> {
-  const answer = await showInputStep(
-    singleStep(connectionSetupMessages.newKeyTitle({ name: setting.name })),
-    {
-      prompt: connectionSetupMessages.keyPrompt(),
-      password: true,
-      check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
-    },
-  );
-  if (typeof answer === 'object')
-    await services.secrets.store(setting.id, { kind: 'aggregator', apiKey: unquote(answer.value) });
 }
 
 async function updateTokens(services: Services, setting: ProxmoxSetting): Promise<void> {

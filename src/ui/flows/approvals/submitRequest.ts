@@ -1,4 +1,5 @@
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
+import { hasPermission } from '../../../contract/access/grants.ts';
 import type {
   ApprovalRequest,
   ApprovalRequestInput,
@@ -46,7 +47,7 @@ export async function submitRequest(
   }
   const isDirect = context.model.connection(active.id)?.kind === 'proxmox';
   const canSelfApprove =
-    me.self_approval_allowed === true && me.permissions.includes('authorize_deletion_request');
+    me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster);
   if (isDirect && !canSelfApprove && !(await offerSelfApproval(context, active))) return false;
   const preview = isDirect || canSelfApprove ? await readPreview(context, active, input) : null;
   if (preview !== null) return confirmAndExecute(context, access, input, preview);

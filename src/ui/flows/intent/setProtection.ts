@@ -1,3 +1,4 @@
+import { hasPermission } from '../../../contract/access/grants.ts';
 import type { ProtectionLevel } from '../../../contract/intent/protection.ts';
 import { protectionLevels } from '../../../contract/intent/protection.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -51,11 +52,11 @@ export async function chooseProtection(context: FlowContext, argument: unknown):
 /** Prompts only an administrator of a shared aggregator. Resolves to `undefined` if the user cancels. */
 async function shouldSaveOnServer(
   { host, poller }: FlowContext,
-  { connection }: ClusterEntry,
+  { connection, record }: ClusterEntry,
   title: string,
 ): Promise<boolean | undefined> {
   const me = poller.snapshot(connection.id)?.me;
-  if (me?.intent_available !== true || !me.permissions.includes('admin')) return false;
+  if (me?.intent_available !== true || !hasPermission(me, 'admin', record.key)) return false;
   if (connection.kind !== 'aggregator') return true;
   const items = [
     { label: intentCommandMessages.protectionForAll(), isShared: true },

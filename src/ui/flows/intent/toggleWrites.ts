@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
+import { hasPermission } from '../../../contract/access/grants.ts';
 import type { Me } from '../../../contract/intent/identity.ts';
 import type { IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { enableWritesPhrase } from '../../../contract/intent/settings.ts';
@@ -26,7 +27,7 @@ export async function turnOnWrites(context: FlowContext, argument: unknown): Pro
   if (chosen === undefined) return;
   const { active, entry, name } = chosen;
   const me = await callServer(active, (intent) => intent.me());
-  if (!me.permissions.includes('admin'))
+  if (!hasPermission(me, 'admin', entry.record.key))
     throw new UserFacingError(
       availabilityMessages.missingPermission({ connection: active.name, permission: 'admin' }),
     );

@@ -1,0 +1,138 @@
+import { plainText } from '../../base/text.ts';
+import type { AccessList } from '../../client/accessClient.ts';
+import type { PersonSummary, SessionSummary } from '../../contract/access/accessRoutes.ts';
+import type { KeyRow, Me } from '../../contract/intent/identity.ts';
+import type { Line, ListColumn, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import { actorName } from '../../domain/text/actorName.ts';
+import { section, text } from '../pages/blocks.ts';
+import { lineText } from '../pages/pageText.ts';
+import { accessMessages as messages } from './accessMessages.ts';
+import { describeGrants } from './describeGrants.ts';
+
+/** The inputs that the rows send. Their value is the row's ID. */
+export const accessActions = ['revokeKey', 'revokeSession', 'revokePerson', 'link'] as const;
+export type AccessAction = (typeof accessActions)[number];
+
+/** Builds the tables of people, sessions and active keys. People are omitted if there are none. */
+export function accessTables(list: AccessList, me: Me | null, filter: string): PageBlock[] {
+  const query = filter.trim().toLowerCase();
+  const table = (
+    id: string,
+    title: string,
+    details: readonly string[],
+    all: readonly ListRow[],
+    emptyText = '',
+  ) => {
+    const rows = all.filter(({ cells }) =>
+      cells.some((cell) => lineText(cell).toLowerCase().includes(query)),
+    );
+    const columns: ListColumn[] = [
+      { title: messages.userColumn() },
+      { title: messages.rolesColumn() },
+      ...details.map((detail) => ({ title: detail, isTitleRequired: true })),
+      { title: messages.actionsColumn(), align: 'end' },
+    ];
+    const empty = text([{ muted: all.length === 0 ? emptyText : messages.noMatches() }]);
+    return section(id, title, rows.length === 0 ? empty : { kind: 'list', caption: title, columns, rows });
+  };
+  const times = [messages.lastUsedColumn(), messages.expiresColumn()];
+  const people = list.people.map((person) => personRow(person, me));
+  const sessions = list.sessions.map((session) => sessionRow(session, me));
+  const keys = [
+    ...list.keys.filter((key) => key.is_active).map((key) => keyRow(key, me)),
+    ...list.configured_keys.map((key) => ({
+      id: key.id,
+      cells: [...keyCells(key, me), messages.configured(), messages.unknown(), messages.never(), ''],
+    })),
+  ];
+  return [
+    ...(people.length === 0
+      ? []
+      : [table('people', messages.people(), [messages.linksColumn(), messages.lastUsedColumn()], people)]),
+    table(
+      'sessions',
+      messages.sessions(),
+      [messages.clientColumn(), messages.signedInColumn(), ...times],
+      sessions,
+      messages.noSessions(),
+    ),
+    table(
+      'keys',
+      messages.keys(),
+      [messages.keyColumn(), messages.issuerColumn(), ...times],
+      keys,
+      messages.noKeys(),
+    ),
+  ];
+}
+
+function personRow({ id, actor, grants, links, confirmedAtMs }: PersonSummary, me: Me | null): ListRow {
+  const user = actorName(actor);
+  return {
+    id,
+    cells: [
+      userCell(user, actor === me?.actor),
+      describeGrants(grants),
+      links.map(({ type, name }) => messages[`${type}Link`]({ name: plainText(name, 80) })).join(', '),
+      [{ atMs: confirmedAtMs }],
+      [
+        actionLink('link', id, messages.linkTitle({ user })),
+        '\u2003',
+        actionLink('revokePerson', id, messages.revokePersonQuestion({ user })),
+      ],
+    ],
+  };
+}
+
+function sessionRow(session: SessionSummary, me: Me | null): ListRow {
+  const { id, keyId } = session;
+  const user = actorName(session.actor);
+  return {
+    id,
+    cells: [
+      userCell(user, id === me?.session_id),
+      describeGrants(session.grants),
+      keyId === null ? messages[session.client]() : messages.browserWithKey({ id: plainText(keyId, 20) }),
+      ...[session.createdAtMs, session.lastUsedAtMs, session.expiresAtMs].map((atMs) => [{ atMs }]),
+      [actionLink('revokeSession', id, messages.revokeSessionQuestion({ user }))],
+    ],
+  };
+}
+
+function keyRow(key: KeyRow, me: Me | null): ListRow {
+  const { id } = key;
+  return {
+    id,
+    cells: [
+      ...keyCells(key, me),
+      actorName(key.rotated_by ?? key.created_by),
+      ...[key.last_used_at, key.expires_at].map((seconds) =>
+        seconds === null ? messages.never() : [{ atMs: seconds * 1_000 }],
+      ),
+      [actionLink('revokeKey', id, messages.revokeKeyQuestion({ id, user: actorName(key.actor) }))],
+    ],
+  };
+}
+
+function keyCells(
+  { id, actor, label, permissions, clusters = null }: AccessList['configured_keys'][number],
+  me: Me | null,
+): Line[] {
+  return [
+    userCell(actorName(actor), id === me?.key_id),
+    describeGrants([{ permissions, clusters }]),
+    [{ code: plainText(id, 20) }, ' ', { muted: plainText(label ?? '', 80) }],
+  ];
+}
+
+function userCell(user: string, isCurrent: boolean): Line {
+  return isCurrent ? [user, ' ', { badge: messages.current(), tone: 'neutral' }] : user;
+}
+
+function actionLink(name: AccessAction, value: string, accessibleLabel: string): Span {
+  return {
+    link: name === 'link' ? messages.link() : messages.revoke(),
+    accessibleLabel,
+    action: { kind: 'input', name, value },
+  };
+}

@@ -1,0 +1,105 @@
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { AccessList } from '../../../client/accessClient.ts';
+import { type PersonLink, personLinkSchema } from '../../../contract/access/accessRoutes.ts';
+import { actorName } from '../../../domain/text/actorName.ts';
+import { accessMessages as messages } from '../../access/accessMessages.ts';
+import type { AccessSource, AccessState } from '../../access/accessPage.ts';
+import type { AccessAction } from '../../access/accessTables.ts';
+import type { Host } from '../../host/host.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { escapeIcons } from '../../text/markdown.ts';
+import type { FlowContext } from '../flowContext.ts';
+import type { Server } from '../flowServices.ts';
+import { callServer, pickServer } from '../pickServer.ts';
+
+/** Opens the Access page of an aggregator. */
+export async function showAccess(context: FlowContext): Promise<void> {
+  const server = await pickServer(context, messages.selectServer());
+  if (server !== undefined) await context.host.openPage('proxbox.access', server.connectionId);
+}
+
+/** Connects the Access page to its aggregator. */
+export function createAccessSource(context: FlowContext, connectionId: string): AccessSource {
+  const requireServer = (): Server => {
+    const server = context.server(connectionId);
+    if (server === undefined) throw new UserFacingError(messages.connectionDisabled());
+    return server;
+  };
+  return {
+    async read() {
+      const server = requireServer();
+      const [list, me] = await callServer(server, (intent) =>
+        Promise.all([intent.access.list(), intent.me()]),
+      );
+      return { connectionName: server.name, list, me };
+    },
+    async run(action, id, state) {
+      const { keys, sessions, people } = state.list;
+      const row = [...keys, ...sessions, ...people].find((candidate) => candidate.id === id);
+      if (row !== undefined)
+        await actions[action](context.host, requireServer(), { ...state, id, user: actorName(row.actor) });
+    },
+  };
+}
+
+type RowAction = (
+  host: Host,
+  server: Server,
+  row: AccessState & { id: string; user: string },
+) => Promise<void>;
+
+const actions: Readonly<Record<AccessAction, RowAction>> = {
+  async revokeKey(host, server, { id, user, me }) {
+    const title = messages.revokeKeyQuestion({ id, user });
+    if (await confirmRevocation(host, title, messages.revokeKeyDetail(), id === me.key_id))
+      await callServer(server, ({ access }) => access.revokeKey(id));
+  },
+  async revokeSession(host, server, { id, user, me }) {
+    const title = messages.revokeSessionQuestion({ user });
+    if (await confirmRevocation(host, title, messages.revokeSessionDetail(), id === me.session_id))
+      await callServer(server, ({ access }) => access.revokeSession(id));
+  },
+  async revokePerson(host, server, { id, user, me }) {
+    const title = messages.revokePersonQuestion({ user });
+    if (!(await confirmRevocation(host, title, messages.revokePersonDetail(), user === me.actor))) return;
+    const remaining = await callServer(server, ({ access }) => access.revokePerson(id));
+    if (remaining.length > 0)
+      void host.notify('warning', messages.keysRemain({ user, keys: plainText(remaining.join(', '), 200) }));
+  },
+  async link(host, server, { id, user, list }) {
+    const link = await promptForLink(host, messages.linkTitle({ user }), list);
+    if (link === undefined) return;
+    const isConfirmed = await host.confirm({
+      kind: 'modal',
+      title: messages.linkQuestion({ name: plainText(link.name, 80), user }),
+      detail: messages.linkDetail(),
+      button: messages.linkButton(),
+    });
+    if (isConfirmed) await callServer(server, ({ access }) => access.link(id, link));
+  },
+};
+
+function confirmRevocation(host: Host, title: string, effect: string, isOwn: boolean): Promise<boolean> {
+  const detail = joinSentences(isOwn ? messages.revokesOwn() : null, effect);
+  return host.confirm({ kind: 'modal', title, detail, button: messages.revokeButton() });
+}
+
+async function promptForLink(host: Host, title: string, list: AccessList): Promise<PersonLink | undefined> {
+  const names = new Set([...list.keys, ...list.configured_keys].flatMap(({ actor }) => actor ?? []));
+  const items = [
+    ...[...names]
+      .sort()
+      .map((name) => ({ label: messages.keyLink({ name: escapeIcons(actorName(name)) }), name })),
+    { label: messages.netboxUser(), name: null },
+  ];
+  const chosen = await host.pick(items, { title, placeHolder: messages.selectLink() });
+  if (chosen === undefined) return undefined;
+  if (chosen.name !== null) return { type: 'key', name: chosen.name };
+  const name = await host.input({
+    title,
+    prompt: messages.netboxUserPrompt(),
+    validateInput: (text) =>
+      personLinkSchema.shape.name.safeParse(text).success ? null : messages.invalidName(),
+  });
+  return name === undefined ? undefined : { type: 'netbox', name: name.trim() };
+}
