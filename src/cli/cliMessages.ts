@@ -69,3 +69,65 @@ export const cliMessages = defineMessages('cli', {
   progressWriting: 'Writing changes',
   progressCount: '{step} ({done} of {total})',
 });
+
+/** Help and errors of the `backup` command. */
+export const backupMessages = defineMessages('cliBackup', {
+  summary: 'back up the store',
+  description:
+    'Writes a consistent copy of the store and prints its path. You do not need to stop the aggregator. A PostgreSQL store requires pg_dump.',
+  outputOption: 'file to create, or a directory in which to create a timestamped file',
+  exitCodes:
+    'Exit codes:\n  0  the backup is complete\n  1  the store could not be copied\n  2  invalid arguments, configuration or output path',
+  outputRequired: '--output PATH is required.',
+  outputExists: '{file} already exists and was not overwritten. Choose another path or a directory.',
+});
+
+/** Options and errors of the commands that connect to a running aggregator. */
+export const serverConnectionMessages = defineMessages('cliServer', {
+  urlOption: 'address of a running aggregator, such as http://127.0.0.1:8800 (default: PROXBOX_URL)',
+  keyFileOption: 'file containing the API key for --url (default: the {variable} environment variable)',
+  caFileOption: 'PEM file containing the CAs to trust for --url',
+  invalidUrl: 'Set --url or PROXBOX_URL to a URL such as http://127.0.0.1:8800.',
+  keyRequired:
+    'An API key is required. Set {variable}, or use --key-file with a file that contains only the key.',
+  unreachable:
+    'Cannot connect to {server} ({reason}). Check the address and make sure the aggregator is running.',
+  rejected: "{server} responded with HTTP {status} ({reason}). Check the API key and the aggregator's log.",
+  notSupported:
+    '{server} does not support this command. Check the address, and make sure that the aggregator is up to date and has a store.',
+  reconnecting: '{reason} Retrying.',
+  invalidReply:
+    'The response from {server} could not be parsed. Check the address, or upgrade this command-line tool.',
+});
+
+/** Help and output of the `test-notification` command. */
+export const testNotificationMessages = defineMessages('testNotification', {
+  summary: 'send a test message through the notification channels',
+  description:
+    'Sends a test message through each notification channel, regardless of its minimum severity and cluster filter. The aggregator does not need to be running.',
+  channelOption: 'test only this channel (repeatable)',
+  exitCodes:
+    'Exit codes:\n  0  every receiver accepted the message\n  1  at least one channel failed\n  2  invalid arguments or configuration',
+  noChannels: '{file} has no notification channels. Add one under notifications.channels.',
+  unknownChannel: '{file} has no channel named {name}. Use one of {known}.',
+  sent: '{name} ({type}): The test message was sent.',
+  failed: '{name} ({type}): The test failed. {reason}',
+});
+
+/** Help and output of the `writes` command. */
+export const writesMessages = defineMessages('cliWrites', {
+  summary: 'enable or disable changes in Proxmox',
+  description:
+    'Shows or sets which clusters the aggregator can modify. Changes are recorded in the audit journal and take effect immediately on running aggregators.',
+  clusterOption: 'cluster to enable or disable (repeatable)',
+  allOption: 'all configured clusters',
+  show: 'list the clusters and whether writes are enabled',
+  enable: 'enable writes to the given clusters (default: the only cluster, if there is just one)',
+  disable: 'disable writes to the given clusters (default: all clusters)',
+
+  allWithCluster: '--all cannot be combined with --cluster.',
+  clusterRequired: 'Choose the clusters with --cluster NAME, or use --all.',
+  allDisabled: 'Writes are disabled for all clusters.',
+  enabled: 'Writes to {cluster} are enabled.',
+  disabled: 'Writes to {cluster} are disabled.',
+});

@@ -1,8 +1,8 @@
 import { runBackupCommand } from './backupCommand.ts';
-import { backupMessages } from './backupMessages.ts';
 import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
+import { backupMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
 import { runInitCommand } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
 import { runKeysCommand } from './keysCommand.ts';
@@ -14,9 +14,7 @@ import { runStatusCommand } from './status/statusCommand.ts';
 import { statusMessages } from './status/statusMessages.ts';
 import { runSyncCommand } from './syncCommand.ts';
 import { runTestNotificationCommand } from './testNotificationCommand.ts';
-import { testNotificationMessages } from './testNotificationMessages.ts';
 import { runWritesCommand } from './writesCommand.ts';
-import { writesMessages } from './writesMessages.ts';
 
 /** Registers the aggregator's subcommands. */
 

@@ -5,9 +5,9 @@ import { alarmRoutes } from '../contract/alarmRoutes.ts';
 import type { FleetAlarm } from '../contract/model/fleetAlarm.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import { isJsonObject } from '../pve/values.ts';
+import { serverConnectionMessages } from './cliMessages.ts';
 import { CommandError } from './commandLine.ts';
 import type { ServerConnection } from './serverConnection.ts';
-import { serverConnectionMessages } from './serverConnectionMessages.ts';
 import { isDataPendingAlarm } from './status/fleetStatus.ts';
 
 /** Reads the lists from which a command concludes that nothing is wrong. */

@@ -10,10 +10,10 @@ import { createHttpTransport } from '../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../client/intentClient.ts';
 import { loadCaFile } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
+import { serverConnectionMessages as messages } from './cliMessages.ts';
 import { CommandError, printNotes, UsageError } from './commandLine.ts';
 import { readSecretFile } from './readSecretFile.ts';
 import { retryDuringOutage } from './retryDuringOutage.ts';
-import { serverConnectionMessages as messages } from './serverConnectionMessages.ts';
 
 /** Connects a command to a running aggregator. */
 

@@ -2,10 +2,9 @@ import type { ResolvedChannel } from '../aggregator/notifications/resolveNotific
 import { sendTestMessage } from '../aggregator/notifications/testNotification.ts';
 import { systemClock } from '../base/clock.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
-import { cliMessages } from './cliMessages.ts';
+import { cliMessages, testNotificationMessages as messages } from './cliMessages.ts';
 import { CommandError, collect, createCommand, parseOptions, print, UsageError } from './commandLine.ts';
 import { loadConfig, readConfigFile } from './configFile.ts';
-import { testNotificationMessages as messages } from './testNotificationMessages.ts';
 
 /** Runs `proxbox-aggregator test-notification`, which sends a test message through the configured channels. */
 export async function runTestNotificationCommand(args: readonly string[]): Promise<number> {

@@ -1,11 +1,10 @@
 import type { Settings } from '../aggregator/store/settingsRepository.ts';
 import { enableWritesPhrase, type IntentSettingsPatch } from '../contract/intent/settings.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
-import { cliMessages } from './cliMessages.ts';
+import { cliMessages, writesMessages } from './cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, print, UsageError } from './commandLine.ts';
 import { loadStoreConfig, readConfigFile, requireClusters, warnAboutUnknownClusters } from './configFile.ts';
 import { commandLineActor, withStore } from './withStore.ts';
-import { writesMessages } from './writesMessages.ts';
 
 /** The `writes` command, which shows and changes whether the aggregator may change Proxmox. */
 

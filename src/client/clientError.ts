@@ -1,3 +1,4 @@
+import { isRecord, parseJson } from '../base/parseJson.ts';
 import { signInRequiredReason } from '../contract/access/signInRoutes.ts';
 import { fleetError } from '../contract/model/createFleetError.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
@@ -82,7 +83,7 @@ const aggregatorLockoutPattern = /^Too many failed attempts\. Try again in \d+ s
  * 404 with an object as `detail`. For its own errors, `detail` is a string.
  */
 function isForwardedError(body: Readonly<Record<string, unknown>> | null): boolean {
-  return isObject(body?.detail) && typeof body.detail.reason === 'string';
+  return isRecord(body?.detail) && typeof body.detail.reason === 'string';
 }
 
 /** Returns whether a 404 is about an object, such as a cluster, rather than about the route. */
@@ -100,7 +101,7 @@ function errorBodyText(body: Readonly<Record<string, unknown>> | null): string |
   if (body === null) return null;
   const message = typeof body.message === 'string' ? body.message : null;
   const { detail } = body;
-  const reason = isObject(detail) ? formatUpstreamReason(detail) : typeof detail === 'string' ? detail : '';
+  const reason = isRecord(detail) ? formatUpstreamReason(detail) : typeof detail === 'string' ? detail : '';
   return reason === '' ? message : message === null ? reason : `${message} ${reason}`;
 }
 
@@ -115,14 +116,6 @@ function formatUpstreamReason({
 }
 
 function parseBody(text: string): Readonly<Record<string, unknown>> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : null;
-  } catch {
-    return null;
-  }
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  const value: unknown = parseJson(text);
+  return isRecord(value) ? value : null;
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseJson } from '../base/parseJson.ts';
 import { lenientFlag, lenientNumber, lenientText, parseRows } from '../contract/lenient.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import { routes } from '../contract/routes.ts';
@@ -94,7 +95,7 @@ export class ProxboxApiEndpoints {
     });
     const failure = errorFromResponse(response, '');
     if (failure !== null) throw new ClientError(failure);
-    const { rows } = parseRows(endpointSchema, parseJson(response));
+    const { rows } = parseRows(endpointSchema, parseJson(response.body));
     const enabled = rows.filter((row) => row.enabled !== false);
     const queue = enabled.map(({ id }) => id).filter(shouldProbe);
     const tryNext = async (): Promise<void> => {
@@ -113,7 +114,7 @@ export class ProxboxApiEndpoints {
       const failure = errorFromResponse(reply, '');
       if (failure !== null) throw new ClientError(failure);
       this.#failing.delete(id);
-      this.recordClusters(parseJson(reply));
+      this.recordClusters(parseJson(reply.body));
     } catch (error) {
       const failure = toFleetError(error);
       // Blame the endpoint only for HTTP errors and timeouts. Other errors mean that the server itself is unreachable.
@@ -144,12 +145,4 @@ function toClusterError(error: FleetError): FleetError {
     504: 'timeout',
   };
   return { ...error, code: codes[error.httpStatus ?? 0] ?? error.code, endpoint: null };
-}
-
-function parseJson({ body }: HttpReply): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import { isRecord } from '../base/parseJson.ts';
 import { type ParsedRows, parseRows } from '../contract/lenient.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
 import { type ClusterStatus, clusterResourceSchema, clusterStatusSchema } from '../contract/wire/cluster.ts';
@@ -87,8 +88,4 @@ function invalidResponse(message: string): RouteResult<never> {
     state: 'failed',
     error: fleetError('unexpectedShape', message),
   };
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

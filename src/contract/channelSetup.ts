@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { channelSetupMessages as messages } from './channelSetupMessages.ts';
+import { channelSetupMessages as messages } from './configSchemaMessages.ts';
 import {
   type ChannelType,
   chatIdSchema,

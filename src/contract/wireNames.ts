@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isRecord } from '../base/parseJson.ts';
 import { outputSchemaOf } from './outputSchemas.ts';
 
 /**
@@ -100,7 +101,7 @@ function createMapper(schema: Schema, direction: Direction): Mapper | null {
     }
     case 'record': {
       const map = inner(def.valueType);
-      return map && ((value) => (isObject(value) ? mapValues(value, map) : value));
+      return map && ((value) => (isRecord(value) ? mapValues(value, map) : value));
     }
     case 'pipe':
       return inner(def.out) ?? inner(def.in);
@@ -122,7 +123,7 @@ function objectMapper(shape: z.core.$ZodShape, direction: Direction): Mapper | n
   });
   if (fields.length === 0) return null;
   return (value) => {
-    if (!isObject(value)) return value;
+    if (!isRecord(value)) return value;
     const mapped = { ...value };
     for (const { from, to, map } of fields) {
       if (value[from] === undefined) continue;
@@ -140,10 +141,6 @@ function enumMapper(values: ReadonlyMap<unknown, string> | undefined, direction:
     [...values].map(([value, name]) => (direction === 'toWire' ? [value, name] : [name, value])),
   );
   return (value) => names.get(value) ?? value;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function mapValues(record: Readonly<Record<string, unknown>>, map: Mapper): Record<string, unknown> {

@@ -13,7 +13,6 @@ import { NotificationFeature } from './notifications/notificationFeature.ts';
 import { FailureToleranceFeature } from './prediction/failureToleranceFeature.ts';
 import { createServices, type Services } from './services.ts';
 import { SettingProblemReporter } from './settings/settingProblems.ts';
-import { openStartPage } from './startPage.ts';
 import { persistAcknowledgements } from './status/persistAcknowledgements.ts';
 import { QuorumStatusBarItem } from './status/quorumStatusBarItem.ts';
 import { registerLanguageModelTools } from './tools/registerTools.ts';
@@ -113,4 +112,19 @@ function applyConnections({ registry, model }: Services): void {
     'proxbox.demoConnections',
     demos.map(({ setting }) => setting.id),
   );
+}
+
+const stateKey = 'proxbox.startPageOpened';
+
+/**
+ * Opens the Clusters view and the Overview if `PROXBOX_OPEN_OVERVIEW` is set, as it is by `npm start`. After the first
+ * start, it opens the Overview only in a window that has no tabs to restore.
+ */
+async function openStartPage({ userState }: Services): Promise<void> {
+  if (process.env.PROXBOX_OPEN_OVERVIEW !== '1') return;
+  await vscode.commands.executeCommand('proxbox.clusters.focus');
+  const hasTabs = vscode.window.tabGroups.all.some(({ tabs }) => tabs.length > 0);
+  if (hasTabs && userState.get<boolean>(stateKey) === true) return;
+  await userState.update(stateKey, true);
+  await vscode.commands.executeCommand('proxbox.showOverview');
 }

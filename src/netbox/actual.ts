@@ -1,3 +1,4 @@
+import { isRecord } from '../base/parseJson.ts';
 import type { SourceInfo } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { sourceInfoField, syncTagSlug } from './sharedObjects.ts';
@@ -157,9 +158,4 @@ function stringValuesOf(record: Readonly<Record<string, unknown>>): Record<strin
   return Object.fromEntries(
     Object.entries(record).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
   );
-}
-
-/** Whether a value is an object other than an array. */
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,4 +1,5 @@
-import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, isRecord, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
 import { type DesiredObject, type DesiredObjects, ownedUntilEditedField } from './desired.ts';
 import { isBetween, parseNetwork } from './ipNetworks.ts';

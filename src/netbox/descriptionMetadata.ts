@@ -1,4 +1,4 @@
-import { isRecord } from './actual.ts';
+import { isRecord, parseJson } from '../base/parseJson.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { splitNotes } from './notes.ts';
 
@@ -18,19 +18,11 @@ export function parseDescriptionMetadata(notes: string | null): DescriptionMetad
   const ids = new Map<string, number>();
   const errors = isUnclosed ? [netboxFindingMessages.metadataUnclosed()] : [];
   if (metadata === null) return { ids, errors };
-  const block = parseJson(metadata);
+  const block = parseJson(metadata) ?? null;
   if (!isRecord(block)) return { ids, errors: [...errors, netboxFindingMessages.metadataNotObject()] };
   for (const [key, value] of Object.entries(block)) {
     if (typeof value === 'number' && Number.isSafeInteger(value) && value > 0) ids.set(key, value);
     else errors.push(netboxFindingMessages.metadataNotId({ key: key.slice(0, 40) }));
   }
   return { ids, errors };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -1,10 +1,10 @@
+import { isRecord } from '../base/parseJson.ts';
 import { mostGuestsMatch } from '../contract/model/clusterFingerprint.ts';
 import {
   type ActualObject,
   type ActualObjects,
   fieldOf,
   hasSyncTag,
-  isRecord,
   sourceInfoOf,
   textOf,
 } from './actual.ts';

@@ -1,4 +1,5 @@
-import { type ActualObject, type ActualObjects, fieldOf, isRecord, sourceInfoOf, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf, textOf } from './actual.ts';
 import {
   authoritativeField,
   type DesiredObject,

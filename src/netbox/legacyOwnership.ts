@@ -1,10 +1,10 @@
+import { isRecord } from '../base/parseJson.ts';
 import {
   type ActualObject,
   assigneeOf,
   customValuesOf,
   fieldOf,
   hasSyncTag,
-  isRecord,
   sourceInfoOf,
   textOf,
 } from './actual.ts';

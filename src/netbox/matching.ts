@@ -1,4 +1,5 @@
-import { type ActualObject, type ActualObjects, fieldOf, hasSyncTag, isRecord, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, fieldOf, hasSyncTag, textOf } from './actual.ts';
 import { AddressMatching } from './addressMatching.ts';
 import { deferUndecidedSites } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';

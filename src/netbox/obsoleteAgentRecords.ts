@@ -1,4 +1,5 @@
-import { type ActualObject, type ActualObjects, fieldOf, isRecord, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, fieldOf, textOf } from './actual.ts';
 import type { DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';

@@ -1,4 +1,5 @@
-import { type ActualObject, customValuesOf, fieldOf, isRecord } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, customValuesOf, fieldOf } from './actual.ts';
 import type { DesiredField, Scalar } from './desired.ts';
 import { hasOwnershipRecord } from './kinds.ts';
 import { inferredOwnership } from './legacyOwnership.ts';

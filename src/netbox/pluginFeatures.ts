@@ -1,7 +1,7 @@
 import type { Message } from '../base/messageCatalog.ts';
+import { isRecord } from '../base/parseJson.ts';
 import { syncModes } from '../contract/plugin/stageRoutes.ts';
-import { isRecord } from './actual.ts';
-import { pluginSettingMessages } from './pluginSettingMessages.ts';
+import { pluginSettingMessages } from './netboxFindingMessages.ts';
 
 /** Derives the optional sync features of an endpoint from the NetBox plugin's settings. */
 

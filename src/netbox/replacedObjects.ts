@@ -1,4 +1,5 @@
-import { type ActualObjects, customValuesOf, fieldOf, isRecord, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObjects, customValuesOf, fieldOf, textOf } from './actual.ts';
 import type { SyncFinding } from './desired.ts';
 import { replacedSuffix } from './identityIndex.ts';
 import { kindDefinitions } from './kinds.ts';

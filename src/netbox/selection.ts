@@ -1,4 +1,4 @@
-import { isRecord } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
 import { isRef } from './desired.ts';
 import type { Change, NetBoxPlan } from './plan.ts';
 import { discoveryTags, syncTag } from './sharedObjects.ts';

@@ -1,4 +1,5 @@
-import { type ActualObject, customValuesOf, fieldOf, isRecord, sourceInfoOf, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, customValuesOf, fieldOf, sourceInfoOf, textOf } from './actual.ts';
 import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';
 import { desiredVlan, vidOf } from './interfaceVlans.ts';
 import { keyToName } from './match.ts';

@@ -1,9 +1,9 @@
+import { isRecord } from '../base/parseJson.ts';
 import {
   type ActualObject,
   type ActualObjects,
   customValuesOf,
   fieldOf,
-  isRecord,
   macsOf,
   textOf,
   toWritableValue,

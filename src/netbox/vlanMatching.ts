@@ -1,4 +1,5 @@
-import { type ActualObject, type ActualObjects, fieldOf, isRecord } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, fieldOf } from './actual.ts';
 import { clusterSite, memberSite } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef, type Ref } from './desired.ts';
 import type { Match } from './match.ts';

@@ -1,5 +1,6 @@
 import type { Message } from '../base/messageCatalog.ts';
-import { type ActualObject, type ActualObjects, fieldOf, isRecord, textOf } from './actual.ts';
+import { isRecord } from '../base/parseJson.ts';
+import { type ActualObject, type ActualObjects, fieldOf, textOf } from './actual.ts';
 import type { DesiredObject } from './desired.ts';
 import { isSameName } from './hostNames.ts';
 import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';

@@ -22,4 +22,3 @@ export const pveTaskStatus = z.object({ status: pveText, exitstatus: pveText });
 
 /** Row of `/nodes/{node}/tasks/{upid}/log`. */
 export const pveTaskLogLine = z.object({ t: pveText });
-export type PveTaskLogLine = z.infer<typeof pveTaskLogLine>;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { alarmStatusMessages } from '../../src/domain/alarms/alarmStatusMessages.ts';
+import { alarmStatusMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
@@ -9,7 +9,7 @@ import { placementStateMessages } from '../../src/domain/states/placementStateMe
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { stateMessages } from '../../src/domain/states/stateMessages.ts';
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
-import { settingProblemMessages } from '../../src/extension/settings/settingProblemMessages.ts';
+import { settingProblemMessages } from '../../src/extension/settings/settingMessages.ts';
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';

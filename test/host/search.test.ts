@@ -4,8 +4,8 @@ import { guestStateMessages } from '../../src/domain/states/guestStateMessages.t
 import { storageLabel } from '../../src/domain/text/labels.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
+import { taskLogTextMessages } from '../../src/ui/changes/guestTaskMessages.ts';
 import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
-import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';

@@ -3,7 +3,7 @@ import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../src/ha/checks/checkMessages.ts';
-import { notCheckedMessages } from '../../src/ha/checks/notCheckedMessages.ts';
+import { notCheckedMessages } from '../../src/ha/checks/dataGapMessages.ts';
 import { haDocumentMessages } from '../../src/ui/checks/haDocumentMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
 import { inOrder, startsWith } from '../support/expectedTexts.ts';

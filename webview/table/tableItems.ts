@@ -1,3 +1,4 @@
+import { containsWords, filterWords } from '../../src/base/matchesWords.ts';
 import type { Cell, TableRow } from '../../src/contract/pageElements.ts';
 import { toneRank } from '../../src/contract/stateView.ts';
 
@@ -74,12 +75,9 @@ export function visibleItems(
   layout: TableLayout,
   toggled: ReadonlySet<string>,
 ): readonly TableItem[] {
-  const terms = layout.filter
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((term) => term !== '');
+  const terms = filterWords(layout.filter);
   const problemsOnly = layout.problems === true && problems > 0;
-  const matches = (row: TableRow): boolean => terms.every((term) => row.searchText.includes(term));
+  const matches = (row: TableRow): boolean => containsWords(row.searchText, terms);
   const hasMatch = (row: TableRow): boolean =>
     matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
   const items: TableItem[] = [];

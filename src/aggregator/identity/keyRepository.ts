@@ -1,6 +1,7 @@
 import { type Kysely, sql, type Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
+import { parseJson } from '../../base/parseJson.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
@@ -318,24 +319,17 @@ function toStoredKey(row: KeyRow): StoredKey {
     id: row.id,
     actor: row.actor,
     label: row.label,
-    permissions: parseRows(permissionSchema, parseList(row.permissions_json)).rows,
-    clusters: row.clusters_json === null ? null : parseRows(z.string(), parseList(row.clusters_json)).rows,
+    permissions: parseRows(permissionSchema, parseJson(row.permissions_json) ?? []).rows,
+    clusters:
+      row.clusters_json === null ? null : parseRows(z.string(), parseJson(row.clusters_json) ?? []).rows,
     digest: row.digest,
     createdAtMs: row.created_at_ms,
     createdBy: row.created_by,
     rotatedAtMs: row.rotated_at_ms,
     rotatedBy: row.rotated_by,
-    earlierRotations: parseRows(disclosureSchema, parseList(row.earlier_rotations_json ?? '[]')).rows,
+    earlierRotations: parseRows(disclosureSchema, parseJson(row.earlier_rotations_json ?? '[]') ?? []).rows,
     lastUsedAtMs: row.last_used_at_ms,
     expiresAtMs: row.expires_at_ms,
     revokedAtMs: row.revoked_at_ms,
   };
-}
-
-function parseList(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return [];
-  }
 }

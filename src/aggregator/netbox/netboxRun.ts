@@ -3,11 +3,11 @@ import type { Clock } from '../../base/clock.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import { type AdoptionPredicate, keyToName, newObjectKeyword } from '../../netbox/match.ts';
 import { sweepPlan } from '../../netbox/orphans.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { parseAdoptions } from './adoptions.ts';
 import {
   type ComparisonOptions,
   compareWithNetBox,
@@ -140,4 +140,26 @@ export async function withNetBoxError<T>(
       ),
     );
   }
+}
+
+/** The user's decisions about objects that already exist in NetBox. */
+interface Adoptions {
+  readonly shouldAdopt: AdoptionPredicate;
+  readonly mappings: Readonly<Record<string, number | string>>;
+}
+
+/**
+ * Parses the values of `--adopt`: `all`, `prod/105`, `prod/105=42` for the NetBox object with that ID, and
+ * `prod/105=new`.
+ */
+function parseAdoptions(values: readonly string[]): Adoptions {
+  const names = new Set(values);
+  const pairs = values.flatMap((value) => {
+    const [, name, target] = /^(.+)=(\d+|new)$/.exec(value) ?? [];
+    return name === undefined ? [] : [[name, target === newObjectKeyword ? target : Number(target)] as const];
+  });
+  return {
+    shouldAdopt: (key, isSuggested) => (isSuggested && names.has('all')) || names.has(keyToName(key)),
+    mappings: Object.fromEntries(pairs),
+  };
 }

@@ -55,3 +55,14 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   dependencyFailed: 'The object was skipped because its {field} could not be written.',
   customFieldFailed: 'The object was skipped because the custom field {name} could not be created.',
 });
+
+/** The names of the kinds of object that NetBox deletes with their owner. */
+export const dependentMessages = defineMessages('netboxDependent', {
+  service: 'service',
+  journalEntry: 'journal entry',
+  contactAssignment: 'contact assignment',
+  image: 'image',
+  fhrpGroupAssignment: 'FHRP group assignment',
+  tunnelTermination: 'tunnel termination',
+  l2vpnTermination: 'L2VPN termination',
+});

@@ -1,6 +1,6 @@
+import { isRecord } from '../../base/parseJson.ts';
 import { loadCaFile } from '../../http/caFile.ts';
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
-import { isRecord } from '../../netbox/actual.ts';
 import { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';

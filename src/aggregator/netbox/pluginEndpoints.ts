@@ -1,8 +1,15 @@
+import { isRecord } from '../../base/parseJson.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { overwriteParameters, syncModes } from '../../contract/plugin/stageRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { type ActualObjects, fieldOf, isRecord, textOf } from '../../netbox/actual.ts';
-import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/pluginFeatures.ts';
-import type { PluginEndpoint } from '../../netbox/settings.ts';
+import { type ActualObjects, fieldOf, textOf } from '../../netbox/actual.ts';
+import {
+  effectiveSetting,
+  endpointFeatureFields,
+  featureFields,
+  featuresOf,
+} from '../../netbox/pluginFeatures.ts';
+import type { PluginEndpoint, PluginSyncOptions } from '../../netbox/settings.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
@@ -12,7 +19,6 @@ import {
   firstDeviceNameTemplate,
   readPluginSettings,
 } from './pluginDefaults.ts';
-import { resolveSyncOptions, syncOptionFields } from './pluginSyncOptions.ts';
 import { readPluginRecordsOnce } from './readNetBox.ts';
 
 /** Reads the Proxmox endpoints of the NetBox plugin, and matches them to clusters. */
@@ -152,4 +158,25 @@ async function listEndpoints(
 function toHostAndPort(url: string): string {
   const { hostname, port, protocol } = new URL(url);
   return `${hostname.replace(/^\[|\]$/g, '')}:${port || (protocol === 'https:' ? 443 : 80)}`;
+}
+
+type Row = Readonly<Record<string, unknown>>;
+
+const flags = Object.keys(overwriteParameters.shape);
+const modes = Object.keys(syncModes.shape);
+
+/** The plugin's overwrite flags and sync modes. An empty value on an endpoint inherits the global setting. */
+const syncOptionFields = [...flags, ...modes];
+
+/** Returns an endpoint's effective overwrite flags and disabled sync modes. */
+function resolveSyncOptions(endpoint: Row, globalSettings: Row): PluginSyncOptions {
+  const setting = (name: string): unknown => effectiveSetting(endpoint, globalSettings, name);
+  return {
+    overwrite: Object.fromEntries(
+      flags.flatMap((name) =>
+        typeof setting(name) === 'boolean' ? [[name.replace('overwrite_', ''), setting(name)]] : [],
+      ),
+    ),
+    disabledModes: modes.filter((name) => setting(name) === 'disabled'),
+  };
 }

@@ -5,7 +5,7 @@ import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from '..
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
 import type { DesiredObjects } from '../../netbox/desired.ts';
 import type { MatchOptions } from '../../netbox/match.ts';
-import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
+import { pluginSettingMessages } from '../../netbox/netboxFindingMessages.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { listRowsByIds, nullIfUnavailable } from './listRows.ts';

@@ -1,8 +1,9 @@
+import { isRecord } from '../../base/parseJson.ts';
 import { plainText } from '../../base/text.ts';
-import { type ActualObjects, isRecord } from '../../netbox/actual.ts';
+import { type ActualObjects } from '../../netbox/actual.ts';
 import { objectTypes } from '../../netbox/kinds.ts';
-import { dependentMessages } from './dependentMessages.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
+import { dependentMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 
 /** Reads the NetBox objects that a deletion would cascade to. */

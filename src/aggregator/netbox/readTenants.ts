@@ -1,4 +1,4 @@
-import { isRecord } from '../../netbox/actual.ts';
+import { isRecord } from '../../base/parseJson.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 

@@ -1,5 +1,5 @@
+import { isRecord } from '../../base/parseJson.ts';
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
-import { isRecord } from '../../netbox/actual.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';
 import type { Change } from '../../netbox/plan.ts';

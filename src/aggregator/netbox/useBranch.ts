@@ -1,6 +1,6 @@
 import { type Clock, delay } from '../../base/clock.ts';
+import { isRecord } from '../../base/parseJson.ts';
 import { plainText } from '../../base/text.ts';
-import { isRecord } from '../../netbox/actual.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 

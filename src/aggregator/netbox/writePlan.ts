@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { isRecord } from '../../netbox/actual.ts';
+import { isRecord } from '../../base/parseJson.ts';
 import { isRef } from '../../netbox/desired.ts';
 import {
   type KindDefinition,

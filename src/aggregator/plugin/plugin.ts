@@ -2,12 +2,14 @@ import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
+import { isRecord } from '../../base/parseJson.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
 import { CredentialVault } from '../identity/credentialVault.ts';
+import type { NetBoxClient } from '../netbox/netboxClient.ts';
 import { NetBoxRunError, withNetBoxError } from '../netbox/netboxRun.ts';
 import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
@@ -19,7 +21,6 @@ import { PluginChanges } from './changes/pluginChanges.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxRegistration } from './pluginNetBox.ts';
-import { previousBackendId } from './previousBackendId.ts';
 import { RegistrationError } from './registrationError.ts';
 import { createStageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
@@ -165,4 +166,17 @@ export class Plugin implements Disposable {
     if (this.#isDisposed) return;
     this.#refreshTimer = this.#clock.setTimeout(() => void this.start(), refreshIntervalMs);
   }
+}
+
+/**
+ * Returns the endpoint ID that a previous backend used for a cluster, or `null` if there was none. NetBox stores that
+ * ID with the cluster's devices and does not accept a different one.
+ */
+async function previousBackendId(client: NetBoxClient, clusterName: string): Promise<number | null> {
+  const fields = 'id,proxmox_cluster_name,proxmox_endpoint_raw_id';
+  const rows = await client.list('/plugins/proxbox/sync-state/devices/', [['fields', fields]]);
+  const ids = rows.flatMap((row) =>
+    isRecord(row) && row.proxmox_cluster_name === clusterName ? [Number(row.proxmox_endpoint_raw_id)] : [],
+  );
+  return ids.find((id) => Number.isInteger(id) && id > 0) ?? null;
 }

@@ -1,4 +1,4 @@
-import { isRecord } from '../../netbox/actual.ts';
+import { isRecord } from '../../base/parseJson.ts';
 
 /** Builds the storage list that the aggregator returns to the NetBox plugin. */
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Kysely, Selectable } from 'kysely';
+import { parseJson } from '../../base/parseJson.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
 import type { AlarmOccurrence, AlarmStore } from '../alarms/alarmStore.ts';
 import type { AlarmOccurrencesTable, StoreSchema } from '../database/schema.ts';
-import { parseStoredJson } from './storedJson.ts';
 
 /** Stores the alarm history and the state of the alarm rules. */
 
@@ -117,7 +117,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
 
     async ruleStates() {
       const rows = await db.selectFrom('alarm_rule_states').selectAll().execute();
-      return new Map(rows.map((row) => [row.cluster, parseStoredJson(row.state_json)]));
+      return new Map(rows.map((row) => [row.cluster, parseJson(row.state_json)]));
     },
 
     async saveRuleState(cluster, json, atMs) {
@@ -137,7 +137,7 @@ function alarmColumns(alarm: FleetAlarm) {
 }
 
 function parseAlarm(json: string): FleetAlarm | undefined {
-  return fleetAlarmSchema.safeParse(parseStoredJson(json)).data;
+  return fleetAlarmSchema.safeParse(parseJson(json)).data;
 }
 
 function toOccurrence(

@@ -1,4 +1,5 @@
 import type { Insertable, Kysely, Updateable } from 'kysely';
+import { parseJson } from '../../base/parseJson.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import {
   type GuestSnapshot,
@@ -13,7 +14,6 @@ import type {
   StoreSchema,
 } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
-import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** Stores approval requests and their history. */
@@ -180,8 +180,8 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
 function toRecord({ snapshot_json, target_json, ...row }: ApprovalRequestRow): ApprovalRequestRecord {
   return {
     ...row,
-    snapshot: guestSnapshotSchema.safeParse(parseStoredJson(snapshot_json)).data ?? placeholderSnapshot(row),
-    target: requestTargetSchema.safeParse(parseStoredJson(target_json)).data ?? null,
+    snapshot: guestSnapshotSchema.safeParse(parseJson(snapshot_json)).data ?? placeholderSnapshot(row),
+    target: requestTargetSchema.safeParse(parseJson(target_json)).data ?? null,
   };
 }
 

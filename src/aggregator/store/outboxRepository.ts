@@ -1,6 +1,7 @@
 import type { Kysely } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
+import { parseJson } from '../../base/parseJson.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import {
   type ChannelFailure,
@@ -15,7 +16,6 @@ import {
   type OutboxStore,
 } from '../notifications/outboxStore.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
-import { parseStoredJson } from './storedJson.ts';
 
 type Database = Kysely<StoreSchema>;
 
@@ -81,7 +81,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         hasLease: row !== undefined && !row.is_expired,
         failure: toFailure(row?.failure_json ?? null),
         savedAtMs: row?.saved_at_ms ?? null,
-        clusters: clustersSchema.safeParse(parseStoredJson(row?.clusters_json ?? null)).data ?? null,
+        clusters: clustersSchema.safeParse(parseJson(row?.clusters_json ?? null)).data ?? null,
       };
     },
 
@@ -131,7 +131,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
 }
 
 function toFailure(json: string | null): ChannelFailure | null {
-  return channelFailureSchema.safeParse(parseStoredJson(json)).data ?? null;
+  return channelFailureSchema.safeParse(parseJson(json)).data ?? null;
 }
 
 /** Skips unreadable rows, so that one of them cannot block the channel. */
@@ -151,10 +151,8 @@ async function readRecords(
     .orderBy('seq')
     .execute();
   return {
-    incidents: incidents.flatMap(
-      (row) => incidentSchema.safeParse(parseStoredJson(row.incident_json)).data ?? [],
-    ),
-    outbox: outbox.flatMap((row) => outboxEntrySchema.safeParse(parseStoredJson(row.entry_json)).data ?? []),
+    incidents: incidents.flatMap((row) => incidentSchema.safeParse(parseJson(row.incident_json)).data ?? []),
+    outbox: outbox.flatMap((row) => outboxEntrySchema.safeParse(parseJson(row.entry_json)).data ?? []),
   };
 }
 

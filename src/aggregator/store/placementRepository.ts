@@ -1,4 +1,5 @@
 import type { Kysely } from 'kysely';
+import { parseJson } from '../../base/parseJson.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
 
@@ -20,7 +21,7 @@ export function placementRepository(db: Kysely<StoreSchema>): PlacementRepositor
       return rows.map(({ subject, read_at_ms: readAtMs, value_json: json }) => ({
         subject,
         readAtMs,
-        value: parseOrNull(json),
+        value: parseJson(json) ?? null,
       }));
     },
     async save(cluster, rows, removedSubjects) {
@@ -50,12 +51,4 @@ export function placementRepository(db: Kysely<StoreSchema>): PlacementRepositor
           .execute();
     },
   };
-}
-
-function parseOrNull(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return null;
-  }
 }

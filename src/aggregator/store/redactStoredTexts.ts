@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
+import { parseJson } from '../../base/parseJson.ts';
 import type { StoreSchema } from '../database/schema.ts';
-import { parseStoredJson } from './storedJson.ts';
 
 /** Removes secrets from the texts that users have entered. */
 
@@ -9,7 +9,7 @@ export type RedactText = (text: string) => string;
 
 /** Redacts every string in a JSON document. */
 export function redactJson(json: string, redact: RedactText): string {
-  const parsed = parseStoredJson(json);
+  const parsed = parseJson(json);
   return parsed == null
     ? redact(json)
     : JSON.stringify(parsed, (_name, value) => (typeof value === 'string' ? redact(value) : value));

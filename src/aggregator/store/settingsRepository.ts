@@ -1,12 +1,12 @@
 import type { Kysely, Transaction } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
+import { parseJson } from '../../base/parseJson.ts';
 import { chosenProtectionSchema } from '../../contract/intent/protection.ts';
 import { enableWritesPhrase, type IntentSettingsPatch } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { StoreChangeRejectedError } from '../audit/storeChangeRejectedError.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
-import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** Stores the settings that control write access and approvals. */
@@ -96,7 +96,7 @@ export function settingsRepository(
 export async function readSettings(db: Kysely<StoreSchema>) {
   const rows = await db.selectFrom('settings').selectAll().execute();
   const { netbox_to_proxmox_typed_confirmation: phrase, ...stored } = storedSchema.parse(
-    Object.fromEntries(rows.map(({ name, value_json }) => [name, parseStoredJson(value_json)])),
+    Object.fromEntries(rows.map(({ name, value_json }) => [name, parseJson(value_json)])),
   );
   const endpoints = await db.selectFrom('endpoint_settings').selectAll().orderBy('cluster').execute();
   const latest = [...rows, ...endpoints].sort((a, b) => b.updated_at_ms - a.updated_at_ms)[0];
@@ -110,7 +110,7 @@ export async function readSettings(db: Kysely<StoreSchema>) {
         .filter(({ name }) => name.startsWith(protectionPrefix))
         .map(({ name, value_json }) => [
           name.slice(protectionPrefix.length),
-          chosenProtectionSchema.parse(parseStoredJson(value_json)),
+          chosenProtectionSchema.parse(parseJson(value_json)),
         ]),
     ),
     updated_at_ms: latest?.updated_at_ms ?? null,

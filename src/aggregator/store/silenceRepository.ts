@@ -1,9 +1,9 @@
 import type { Kysely } from 'kysely';
 import * as z from 'zod';
+import { parseJson } from '../../base/parseJson.ts';
 import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
 import { silenceScheduleSchema } from '../../contract/model/silenceSchedule.ts';
 import type { StoreSchema } from '../database/schema.ts';
-import { parseStoredJson } from './storedJson.ts';
 
 /** Stores alarm silences and "intentionally off" marks. */
 
@@ -110,7 +110,7 @@ export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
 function toSeries(
   row: Pick<StoreSchema['silences'], 'repeat_json' | 'expires_at_ms'>,
 ): Pick<Silence, 'startsAtMs' | 'repeat'> | null {
-  const { data } = storedScheduleSchema.safeParse(parseStoredJson(row.repeat_json));
+  const { data } = storedScheduleSchema.safeParse(parseJson(row.repeat_json));
   if (data === undefined) return null;
   const { startsAtMs, ...schedule } = data;
   return { startsAtMs, repeat: { ...schedule, untilMs: row.expires_at_ms } };

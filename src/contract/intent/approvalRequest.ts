@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { restoreValidationMessages } from '../operate/optionValidationMessages.ts';
 import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
-import { restoreValidationMessages } from '../operate/restoreValidationMessages.ts';
 import { plainLine } from '../plainLine.ts';
 import { wireName } from '../wireNames.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';

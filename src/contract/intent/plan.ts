@@ -22,7 +22,6 @@ export const planRequestSchema = z.strictObject({
   actor: z.string().max(255).nullable().optional(),
   diffs: z.array(intentDiffSchema).max(maxDiffs).default([]),
 });
-export type PlanRequest = z.input<typeof planRequestSchema>;
 
 export const verdicts = ['permitted', 'warning', 'blocked'] as const;
 export const verdictSchema = openEnum(verdicts);

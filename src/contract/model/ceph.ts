@@ -78,7 +78,6 @@ export const cephMonitorSchema = z.object({
   node: lenientText.describe('Its host, which need not be a node of the cluster. `null` if unknown.'),
   isInQuorum: lenientFlag.describe('Whether it is part of the monitor quorum.'),
 });
-export type CephMonitor = z.infer<typeof cephMonitorSchema>;
 
 /** The OSDs of one device class in one CRUSH bucket. Only counts are stored, to keep the record small. */
 export const cephOsdGroupSchema = z.object({

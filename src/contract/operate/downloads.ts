@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { intentValidationMessages } from '../intent/intentValidationMessages.ts';
-import { downloadMessages } from './downloadMessages.ts';
+import { downloadMessages } from './optionValidationMessages.ts';
 
 /** Proxmox's checksum algorithms, by the length of their checksums in hexadecimal. */
 export const checksumAlgorithms: Readonly<Record<number, string>> = {

@@ -3,7 +3,7 @@ import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
-import { restoreValidationMessages } from './restoreValidationMessages.ts';
+import { restoreValidationMessages } from './optionValidationMessages.ts';
 
 /** Schemas and routes for listing backups and restoring them. */
 

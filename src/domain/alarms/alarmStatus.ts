@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import { alarmSeverities, countBySeverity } from '../../contract/model/alarmSeverity.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import { type Alarm, severityOf } from './alarm.ts';
-import { alarmStatusMessages as messages } from './alarmStatusMessages.ts';
+import { alarmStatusMessages as messages } from './alarmMessages.ts';
 
 /** Formats alarm counts and acknowledgments. */
 

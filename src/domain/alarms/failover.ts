@@ -27,9 +27,6 @@ export interface Failover {
   readonly recovery: CountdownMilestone;
 }
 
-/** The countdown ends when recovery is this long overdue. The states of the resources then show what is blocking it. */
-const maxOverdueMs = 60_000;
-
 /**
  * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the HA manager
  * waits only until it has been offline for a minute. The target node's LRM then takes one 10s cycle to start them.
@@ -101,11 +98,6 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
 /** Returns the countdown milestones of a failover, earliest first. */
 export function failoverMilestones({ fence, recovery }: Failover): CountdownMilestone[] {
   return fence === null ? [recovery] : [fence, recovery];
-}
-
-/** Whether the countdown is still shown. */
-export function isCountdownActive({ recovery }: Failover, nowMs: number): boolean {
-  return nowMs < recovery.atMs + maxOverdueMs;
 }
 
 /** Formats the countdown: the time until fencing, or once that is due, also the time until recovery. */

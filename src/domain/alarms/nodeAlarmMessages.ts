@@ -57,3 +57,14 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   clockDrift: 'clock out of sync',
   otherState: '({state})',
 });
+
+/** The alarm for a rolling update that needs the user's attention. */
+export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
+  paused: 'Rolling update paused at {node}',
+  waiting: 'Rolling update waiting at {node}',
+  open: 'Show Rolling Update',
+  pausedNextStep:
+    'Open the rolling update, review the changes that are still in effect, then resume or cancel it.',
+  waitingNextStep:
+    'Open the rolling update for details. It will continue automatically once the issue is resolved.',
+});

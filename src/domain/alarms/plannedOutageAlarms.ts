@@ -10,8 +10,8 @@ import {
   readToleranceMs,
 } from '../model/nodeOutages.ts';
 import { shouldBeRunning } from '../states/haResourceStates.ts';
-import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { isMaintenanceRequested, plannedOfflineState } from '../states/nodeStates.ts';
+import { intentionallyOffMessages } from '../states/stateMessages.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
-import { rollingUpdateAlarmMessages as messages } from './rollingUpdateAlarmMessages.ts';
+import { rollingUpdateAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 /** Returns the alarm for a rolling update that is paused or has been waiting too long. It needs no Proxmox data. */
 export function rollingUpdateAlarms({ source, entry }: AlarmContext): Alarm[] {

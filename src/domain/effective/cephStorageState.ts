@@ -3,7 +3,7 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
 import { cephStateMessages } from '../states/cephStateMessages.ts';
 import { cephState } from '../states/cephStates.ts';
 import { isProblemTone, type StateLabel, stateView } from '../states/states.ts';
-import { cephStorageMessages as messages } from './cephStorageMessages.ts';
+import { cephStorageMessages as messages } from './displayedStateMessages.ts';
 import { hasLostQuorum } from './quorumLoss.ts';
 
 /** Adds Ceph's health to the display state of a Ceph-backed storage. */

@@ -6,12 +6,11 @@ import { guestStateMessages } from '../states/guestStateMessages.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { withCephHealth } from './cephStorageState.ts';
-import { displayedStateMessages as messages } from './displayedStateMessages.ts';
+import { displayedStateMessages as messages, quorumLossMessages } from './displayedStateMessages.ts';
 import { downGuests, downState } from './downGuests.ts';
 import { downResourceState } from './downResourceState.ts';
 import { withNodeProblems } from './nodeAlarmState.ts';
 import { hasLostQuorum, idleStateWithoutQuorum, outagesWithoutQuorum } from './quorumLoss.ts';
-import { quorumLossMessages } from './quorumLossMessages.ts';
 
 /** Derives the state that views display from a record's own state and the alarms that affect it. */
 

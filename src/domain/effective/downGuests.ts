@@ -5,7 +5,7 @@ import { alarmKind } from '../alarms/alarmKinds.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { guestStateMessages } from '../states/guestStateMessages.ts';
 import { isProblemTone, stateView } from '../states/states.ts';
-import { downGuestMessages as messages } from './downGuestMessages.ts';
+import { downGuestMessages as messages } from './displayedStateMessages.ts';
 import { outagesWithoutQuorum } from './quorumLoss.ts';
 
 /** Finds the guests that a cluster's alarms report as down, and returns their display state. */

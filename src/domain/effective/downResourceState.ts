@@ -5,8 +5,7 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { stateView } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { downGuestMessages } from './downGuestMessages.ts';
-import { downResourceMessages as messages } from './downResourceMessages.ts';
+import { downGuestMessages, downResourceMessages as messages } from './displayedStateMessages.ts';
 
 /**
  * Returns the state of an HA resource whose guest is down. HA reports it as started until its node is fenced, so the

@@ -1,10 +1,9 @@
 import { type EffectiveState, effectiveStates } from '../../contract/model/effectiveState.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { staleRecordScope } from '../model/missingSections.ts';
-import { displayedStateMessages } from './displayedStateMessages.ts';
+import { displayedStateMessages, quorumLossMessages } from './displayedStateMessages.ts';
 import { downGuests } from './downGuests.ts';
 import { outagesWithoutQuorum } from './quorumLoss.ts';
-import { quorumLossMessages } from './quorumLossMessages.ts';
 
 /** Decides what each guest is really doing. Every count, filter, route and metric takes its answer from here. */
 

@@ -5,8 +5,7 @@ import { guestState } from '../states/guestStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { lastKnownState, stateView } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
-import { downGuestMessages } from './downGuestMessages.ts';
-import { quorumLossMessages as messages } from './quorumLossMessages.ts';
+import { downGuestMessages, quorumLossMessages as messages } from './displayedStateMessages.ts';
 
 /** Determines the display states of the guests in a cluster without quorum. */
 

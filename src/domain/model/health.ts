@@ -22,7 +22,6 @@ import {
 } from '../states/haResourceStates.ts';
 import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { type LrmContext, lrmState } from '../states/haStackStates.ts';
-import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { labelAfterCount } from '../states/labelAfterCount.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
@@ -35,6 +34,7 @@ import {
 } from '../states/nodeStates.ts';
 import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
+import { intentionallyOffMessages } from '../states/stateMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';
 import {

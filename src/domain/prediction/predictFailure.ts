@@ -4,7 +4,7 @@ import {
   offlineNodeNames,
   shuttingDownNodeNames,
 } from '../../ha/prediction/clusterSnapshot.ts';
-import { outageRiskMessages } from '../../ha/prediction/outageRiskMessages.ts';
+import { outageRiskMessages } from '../../ha/prediction/readinessMessages.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { guestsDownByCluster } from '../alarms/alarmOrder.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';

@@ -1,5 +1,5 @@
 import type { StateView } from '../../contract/stateView.ts';
-import { intentionallyOffMessages as messages } from './intentionallyOffMessages.ts';
+import { intentionallyOffMessages as messages } from './stateMessages.ts';
 import { stateView } from './states.ts';
 
 /** Returns the state of a node or a storage that is off and marked as intentionally off. */

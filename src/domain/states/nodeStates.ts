@@ -5,10 +5,9 @@ import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { maintenancePoweredOff } from './haStackStates.ts';
-import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
 import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { nodeStateMessages as messages } from './nodeStateMessages.ts';
-import { stateMessages } from './stateMessages.ts';
+import { intentionallyOffMessages, stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from './states.ts';
 
 /** Maps the membership and the HA status of a node to a display state. */

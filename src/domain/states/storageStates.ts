@@ -11,9 +11,9 @@ import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { blockedStorageState } from './cephStates.ts';
-import { intentionallyOffMessages } from './intentionallyOffMessages.ts';
 import { intentionallyOffState } from './intentionallyOffStates.ts';
 import { poolState } from './poolStates.ts';
+import { intentionallyOffMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
 

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { knownRecordId, rowIdOf } from '../../ui/flows/commandArguments.ts';
+import { pickerMessages } from '../../ui/flows/commandMessages.ts';
 import { commandTable } from '../../ui/flows/commandTable.ts';
 import type { FlowContext } from '../../ui/flows/flowContext.ts';
-import { pickerMessages } from '../../ui/flows/pickerMessages.ts';
 import { showAlarms } from '../../ui/flows/view/openPages.ts';
 import { refreshAll } from '../../ui/flows/view/refreshAll.ts';
 import { UserFacingError } from '../../ui/host/userFacingError.ts';

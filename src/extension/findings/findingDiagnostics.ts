@@ -7,7 +7,7 @@ import { FindingsMonitor } from '../../domain/prediction/findingsMonitor.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
 import { alarmProblems, findingProblems, type Problem, type ProblemRange } from '../../ui/checks/problems.ts';
-import { virtualDocumentMessages } from '../../ui/flows/virtualDocumentMessages.ts';
+import { virtualDocumentMessages } from '../../ui/flows/commandMessages.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';

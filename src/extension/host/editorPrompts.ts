@@ -1,10 +1,13 @@
 import * as vscode from 'vscode';
+import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
 import { commandMessages } from '../../ui/flows/commandMessages.ts';
 import type { Host, SavedFile, SaveFileOptions } from '../../ui/host/host.ts';
-import type { Buttons, PickItem } from '../../ui/host/prompts.ts';
+import type { Buttons, InputWithButtonOptions, PickItem } from '../../ui/host/prompts.ts';
 import { visibleButtons } from '../../ui/host/prompts.ts';
+import { checkTypedAnswer } from '../../ui/host/typedAnswer.ts';
 import {
   promptForText,
+  setInputBoxText,
   showError,
   showInfo,
   showModal,
@@ -12,8 +15,6 @@ import {
   withProgressNotification,
 } from '../dialogs.ts';
 import { showMultiQuickPick, showQuickPick } from '../quickPick.ts';
-import { promptForTextWithButton } from './inputBoxWithButton.ts';
-import { requestConfirmation } from './typedConfirmation.ts';
 
 const notifications = { info: showInfo, warning: showWarning, error: showError };
 
@@ -75,4 +76,74 @@ async function saveFile<Format extends string>({
     name: target.path.split('/').at(-1) ?? '',
     open: async () => void (await vscode.window.showTextDocument(target)),
   };
+}
+
+/**
+ * Prompts for text. Resolves to the trimmed text and whether it was submitted with the button rather than Enter, or to
+ * `undefined` if the user cancels.
+ */
+function promptForTextWithButton(
+  options: InputWithButtonOptions,
+): Promise<{ readonly text: string; readonly wasButtonClicked: boolean } | undefined> {
+  const box = vscode.window.createInputBox();
+  setInputBoxText(box, options);
+  box.value = options.value;
+  box.ignoreFocusOut = true;
+  box.buttons = [{ iconPath: new vscode.ThemeIcon(options.button.icon), tooltip: options.button.tooltip }];
+  const validate = (): boolean => {
+    const problem = options.validate(box.value.trim());
+    setInputBoxText(box, { validationMessage: problem ?? '' });
+    return problem === null;
+  };
+  return new Promise((resolve) => {
+    const accept = (wasButtonClicked: boolean): void => {
+      if (!validate()) return;
+      resolve({ text: box.value.trim(), wasButtonClicked });
+      box.hide();
+    };
+    box.onDidChangeValue(validate);
+    box.onDidAccept(() => accept(false));
+    box.onDidTriggerButton(() => accept(true));
+    box.onDidHide(() => {
+      resolve(undefined);
+      box.dispose();
+    });
+    box.show();
+  });
+}
+
+/**
+ * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never
+ * prefilled, and validates only on Enter.
+ */
+function requestConfirmation(confirmation: Confirmation): Promise<boolean> {
+  return confirmation.kind === 'modal' ? confirmWithDialog(confirmation) : confirmByTyping(confirmation);
+}
+
+async function confirmWithDialog(confirmation: Extract<Confirmation, { kind: 'modal' }>): Promise<boolean> {
+  const { title, detail, button } = confirmation;
+  return (await showModal(title, detail, button)) === button;
+}
+
+function confirmByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }>): Promise<boolean> {
+  const { title, prompt } = confirmation;
+  const box = vscode.window.createInputBox();
+  setInputBoxText(box, { title, prompt });
+  box.ignoreFocusOut = true;
+  return new Promise((resolve) => {
+    const answer = (value: boolean): void => {
+      resolve(value);
+      box.dispose();
+    };
+    box.onDidChangeValue(() => {
+      setInputBoxText(box, { validationMessage: '' });
+    });
+    box.onDidAccept(() => {
+      const validationMessage = checkTypedAnswer(confirmation, box.value);
+      if (validationMessage === null) answer(true);
+      else setInputBoxText(box, { validationMessage });
+    });
+    box.onDidHide(() => answer(false));
+    box.show();
+  });
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import { virtualDocumentMessages } from '../../ui/flows/virtualDocumentMessages.ts';
+import { virtualDocumentMessages } from '../../ui/flows/commandMessages.ts';
 import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument.ts';
 import type { NetBoxSnapshot } from '../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../ui/netbox/netboxRows.ts';

@@ -16,3 +16,11 @@ export const settingMessages = defineMessages('setting', {
   tooManyConnections:
     'At most {max} connections are supported, so {ignored} {ignored:entry|entries} at the end of the list will be ignored',
 });
+
+/** Notifications about invalid connection settings. */
+export const settingProblemMessages = defineMessages('settingProblem', {
+  invalidList: 'The connection list is invalid. {reason}. Fix it in the settings.',
+  invalidConnection:
+    'Connection {name} is invalid. {reason}. Fix it in the settings. Valid connections are not affected.',
+  moreProblems: 'The list has {count} more {count:problem|problems}.',
+});

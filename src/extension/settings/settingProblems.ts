@@ -4,7 +4,7 @@ import { plainText } from '../../base/text.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { showWarning } from '../dialogs.ts';
 import type { SettingProblem } from './connectionSettings.ts';
-import { settingProblemMessages } from './settingProblemMessages.ts';
+import { settingProblemMessages } from './settingMessages.ts';
 
 /** Warns the user about invalid entries in the `proxbox.connections` setting. */
 

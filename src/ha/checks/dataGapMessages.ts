@@ -32,3 +32,11 @@ export const dataGapMessages = defineMessages('dataGap', {
   qdeviceSection: 'The quorum device status',
   managerStatusSection: 'The HA manager status',
 });
+
+/** Texts of the finding for HA checks that could not run. */
+export const notCheckedMessages = defineMessages('notChecked', {
+  notCheckedTitle: 'Checks could not be run',
+  partlyCheckedTitle: 'Some checks could not be run',
+  moreReasons: '{count} more {count:reason is|reasons are} not shown.',
+  notCheckedStep: 'Refresh. If the problem persists, see the banner on the HA page or test the connection.',
+});

@@ -1,8 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
-import { dataGapMessages } from './dataGapMessages.ts';
+import { dataGapMessages, notCheckedMessages } from './dataGapMessages.ts';
 import { type Finding, type StaleReason, subjectsOf, titleFields } from './finding.ts';
-import { notCheckedMessages } from './notCheckedMessages.ts';
 
 /** Explains why HA checks could not run. */
 

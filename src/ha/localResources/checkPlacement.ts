@@ -4,13 +4,18 @@ import { checkDevices } from './checkDevices.ts';
 import { checkDiskCopy } from './checkDiskCopy.ts';
 import { checkHaRules } from './checkHaRules.ts';
 import { checkMemory } from './checkMemory.ts';
-import { checkNetworks } from './checkNetworks.ts';
 import { checkPendingOutage } from './checkPendingOutage.ts';
 import { checkQemu } from './checkQemu.ts';
 import { checkReplicas } from './checkReplicas.ts';
 import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
-import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+import {
+  finding,
+  isVisibleToToken,
+  type PlacementFinding,
+  type PlacementNode,
+  type PlacementQuery,
+} from './placementQuery.ts';
 
 /** Checks whether a guest can run on a given node, by combining the individual checks in this folder. */
 
@@ -77,4 +82,27 @@ export function summarize(findings: readonly PlacementFinding[]): string {
     ...findings.slice(0, maxListedFindings).map(({ text }) => text),
     omittedCount > 0 ? messages.moreReasons({ count: omittedCount }) : null,
   );
+}
+
+/**
+ * Checks that the target has the guest's bridges and SDN vnets. Proxmox does not check this: it stops a container,
+ * moves it and then fails to start it.
+ */
+function checkNetworks(query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest, target } = query;
+  if (target.bridges === undefined) return [];
+  return (guest.requirements?.bridges ?? []).flatMap((bridge) => {
+    const params = { bridge, node: target.name };
+    const isActive = (node: PlacementNode): boolean => node.bridges?.includes(bridge) === true;
+    if (isActive(target)) return [];
+    if (target.bridges === null) return finding('unknown', 'bridge', messages.bridgesMissing(params));
+    if (target.inactiveBridges?.includes(bridge) === true)
+      return mode === 'create' ? [] : finding('unknown', 'bridge', messages.bridgeInactive(params));
+    return isVisibleToToken(
+      query,
+      (node) => isActive(node) || node.inactiveBridges?.includes(bridge) === true,
+    )
+      ? finding('blocker', 'bridge', messages.bridgeAbsent(params))
+      : finding('unknown', 'bridge', messages.bridgeHidden(params));
+  });
 }

@@ -7,9 +7,8 @@ import { cephMessages } from '../ceph/cephMessages.ts';
 import { type IoVerdict, unknownVerdict, worstVerdict } from '../ceph/ioVerdict.ts';
 import { formatNames, sanitizeName } from '../checks/formatNames.ts';
 import { type ClusterSnapshot, shuttingDownNodeNames } from './clusterSnapshot.ts';
-import { outageRiskMessages as messages } from './outageRiskMessages.ts';
 import { quorumAfter, type VoteSnapshot } from './quorumAfter.ts';
-import { readinessMessages } from './readinessMessages.ts';
+import { outageRiskMessages as messages, readinessMessages } from './readinessMessages.ts';
 
 /** The one rule for taking a node out of service. Readiness, drains, reboots, shutdowns and rolling updates use it. */
 

@@ -9,8 +9,8 @@ import { isBlockExpected, reasonsFor, worstVerdict } from '../ceph/ioVerdict.ts'
 import { formatNames, sanitizeName } from '../checks/formatNames.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
-import { outageRiskMessages } from './outageRiskMessages.ts';
-import { storageOutageMessages } from './storageOutageMessages.ts';
+import { storageOutageMessages } from './predictionMessages.ts';
+import { outageRiskMessages } from './readinessMessages.ts';
 
 /** Predicts how stopping nodes affects Ceph and the guests that use it. HA itself does not check storage. */
 

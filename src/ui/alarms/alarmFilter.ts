@@ -1,10 +1,10 @@
+import { matchesWords } from '../../base/matchesWords.ts';
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName } from '../../domain/notifications/clusterHeadline.ts';
-import { matchesWords } from '../text/matchesWords.ts';
 
 /** The filters of the Alarms page. `null` matches all alarms. */
 export interface AlarmFilter {

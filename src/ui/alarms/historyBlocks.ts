@@ -1,4 +1,5 @@
 import { formatDuration } from '../../base/format.ts';
+import { matchesWords } from '../../base/matchesWords.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
@@ -15,7 +16,6 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { matchesWords } from '../text/matchesWords.ts';
 import { alarmColumns, alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import type { AlarmFilter } from './alarmFilter.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';

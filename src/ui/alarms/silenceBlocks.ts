@@ -1,9 +1,9 @@
+import { matchesWords } from '../../base/matchesWords.ts';
 import type { ListRow, PageBlock } from '../../contract/page.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
 import { silenceUiMessages } from '../silences/silenceUiMessages.ts';
 import type { SuppressionRow } from '../silences/suppressionRows.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { matchesWords } from '../text/matchesWords.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
 /** Builds the Silences tab, which lists acknowledgments, silences and "intentionally off" marks. */

@@ -55,3 +55,9 @@ export const changeTextMessages = defineMessages('changeText', {
   turnOnWrites: 'Enable Write Access…',
   enableOwnWritesPrompt: 'Proxbox will be able to change {cluster}. Type {expected} to continue.',
 });
+
+/** The reason why a server accepts no changes. */
+export const readOnlyMessages = defineMessages('readOnly', {
+  serverIsReadOnly:
+    '{connection} is a read-only server. To make changes, connect to an aggregator that has a store.',
+});

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
-import { readOnlyMessages } from './readOnlyMessages.ts';
+import { readOnlyMessages } from './changeTextMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
 export function formatIntentError(error: unknown, connectionName: string): string {

@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { RequestBackup } from '../../contract/intent/approvalRequest.ts';
-import { restoreImpactMessages as messages } from './restoreImpactMessages.ts';
+import { restoreImpactMessages as messages } from './restoreRequestMessages.ts';
 
 /** Describes the backup to restore and the resulting data loss for an approval request that overwrites a guest. */
 

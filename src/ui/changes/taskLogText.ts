@@ -3,12 +3,12 @@ import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { TaskReference } from '../../domain/model/taskReference.ts';
+import { taskLogTextMessages } from './guestTaskMessages.ts';
 import { operationName } from './operationText.ts';
 import { formatGuestLabel } from './planText.ts';
 import { actionMessagesOf } from './requestActions.ts';
 import { requestGuestLabel } from './requestGuestLabel.ts';
 import { isItemSuccessful } from './runStates.ts';
-import { taskLogTextMessages } from './taskLogTextMessages.ts';
 
 /** Finds the Proxmox tasks of runs and approval requests, and formats their logs as documents. */
 

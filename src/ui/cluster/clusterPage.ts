@@ -2,10 +2,12 @@ import { toDisposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { GuestTable } from '../guestTable/guestTable.ts';
 import { HaTab } from '../haStatus/haTab.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { RecentTasks } from '../tasks/recentTasks.ts';
 import { backupsTab } from './backupsTab.ts';
 import { clusterHeader, headerCommands, missingClusterHeader } from './clusterHeader.ts';
 import {
@@ -17,7 +19,6 @@ import {
 } from './clusterPageKey.ts';
 import { clusterPageMessages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
-import { guestsTab, tasksTab } from './embeddedTabs.ts';
 import { nodesTab } from './nodesTab.ts';
 import { storageTab } from './storageTab.ts';
 
@@ -161,4 +162,24 @@ class ClusterPage extends BasePage implements PageController {
     for (const view of this.#tabs.values()) view.dispose?.();
     this.#tabs.clear();
   }
+}
+
+/** Creates the Guests tab. */
+function guestsTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  return embed(new GuestTable(services, { clusterId }, onChange));
+}
+
+/** Creates the Tasks tab. */
+function tasksTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  return embed(new RecentTasks(services, clusterId, onChange));
+}
+
+function embed(part: GuestTable | RecentTasks): ClusterTabView {
+  return {
+    blocks: ({ nowMs }) => part.blocks(nowMs),
+    handle: (input) => (part.handles(input) ? part.handle(input) : undefined),
+    refresh: () => part.refresh(),
+    setVisible: (isVisible) => part.setVisible(isVisible),
+    dispose: () => part.dispose(),
+  };
 }

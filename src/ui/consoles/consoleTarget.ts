@@ -6,7 +6,7 @@ import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
-import { consoleTargetMessages } from './consoleTargetMessages.ts';
+import { consoleTargetMessages } from './consoleTabMessages.ts';
 
 /** Determines which console belongs to a record, and whether the user can open it. */
 

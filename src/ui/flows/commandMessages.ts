@@ -57,3 +57,29 @@ export const commandMessages = defineMessages('command', {
   journalModified: 'The audit journal of {name} has been modified. {details}',
   journalModifiedLocationUnknown: 'The server did not report which entry is affected.',
 });
+
+/** Prompts of the pickers that commands show when they are run without a row. */
+export const pickerMessages = defineMessages('picker', {
+  selectClusterToOpen: 'Select a cluster to open',
+  selectGuestToOpen: 'Select a guest to open',
+  selectGuestToExplain: 'Select a guest to explain its placement',
+  selectGuestToRollBack: 'Select a guest to roll back',
+  selectGuestToCompare: 'Select the guest whose snapshots you want to compare',
+  selectGuestToRecover: 'Select a guest to recover',
+  selectGuestToChange: 'Select a guest to change',
+  selectGuestToUnlock: 'Select a guest to unlock',
+  nodeUnknown: 'Cannot reveal the node because Proxmox did not report which node the guest is on.',
+  groupByTitle: 'Group Guests By',
+  groupByPlaceholder: 'Select how to group the guests of each cluster',
+  selectGuestToDelete: 'Select a guest to delete',
+});
+
+/** Titles and placeholder contents of the extension's read-only documents. */
+export const virtualDocumentMessages = defineMessages('virtualDocument', {
+  connectionDisabled: 'This connection is disabled. Enable it and open this document again.',
+  requestComparisonTitle: 'Approval request {id}: at request time ↔ now',
+  configNotReported: 'Proxmox did not return the configuration. Run the comparison again.',
+  clusterUnavailable: 'This cluster is unavailable because its connection is disabled or was removed.',
+  netboxNotCompared: 'NetBox has not been compared with Proxmox yet.',
+  expired: 'This text is no longer available. Run the command again.',
+});

@@ -9,9 +9,9 @@ import { taskLogText, taskTitle } from '../changes/taskLogText.ts';
 import type { ComparisonSide } from '../guest/snapshotComparison.ts';
 import { formatConfigForDiff, snapshotDisplayName } from '../guest/snapshotComparison.ts';
 import type { TextSource } from '../host/textSource.ts';
+import { virtualDocumentMessages } from './commandMessages.ts';
 import type { FlowContext } from './flowContext.ts';
 import type { Server } from './flowServices.ts';
-import { virtualDocumentMessages } from './virtualDocumentMessages.ts';
 
 /** The names and contents of the read-only texts that a host shows. */
 

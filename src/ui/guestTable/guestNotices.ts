@@ -1,9 +1,8 @@
 import { formatAge } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Line } from '../../contract/page.ts';
-import { downGuestMessages } from '../../domain/effective/downGuestMessages.ts';
+import { downGuestMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
-import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';

@@ -9,7 +9,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { cephCardMessages as messages } from './cephCardMessages.ts';
+import { cephCardMessages as messages } from './haStatusMessages.ts';
 
 /** Builds the Ceph status cards for the cluster page and the Ceph details for the storage page. */
 

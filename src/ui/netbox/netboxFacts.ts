@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { netboxFactMessages } from './netboxFactMessages.ts';
+import { netboxFactMessages } from './netboxViewMessages.ts';
 
 /** Returns the NetBox attributes for the page of a cluster, node or guest. Empty if no server syncs it to NetBox. */
 export function netboxFacts(model: FleetModel, id: string): Fact[] {

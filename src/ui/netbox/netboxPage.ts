@@ -11,11 +11,10 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
-import { netboxFactMessages } from './netboxFactMessages.ts';
 import type { NetBoxPoller } from './netboxPoller.ts';
 import { clusterDriftState, hostOf, netboxStatus } from './netboxRows.ts';
 import { recordIdForSubject } from './netboxSubjects.ts';
-import { netboxViewMessages } from './netboxViewMessages.ts';
+import { netboxFactMessages, netboxViewMessages } from './netboxViewMessages.ts';
 import { adoptionText, deletionText } from './previewText.ts';
 import { subjectLabel } from './subjectLabel.ts';
 

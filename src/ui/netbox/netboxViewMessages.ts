@@ -86,3 +86,11 @@ export const netboxViewMessages = defineMessages('netboxView', {
     '{object} on {cluster} may already exist in NetBox ({origin}). Run "Proxbox: Adopt Objects in NetBox…" to confirm the match.',
   orphanProblem: '{object} on {cluster} exists in NetBox but was deleted in Proxmox.',
 });
+
+/** Labels for an object's NetBox details. */
+export const netboxFactMessages = defineMessages('netboxFact', {
+  site: 'Site',
+  tenant: 'Tenant',
+  role: 'Role',
+  inNetBox: 'In NetBox',
+});

@@ -12,7 +12,7 @@ import type { OperationName } from '../../contract/operate/operationNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
-import { readOnlyMessages } from '../changes/readOnlyMessages.ts';
+import { readOnlyMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 
 /** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */

@@ -1,8 +1,7 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import { displayedStateMessages } from '../../domain/effective/displayedStateMessages.ts';
-import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
+import { displayedStateMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { usageWithBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';

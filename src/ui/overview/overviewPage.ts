@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { matchesWords } from '../../base/matchesWords.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
@@ -10,7 +11,6 @@ import { pageButton, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
-import { matchesWords } from '../text/matchesWords.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
 import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';

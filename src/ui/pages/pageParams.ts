@@ -1,10 +1,7 @@
 import type * as z from 'zod';
+import { parseJson } from '../../base/parseJson.ts';
 
 /** Parses the JSON parameters that identify a page. Returns `null` if they are invalid. */
 export function parsePageParams<T>(pageKey: string, schema: z.ZodType<T>): T | null {
-  try {
-    return schema.safeParse(JSON.parse(pageKey)).data ?? null;
-  } catch {
-    return null;
-  }
+  return schema.safeParse(parseJson(pageKey)).data ?? null;
 }

@@ -1,7 +1,7 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { readOnlyMessages } from '../changes/changeTextMessages.ts';
 import type { IntentApi } from '../changes/intentApi.ts';
-import { readOnlyMessages } from '../changes/readOnlyMessages.ts';
 import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { PlanError } from './planError.ts';

@@ -6,7 +6,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { expectedBlockReasons, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
-import { outageRiskMessages } from '../../ha/prediction/outageRiskMessages.ts';
+import { outageRiskMessages } from '../../ha/prediction/readinessMessages.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 

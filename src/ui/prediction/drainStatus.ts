@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
-import { drainStatusMessages } from './drainStatusMessages.ts';
+import { drainStatusMessages } from './predictionPageMessages.ts';
 
 /** Describes the progress of a drain. Returns `null` for a node that is in service. */
 export function drainStatusText(drain: DrainProgress, node: string): string | null {

@@ -1,7 +1,7 @@
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
-import { backupRemedyMessages as messages } from './backupRemedyMessages.ts';
+import { backupRemedyMessages as messages } from './commonMessages.ts';
 
 /** The recommended fix for a backup problem. */
 export interface BackupRemedy {

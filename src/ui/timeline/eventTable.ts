@@ -1,15 +1,16 @@
-import { fleetEventKinds, pollingEventName } from '../../contract/model/fleetEvent.ts';
+import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import { fleetEventKinds, pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
+import { explainsStop, type StoppingTask } from '../../contract/model/unexpectedStop.ts';
 import type { Column, PageAction, TableModel } from '../../contract/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { groupEvents } from './eventGroups.ts';
-import { recordIdForEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
 import { groupRows } from './groupRows.ts';
-import { createRequestedStopCheck } from './requestedStops.ts';
 import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
 import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
@@ -150,4 +151,53 @@ function openActionOf(model: FleetModel, entry: ClusterEntry, { event }: FeedEve
     return model.guest(id) === undefined ? null : { kind: 'open', id };
   }
   return event.kind === pollingEventName ? null : { kind: 'open', id: entry.id, tab: 'ha' };
+}
+
+/**
+ * Returns the ID of the record that commands on an event's row act on: its resource, guest, node, rule or group, or
+ * else the cluster. Returns `null` if that record no longer exists.
+ */
+function recordIdForEvent(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { kind, subject, vmid, node }: Pick<FleetEvent, 'kind' | 'subject' | 'vmid' | 'node'>,
+): string | null {
+  const existingId = (recordId: string): string | null => {
+    const id = toFleetId(entry.connection.id, recordId);
+    return model.record(id) === undefined ? null : id;
+  };
+  const qualifyName = (name: string): string => `${entry.record.key}/${name}`;
+  if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(requestedStatePrefix, ''))}`);
+  if (vmid !== null) return existingId(`guest:${qualifyName(String(vmid))}`);
+  if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
+  if ((kind === 'node' || kind === 'fencing' || kind === 'task') && node !== null)
+    return existingId(`node:${qualifyName(node)}`);
+  return entry.id;
+}
+
+/** Returns a predicate that checks whether a task among the given events requested a guest's stop. */
+function createRequestedStopCheck(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
+  const tasks = new Map<string, StoppingTask[]>();
+  const keyOf = ({ connectionId, event }: FeedEvent, vmid: number | null): string =>
+    `${connectionId}.${event.cluster}.${vmid}`;
+  for (const item of events) {
+    if (item.event.kind !== 'task') continue;
+    const key = keyOf(item, item.event.vmid);
+    const list = tasks.get(key) ?? [];
+    tasks.set(key, list);
+    list.push(toTask(item.event));
+  }
+  return (stop) => {
+    const { vmid, node, atMs, afterMs } = stop.event;
+    if (vmid === null) return true;
+    const guestTasks = tasks.get(keyOf(stop, vmid)) ?? [];
+    const nodeTasks = tasks.get(keyOf(stop, null)) ?? [];
+    return [...guestTasks, ...nodeTasks].some((task) =>
+      explainsStop(task, { vmid, node, atMs, afterMs }, nowMs),
+    );
+  };
+}
+
+function toTask({ detail, vmid, node, atMs, endMs }: FleetEvent): StoppingTask {
+  return { type: detail, vmid, node, startMs: atMs, endMs };
 }

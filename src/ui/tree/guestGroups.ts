@@ -1,9 +1,14 @@
+import { displayedState } from '../../domain/effective/displayedState.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
+import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
-import { displayedStateGroups } from './displayedStateGroups.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { compareGroupKeys, type GuestGrouping, groupKindOf } from './guestGrouping.ts';
+import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { guestGroupId } from './treeIds.ts';
+import { treeMessages } from './treeMessages.ts';
 
 /** Groups the guests of each cluster in the Clusters tree. */
 
@@ -140,4 +145,33 @@ export class GuestGroups {
   reset(): void {
     this.#clusters.clear();
   }
+}
+
+/**
+ * Returns the state group of each guest whose row shows an outage or an HA problem instead of its reported state, by
+ * guest id. While the cluster has quorum, the cost grows only with its problems.
+ */
+function displayedStateGroups(model: FleetModel, clusterId: string): ReadonlyMap<string, string> {
+  const index = model.index(clusterId);
+  const candidates = hasLostQuorum(model, clusterId)
+    ? index.ids.guest
+    : [
+        ...downGuests(model, clusterId).keys(),
+        ...[...index.problems].flatMap((id) => guestInRow(model, id) ?? []),
+      ];
+  const groups = new Map<string, string>();
+  for (const guestId of candidates) {
+    const label = index.fields(guestId)?.template === false ? displayedLabel(model, guestId) : undefined;
+    if (label !== undefined) groups.set(guestId, label);
+  }
+  return groups;
+}
+
+function displayedLabel(model: FleetModel, guestId: string): string | undefined {
+  const recordId = primaryRecord(model, rowOf(model, guestId));
+  const state = displayedState(model, recordId);
+  if (state === undefined) return undefined;
+  if (state.label !== model.state(recordId)?.label) return state.label;
+  if (recordId === guestId) return undefined;
+  return isProblemTone(state.tone) ? treeMessages.haState({ state: state.label }) : undefined;
 }

@@ -1,7 +1,6 @@
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { displayedState, isOnOfflineNode } from '../../domain/effective/displayedState.ts';
-import { downGuestMessages } from '../../domain/effective/downGuestMessages.ts';
-import { quorumLossMessages } from '../../domain/effective/quorumLossMessages.ts';
+import { downGuestMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';

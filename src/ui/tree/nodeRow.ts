@@ -1,4 +1,7 @@
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { displayedHealth } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { Tally } from '../../domain/model/health.ts';
 import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -8,7 +11,7 @@ import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
 import { alarmOfRow, alarmRowFact } from './alarmIcons.ts';
-import { countGuestProblems } from './guestProblems.ts';
+import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { commonRowParts, intentionallyOffTag, type MemberRowContext } from './memberRows.ts';
 import { categoryFact, stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -69,4 +72,36 @@ export function nodeRow(
     isTimeDependent: false,
     row: { ...row, badgeLetter: guestTone === 'fail' ? guestBadge : (row.badgeLetter ?? guestBadge) },
   };
+}
+
+/**
+ * Cached because every node's row needs the result. The key is the cluster's alarm list, which is replaced when any of
+ * the cluster's records changes.
+ */
+const talliesByAlarms = new WeakMap<readonly Alarm[], ReadonlyMap<string, Tally>>();
+
+/** Counts a node's guests that have a problem, or whose HA resource has one. Returns `undefined` if there are none. */
+function countGuestProblems(model: FleetModel, clusterId: string, node: string): Tally | undefined {
+  const alarms = model.alarms.forCluster(clusterId);
+  const byNode = talliesByAlarms.get(alarms) ?? countByNode(model, clusterId);
+  talliesByAlarms.set(alarms, byNode);
+  return byNode.get(node);
+}
+
+function countByNode(model: FleetModel, clusterId: string): Map<string, Tally> {
+  const index = model.index(clusterId);
+  const byNode = new Map<string, Tally>();
+  const counted = new Set<string>();
+  for (const id of index.problems) {
+    const guestId = guestInRow(model, id);
+    if (guestId === undefined || counted.has(guestId)) continue;
+    counted.add(guestId);
+    const health = displayedHealth(model, primaryRecord(model, rowOf(model, id), guestId));
+    if (health === undefined) continue;
+    const node = index.fields(guestId)?.node ?? '';
+    const tally = byNode.get(node) ?? new Tally();
+    tally.add(health);
+    byNode.set(node, tally);
+  }
+  return byNode;
 }

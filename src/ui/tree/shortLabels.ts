@@ -1,7 +1,7 @@
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind, shortAlarmLabel } from '../../domain/alarms/alarmKinds.ts';
-import { downGuestMessages } from '../../domain/effective/downGuestMessages.ts';
+import { downGuestMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';

@@ -1,3 +1,4 @@
+import { containsWords } from '../../base/matchesWords.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { displayedHealth } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -72,13 +73,5 @@ export function matchesFilter(
   if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (terms.length === 0) return true;
   const searchText = records.map((recordId) => searchTextOf(model, recordId)).join('\n');
-  return terms.every((term) => searchText.includes(term));
-}
-
-/** Splits a filter's text into lowercase search terms. */
-export function filterTerms(filter: TreeFilter): string[] {
-  return filter.text
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((term) => term !== '');
+  return containsWords(searchText, terms);
 }

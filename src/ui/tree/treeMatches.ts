@@ -1,7 +1,8 @@
+import { filterWords } from '../../base/matchesWords.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/health.ts';
 import { pairedIds, rowOf } from './guestPairs.ts';
-import { emptyFilter, filterTerms, isFiltering, matchesFilter } from './treeFilter.ts';
+import { emptyFilter, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';
 
 /** The set of rows that match the tree's filter, updated incrementally. */
@@ -22,7 +23,7 @@ export class TreeMatches {
 
   set filter(filter: TreeFilter) {
     this.#filter = filter;
-    this.#terms = filterTerms(filter);
+    this.#terms = filterWords(filter.text);
     this.#matching = isFiltering(filter) ? this.#findAllMatches() : null;
   }
 

@@ -1,5 +1,6 @@
 import { html, nothing } from 'lit';
 import { systemClock } from '../../base/clock.ts';
+import { matchesWords } from '../../base/matchesWords.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { LiveSearch, type SearchItem } from '../../ui/flows/liveSearch.ts';
 import type { Host } from '../../ui/host/host.ts';
@@ -13,7 +14,6 @@ import {
 } from '../../ui/host/prompts.ts';
 import { checkTypedAnswer } from '../../ui/host/typedAnswer.ts';
 import type { SearchHit } from '../../ui/search/search.ts';
-import { matchesWords } from '../../ui/text/matchesWords.ts';
 import { webMessages } from '../webMessages.ts';
 import { button, Dialog } from './dialog.ts';
 import { withoutIcons } from './iconText.ts';

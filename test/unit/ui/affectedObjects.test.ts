@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
-import { downGuestMessages } from '../../../src/domain/effective/downGuestMessages.ts';
-import { downResourceMessages } from '../../../src/domain/effective/downResourceMessages.ts';
+import {
+  downGuestMessages,
+  downResourceMessages,
+} from '../../../src/domain/effective/displayedStateMessages.ts';
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { storageTable } from '../../../src/ui/capacity/capacityTables.ts';
 import { tableRow } from '../../../src/ui/haStatus/haTables.ts';

@@ -3,10 +3,10 @@ import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
 import { drainCountsText, drainStatusText } from '../../../src/ui/prediction/drainStatus.ts';
-import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
 import {
   blockedCauseMessages,
+  drainStatusMessages,
   predictionPageMessages,
 } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';

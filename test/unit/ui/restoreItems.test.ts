@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { requestBackupSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { listedBackupSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
 import { overwriteWarning } from '../../../src/ui/changes/restoreImpact.ts';
-import { restoreImpactMessages } from '../../../src/ui/changes/restoreImpactMessages.ts';
+import { restoreImpactMessages } from '../../../src/ui/changes/restoreRequestMessages.ts';
 import { backupRows } from '../../../src/ui/restore/backupItems.ts';
 import { restoreViewMessages } from '../../../src/ui/restore/restoreViewMessages.ts';
 import { defaultRestoreFlags, reviewRows } from '../../../src/ui/restore/reviewItems.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { parseJson } from '../../../base/parseJson.ts';
 import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
-import { parseStoredJson } from '../../store/storedJson.ts';
 
 /** The state of a guest at its approval, which the request stores in `approved_material`. */
 
@@ -27,5 +27,5 @@ export function approvedStateOf({ approved_material: stored }: ApprovalRequestRe
   readonly fingerprint: string | null;
   readonly activity: GuestActivity | null;
 } {
-  return stateSchema.safeParse(parseStoredJson(stored)).data ?? { fingerprint: stored, activity: null };
+  return stateSchema.safeParse(parseJson(stored)).data ?? { fingerprint: stored, activity: null };
 }

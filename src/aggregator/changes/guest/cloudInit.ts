@@ -1,6 +1,6 @@
+import { isIPv6 } from 'node:net';
 import { type Document, isScalar, Lexer, parseDocument, stringify, visit } from 'yaml';
 import type { CloudInitPayload } from '../../../contract/intent/guestPayload.ts';
-import { ipConfigOf } from './ipConfig.ts';
 
 /** Converts cloud-init settings to Proxmox parameters, and inspects user data. */
 
@@ -106,4 +106,23 @@ function passwordPaths(value: unknown, path: string): string[] {
 /** Finds passwords in text that is not valid YAML. */
 function findPlaintextPasswords(text: string): string[] {
   return /^[ \t]*(?:-[ \t]*)?(?:password|plain_text_passwd)[ \t]*:[ \t]*\S/im.test(text) ? ['password'] : [];
+}
+
+/** Builds `ipconfig0` from the separate network fields; `null` when they specify no address. */
+function ipConfigOf(network: NonNullable<CloudInitPayload['network']>): string | null {
+  if (network.ipconfig0 !== undefined) return network.ipconfig0;
+  const { ip, cidr } = network;
+  const gateway = network.gw ?? network.gateway;
+  const parts: string[] = [];
+  if (ip !== undefined) {
+    const prefix = String(cidr ?? '').replace(/^\//, '');
+    const address = prefix === '' || ip.includes('/') ? ip : `${ip}/${prefix}`;
+    parts.push(`${isV6(ip) ? 'ip6' : 'ip'}=${address}`);
+  }
+  if (gateway !== undefined) parts.push(`${isV6(gateway) ? 'gw6' : 'gw'}=${gateway}`);
+  return parts.length === 0 ? null : parts.join(',');
+}
+
+function isV6(address: string): boolean {
+  return isIPv6(address.split('/', 1)[0] ?? '');
 }

@@ -1,8 +1,8 @@
+import { isRecord } from '../../../base/parseJson.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { isRecord } from '../../../netbox/actual.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { parseGib } from '../../changes/guest/devices.ts';

@@ -1,5 +1,5 @@
+import { isRecord, parseJson } from '../../../base/parseJson.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { isRecord } from '../../../netbox/actual.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { VmIntent } from './vmParts.ts';
 
@@ -44,10 +44,6 @@ function cloudInitOf(intent: VmIntent): Payload | null {
 
 /** Like the plugin, ignores anything but a JSON object with at least one key. */
 function networkOf(value: unknown): unknown {
-  try {
-    const network: unknown = typeof value === 'string' ? JSON.parse(value) : value;
-    return isRecord(network) && Object.keys(network).length > 0 ? network : null;
-  } catch {
-    return null;
-  }
+  const network: unknown = typeof value === 'string' ? parseJson(value) : value;
+  return isRecord(network) && Object.keys(network).length > 0 ? network : null;
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { pickerMessages } from '../../../ui/flows/pickerMessages.ts';
+import { pickerMessages } from '../../../ui/flows/commandMessages.ts';
 import { hostMessages } from '../../../ui/host/hostMessages.ts';
 import {
   type GuestGrouping,

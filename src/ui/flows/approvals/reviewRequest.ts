@@ -12,8 +12,8 @@ import { actionMessagesOf } from '../../changes/requestActions.ts';
 import { requestGuestLabel } from '../../changes/requestGuestLabel.ts';
 import type { TextSource } from '../../host/textSource.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { virtualDocumentMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { startExecution, targetOf, trackExecution } from './requestExecution.ts';
 import {

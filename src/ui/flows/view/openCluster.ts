@@ -1,9 +1,9 @@
 import { allClusters } from '../../../domain/fleet/clusterNames.ts';
 import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
 import { knownRecordId } from '../commandArguments.ts';
+import { pickerMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickClusterId } from '../pickCluster.ts';
-import { pickerMessages } from '../pickerMessages.ts';
 
 /** The commands that open the cluster page. */
 

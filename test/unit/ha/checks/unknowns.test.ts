@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import type { SectionName } from '../../../../src/contract/model/cluster.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { dataGapMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
+import { dataGapMessages, notCheckedMessages } from '../../../../src/ha/checks/dataGapMessages.ts';
 import type { Finding, StaleReason } from '../../../../src/ha/checks/finding.ts';
 import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
-import { notCheckedMessages } from '../../../../src/ha/checks/notCheckedMessages.ts';
 import { runChecks } from '../../../../src/ha/checks/runChecks.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../../support/fleetBuilders.ts';

@@ -4,10 +4,10 @@ import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
 import { toTaskReference } from '../../../../src/domain/model/taskReference.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { taskLogTextMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { taskLogText, taskOfRun, taskPickItems, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
-import { taskLogTextMessages } from '../../../../src/ui/changes/taskLogTextMessages.ts';
 import { vmLabel, vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
-import { downGuestMessages } from '../../../../src/domain/effective/downGuestMessages.ts';
+import { downGuestMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';

@@ -10,7 +10,7 @@ import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.t
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { quorumLossMessages } from '../../../../src/domain/effective/quorumLossMessages.ts';
+import { quorumLossMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';

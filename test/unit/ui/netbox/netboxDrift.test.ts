@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
-import { netboxFactMessages } from '../../../../src/ui/netbox/netboxFactMessages.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { updateNetBoxStatuses } from '../../../../src/ui/netbox/netboxStatuses.ts';
-import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
+import { netboxFactMessages, netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 import { objectUrl, reportWithAllDifferences } from './pageFixture.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { guestSchema } from '../../../../src/contract/model/guest.ts';
 import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
-import { readOnlyMessages } from '../../../../src/ui/changes/readOnlyMessages.ts';
+import { readOnlyMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { checkWriteAccess, inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';

@@ -7,11 +7,13 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
 import { type StateView, type Tone, toneRank } from '../../../../src/contract/stateView.ts';
 import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
-import { cephStorageMessages } from '../../../../src/domain/effective/cephStorageMessages.ts';
 import { displayedState } from '../../../../src/domain/effective/displayedState.ts';
-import { displayedStateMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
-import { downGuestMessages } from '../../../../src/domain/effective/downGuestMessages.ts';
-import { quorumLossMessages } from '../../../../src/domain/effective/quorumLossMessages.ts';
+import {
+  cephStorageMessages,
+  displayedStateMessages,
+  downGuestMessages,
+  quorumLossMessages,
+} from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';

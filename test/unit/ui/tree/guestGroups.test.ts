@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
-import { downGuestMessages } from '../../../../src/domain/effective/downGuestMessages.ts';
+import { downGuestMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';

@@ -1,11 +1,11 @@
 import { redactedPath, redactUrls } from '../../../../base/redactUrls.ts';
-import { downloadMessages } from '../../../../contract/operate/downloadMessages.ts';
 import {
   checksumAlgorithms,
   type DownloadOperation,
   type DownloadOptions,
   downloadKinds,
 } from '../../../../contract/operate/downloads.ts';
+import { downloadMessages } from '../../../../contract/operate/optionValidationMessages.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
