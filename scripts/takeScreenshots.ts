@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Frame } from 'playwright-core';
-import { recoveryMessages } from '../src/domain/alarms/recoveryMessages.ts';
+import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';

@@ -28,17 +28,21 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   web: ['base', 'contract', 'http', 'domain', 'client', 'ui', 'webview'],
 };
 
-const databaseFolders = ['database', 'store', 'audit', 'identity'].map((name) => `src/aggregator/${name}/`);
-
 /** Packages that only some folders may import. */
 const packageOwners: Readonly<Record<string, readonly string[]>> = {
   vscode: ['src/extension/'],
-  kysely: databaseFolders,
-  pg: databaseFolders,
+  kysely: ['src/aggregator/store/'],
+  pg: ['src/aggregator/store/'],
 };
 
 /** Inside these folders, subfolders and files must not depend on each other in a cycle. */
-const acyclicFolders = ['src/aggregator/', 'src/aggregator/changes/', 'src/domain/', 'src/ui/'];
+const acyclicFolders = [
+  'src/aggregator/',
+  'src/aggregator/alarms/',
+  'src/aggregator/changes/',
+  'src/domain/',
+  'src/ui/',
+];
 
 /** Returns the static and dynamic imports of a source file. */
 export function importsOf(file: string, source: string): Import[] {

@@ -2,65 +2,65 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
-import { createActorLookup, createPermissionCheck } from './actorLookup.ts';
-import type { AlarmEngine } from './alarms/alarmEngine.ts';
-import { createMemoryAlarmStore } from './alarms/memoryAlarmStore.ts';
-import { startAlarmService } from './alarms/startAlarmService.ts';
+import type { ApprovalsConfig, HistoryConfig } from '../contract/config/aggregatorConfig.ts';
+import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
+import { createMemoryAlarmStore } from './alarms/engine/memoryAlarmStore.ts';
+import { startAlarmService } from './alarms/engine/startAlarmService.ts';
+import { watchStore } from './alarms/engine/storeAlarm.ts';
+import { createFleetPolling } from './alarms/notifications/fleetPolling.ts';
+import { NotificationService } from './alarms/notifications/notificationService.ts';
+import { AcknowledgementCleaner } from './alarms/silences/acknowledgementCleaner.ts';
+import { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
+import { createActorLookup, createPermissionCheck } from './changes/actorLookup.ts';
 import type { IntentCluster } from './changes/clusterAccess.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
+import { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
+import { listNotices } from './changes/notices/listNotices.ts';
 import { readOutageInputs } from './changes/outage/readOutageInputs.ts';
-import { ClusterSet } from './clusterSet.ts';
+import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
+import { RollingService } from './changes/rolling/rollingService.ts';
+import { createRollingUpdateBlocker } from './changes/rolling/rollingUpdateBlocker.ts';
+import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
+import type { FleetCollector } from './collect/collector.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
-import type { FleetCollector } from './collector.ts';
-import { type ResolvedConfig, secretsOf } from './config.ts';
-import { createConfigReload, type ReloadResult } from './configReload.ts';
-import { ConsoleService } from './consoleProxy/consoleService.ts';
+import {
+  type HistoryRecorder,
+  type HistoryRecorderOptions,
+  recordHistory,
+} from './collect/history/historyRecorder.ts';
+import { createMemoryHistory } from './collect/history/memoryHistory.ts';
+import { ClusterSet } from './config/clusterSet.ts';
+import { type ResolvedConfig, secretsOf } from './config/config.ts';
+import { createConfigReload, type ReloadResult } from './config/configReload.ts';
 import {
   type Aggregator,
   type AggregatorOptions,
   createAggregator,
   type WriteServices,
 } from './createAggregator.ts';
-import {
-  type HistoryRecorder,
-  type HistoryRecorderOptions,
-  recordHistory,
-} from './history/historyRecorder.ts';
-import { createMemoryHistory } from './history/memoryHistory.ts';
 import { type ConfiguredKeys, combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import { IdentityProvider } from './identity/identityProvider.ts';
 import { KeyRing } from './identity/keyRing.ts';
-import { createMemorySessionStore } from './identity/sessionStore.ts';
 import { Sessions } from './identity/sessions.ts';
 import { createFleetAccess } from './netbox/fleetAccess.ts';
 import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
-import { SyncLocks } from './netbox/syncLocks.ts';
-import { listNotices } from './notices/listNotices.ts';
-import { createFleetPolling } from './notifications/fleetPolling.ts';
-import { NotificationService } from './notifications/notificationService.ts';
-import { transientOutboxStore } from './notifications/outboxStore.ts';
+import { SyncLocks } from './netbox/write/syncLocks.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
-import { createClusterLookup } from './rolling/rollingClusters.ts';
-import { RollingService } from './rolling/rollingService.ts';
-import { createRollingUpdateBlocker } from './rolling/rollingUpdateBlocker.ts';
-import { readWorkInProgress } from './rolling/workInProgress.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
-import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
-import { warmUpPrediction } from './serve/warmUpPrediction.ts';
-import { AcknowledgementCleaner } from './silences/acknowledgementCleaner.ts';
-import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
+import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
+import { warmUpPrediction } from './serve/routes/warmUpPrediction.ts';
+import { createMemorySessionStore } from './store/accounts/sessionStore.ts';
 import { openStore } from './store/openStore.ts';
+import { transientOutboxStore } from './store/records/outboxStore.ts';
 import type { Store } from './store/store.ts';
-import { watchStore } from './store/storeAlarm.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 import { demoteStoreOutageLogs, isStoreUnreachable } from './store/storeUnreachableError.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { secretsOf } from '../aggregator/config.ts';
+import { secretsOf } from '../aggregator/config/config.ts';
 import type { ResolvedStore } from '../aggregator/store/store.ts';
 import { StoreError } from '../aggregator/store/storeError.ts';
 import { systemClock } from '../base/clock.ts';

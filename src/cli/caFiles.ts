@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { ConfigError, type ResolvedConfig } from '../aggregator/config.ts';
-import { configFileMessages } from '../aggregator/configFileMessages.ts';
-import type { ReceiverTls } from '../aggregator/notifications/resolveNotifications.ts';
+import type { ReceiverTls } from '../aggregator/alarms/notifications/resolveNotifications.ts';
+import { ConfigError, type ResolvedConfig } from '../aggregator/config/config.ts';
+import { configFileMessages } from '../contract/config/configFileMessages.ts';
 import { parseCaCertificates } from '../http/caCertificates.ts';
 
 /**

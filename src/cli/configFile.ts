@@ -6,11 +6,11 @@ import {
   parseConfigText,
   type ResolvedConfig,
   resolveConfig,
-} from '../aggregator/config.ts';
-import { configFileMessages } from '../aggregator/configFileMessages.ts';
+} from '../aggregator/config/config.ts';
 import type { Store } from '../aggregator/store/store.ts';
 import { plainText } from '../base/text.ts';
-import type { AggregatorConfig } from '../contract/aggregatorConfig.ts';
+import type { AggregatorConfig } from '../contract/config/aggregatorConfig.ts';
+import { configFileMessages } from '../contract/config/configFileMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, warn } from './commandLine.ts';
 import { decodeConfig } from './decodeConfig.ts';

@@ -1,5 +1,5 @@
-import { StoreChangeRejectedError } from '../aggregator/audit/storeChangeRejectedError.ts';
-import { ConfigError } from '../aggregator/config.ts';
+import { ConfigError } from '../aggregator/config/config.ts';
+import { StoreChangeRejectedError } from '../aggregator/store/audit/storeChangeRejectedError.ts';
 import { StoreError } from '../aggregator/store/storeError.ts';
 import { redactText } from '../base/redact.ts';
 import { cliMessages } from './cliMessages.ts';

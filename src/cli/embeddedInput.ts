@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseConfig, type ResolvedConfig, resolveConfig } from '../aggregator/config.ts';
+import { parseConfig, type ResolvedConfig, resolveConfig } from '../aggregator/config/config.ts';
 import { actorSchema, permissionListSchema } from '../contract/intent/permissions.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError } from './commandLine.ts';

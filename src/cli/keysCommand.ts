@@ -1,4 +1,4 @@
-import { isUsable, type StoredKey } from '../aggregator/identity/keyRepository.ts';
+import { isUsable, type StoredKey } from '../aggregator/store/accounts/keyRepository.ts';
 import type { Store } from '../aggregator/store/store.ts';
 import { expandRoles, roleListSchema, roles } from '../contract/access/roles.ts';
 import { clusterListSchema } from '../contract/clusterLimit.ts';

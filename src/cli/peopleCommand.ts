@@ -1,4 +1,4 @@
-import type { Person } from '../aggregator/identity/personRepository.ts';
+import type { Person } from '../aggregator/store/accounts/personRepository.ts';
 import { plainText } from '../base/text.ts';
 import { type PersonLink, personLinkSchema } from '../contract/access/accessRoutes.ts';
 import { cliHelpMessages as help } from './cliHelpMessages.ts';

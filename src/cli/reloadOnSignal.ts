@@ -1,4 +1,4 @@
-import type { ReloadResult } from '../aggregator/configReload.ts';
+import type { ReloadResult } from '../aggregator/config/configReload.ts';
 import type { Logger } from '../base/logger.ts';
 import { describeError } from './describeError.ts';
 

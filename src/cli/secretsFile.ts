@@ -1,5 +1,5 @@
-import { ConfigError } from '../aggregator/config.ts';
-import { configFileMessages } from '../aggregator/configFileMessages.ts';
+import { ConfigError } from '../aggregator/config/config.ts';
+import { configFileMessages } from '../contract/config/configFileMessages.ts';
 
 /** Parses and formats secrets files, which have one `NAME=value` per line like systemd's `EnvironmentFile`. */
 

@@ -1,12 +1,12 @@
 import { type AddressInfo, isIPv4 } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
-import { type ResolvedConfig, secretsOf } from '../aggregator/config.ts';
+import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
 import { openAggregator } from '../aggregator/openAggregator.ts';
 import { createHostPolicy, type HostPolicy } from '../aggregator/serve/access/sameSite.ts';
 import { type LogLevel, logLevels } from '../aggregator/serve/jsonLogger.ts';
 import { systemClock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type AggregatorConfig, hostConfigSchema } from '../contract/aggregatorConfig.ts';
+import { type AggregatorConfig, hostConfigSchema } from '../contract/config/aggregatorConfig.ts';
 import { requireCaFiles } from './caFiles.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, UsageError } from './commandLine.ts';

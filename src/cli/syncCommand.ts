@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createFleetCollector } from '../aggregator/collect/fleetCollector.ts';
-import { type ResolvedConfig, secretsOf } from '../aggregator/config.ts';
-import { createReaders } from '../aggregator/createReaders.ts';
+import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
+import { createReaders } from '../aggregator/config/createReaders.ts';
 import { CredentialVault } from '../aggregator/identity/credentialVault.ts';
 import type { SyncProgress } from '../aggregator/netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../aggregator/netbox/fleetAccess.ts';
@@ -14,7 +14,7 @@ import {
 import { openNetBox } from '../aggregator/netbox/openNetBox.ts';
 import { reportLines } from '../aggregator/netbox/reportLines.ts';
 import type { ResolvedNetBox } from '../aggregator/netbox/resolveNetBox.ts';
-import { type SyncLock, SyncLocks } from '../aggregator/netbox/syncLocks.ts';
+import { type SyncLock, SyncLocks } from '../aggregator/netbox/write/syncLocks.ts';
 import { RegistrationError } from '../aggregator/plugin/registrationError.ts';
 import { withRegisteredEndpoints } from '../aggregator/plugin/withRegisteredEndpoints.ts';
 import { type Clock, delay, systemClock } from '../base/clock.ts';

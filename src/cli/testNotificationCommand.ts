@@ -1,5 +1,5 @@
-import type { ResolvedChannel } from '../aggregator/notifications/resolveNotifications.ts';
-import { sendTestMessage } from '../aggregator/notifications/testNotification.ts';
+import type { ResolvedChannel } from '../aggregator/alarms/notifications/resolveNotifications.ts';
+import { sendTestMessage } from '../aggregator/alarms/notifications/testNotification.ts';
 import { systemClock } from '../base/clock.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages, testNotificationMessages as messages } from './cliMessages.ts';

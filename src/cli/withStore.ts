@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
 import { serverActorSuffix } from '../aggregator/changes/intentActor.ts';
-import { type ResolvedConfig, secretsOf } from '../aggregator/config.ts';
-import type { AuditActor } from '../aggregator/identity/keyRepository.ts';
+import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
 import { createJsonLogger, type LogLevel } from '../aggregator/serve/jsonLogger.ts';
+import type { AuditActor } from '../aggregator/store/accounts/keyRepository.ts';
 import { openStore } from '../aggregator/store/openStore.ts';
 import type { Store } from '../aggregator/store/store.ts';
 import { systemClock } from '../base/clock.ts';

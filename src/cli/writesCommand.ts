@@ -1,4 +1,4 @@
-import type { Settings } from '../aggregator/store/settingsRepository.ts';
+import type { Settings } from '../aggregator/store/repositories/settingsRepository.ts';
 import { enableWritesPhrase, type IntentSettingsPatch } from '../contract/intent/settings.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages, writesMessages } from './cliMessages.ts';

@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import type { FleetEvents } from '../contract/model/fleetEvent.ts';
-import type { GuestDetail } from '../contract/model/guestDetail.ts';
+import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { Route } from '../contract/routes.ts';
 import type { FleetSource } from '../domain/store/fleetSource.ts';

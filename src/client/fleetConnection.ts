@@ -5,7 +5,7 @@ import { Emitter } from '../base/event.ts';
 import { type Disposable, toDisposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { parseJson } from '../base/parseJson.ts';
-import { alarmUpdateSchema } from '../contract/model/alarmUpdate.ts';
+import { alarmUpdateSchema } from '../contract/model/alarms/alarmUpdate.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import {
   emptyRecords,
@@ -19,7 +19,7 @@ import {
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import { fleetListNames } from '../contract/model/fleetLists.ts';
-import type { GuestDetail } from '../contract/model/guestDetail.ts';
+import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { type Route, routes } from '../contract/routes.ts';
 import { formatEventId, snapshotHeader, snapshotInParts } from '../contract/stream.ts';

@@ -50,7 +50,7 @@ import type {
   IntentionallyOffMark,
   SharedAcknowledgement,
   Silence,
-} from '../contract/model/acknowledgement.ts';
+} from '../contract/model/alarms/acknowledgement.ts';
 import { type ChannelTestResult, notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';

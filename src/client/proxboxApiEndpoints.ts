@@ -4,7 +4,7 @@ import { lenientFlag, lenientNumber, lenientText, parseRows } from '../contract/
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import { routes } from '../contract/routes.ts';
 import { ClientError, errorFromResponse, toFleetError } from './clientError.ts';
-import type { HttpClient, HttpReply } from './httpClient.ts';
+import type { HttpClient } from './httpClient.ts';
 
 /** Works around proxbox-api failing a whole request when one of its endpoints is down. */
 

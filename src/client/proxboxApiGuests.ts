@@ -1,4 +1,4 @@
-import type { Guest } from '../contract/model/guest.ts';
+import type { Guest } from '../contract/model/guests/guest.ts';
 import type { HaResource } from '../contract/model/placement.ts';
 import type { ClusterResource } from '../contract/wire/cluster.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
-import type { GuestDetail } from '../contract/model/guestDetail.ts';
+import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { routes } from '../contract/routes.ts';
 import type { ServerCapabilities } from '../domain/store/fleetSource.ts';

@@ -6,8 +6,8 @@ import {
   objectNameSchema,
   sharedAcknowledgementSchema,
   silenceSchema,
-} from './model/acknowledgement.ts';
-import { silenceScheduleSchema } from './model/silenceSchedule.ts';
+} from './model/alarms/acknowledgement.ts';
+import { silenceScheduleSchema } from './model/alarms/silenceSchedule.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
 /**

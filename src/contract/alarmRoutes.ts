@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
-import { alarmSeverities } from './model/alarmSeverity.ts';
-import { fleetAlarmSchema } from './model/fleetAlarm.ts';
+import { alarmSeverities } from './model/alarms/alarmSeverity.ts';
+import { fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
 import { noParams, route, segment } from './routes.ts';
 
 /** Route definitions for the current alarms and the alarm history. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { configSchemaMessages } from './configSchemaMessages.ts';
+import { configSchemaMessages } from './config/configSchemaMessages.ts';
 
 /** Limits an API key to named clusters. */
 

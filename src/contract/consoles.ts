@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { configSchemaMessages } from './configSchemaMessages.ts';
+import { configSchemaMessages } from './config/configSchemaMessages.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 import { wireName } from './wireNames.ts';

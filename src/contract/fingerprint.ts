@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { configSchemaMessages } from './configSchemaMessages.ts';
+import { configSchemaMessages } from './config/configSchemaMessages.ts';
 
 /** A SHA-256 fingerprint in uppercase or lowercase hex, with or without colons. */
 export const fingerprintSchema = z

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { configSchemaMessages } from './configSchemaMessages.ts';
+import { configSchemaMessages } from './config/configSchemaMessages.ts';
 
 /** A single line without control, invisible or bidirectional formatting characters. */
 export const plainLine = z

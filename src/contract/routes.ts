@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import type { Permission } from './intent/permissions.ts';
 import { lenientRows, openEnum } from './lenient.ts';
-import { fleetBackupsSchema } from './model/backupCoverage.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
 import { failedTasksQuerySchema, failedTasksSchema, tasksQuerySchema } from './model/failedTasks.ts';
 import { fleetSnapshotSchema } from './model/fleet.ts';
@@ -10,17 +9,18 @@ import {
   fleetEventsQuerySchema,
   fleetEventsSchema,
 } from './model/fleetEvent.ts';
-import { guestAddressesSchema } from './model/guestAddresses.ts';
-import { guestDetailSchema } from './model/guestDetail.ts';
-import { guestBackupsSchema, guestFactsSchema } from './model/guestFacts.ts';
-import { guestSearchQuerySchema, guestSearchSchema } from './model/guestSearch.ts';
-import { guestSnapshotSchema } from './model/guestSnapshot.ts';
+import { guestAddressesSchema } from './model/guests/guestAddresses.ts';
+import { guestDetailSchema } from './model/guests/guestDetail.ts';
+import { guestBackupsSchema, guestFactsSchema } from './model/guests/guestFacts.ts';
+import { guestSearchQuerySchema, guestSearchSchema } from './model/guests/guestSearch.ts';
+import { guestSnapshotSchema } from './model/guests/guestSnapshot.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/maintenance.ts';
 import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
 import { outageCheckSchema } from './model/nodeOutage.ts';
 import { placementExplanationSchema, placementRequestSchema } from './model/placementExplanation.ts';
-import { storageDetailSchema } from './model/storageDetail.ts';
+import { fleetBackupsSchema } from './model/storage/backupCoverage.ts';
+import { storageDetailSchema } from './model/storage/storageDetail.ts';
 import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
 import { clusterResourcesSchema, clusterStatusSchema, wireNodesSchema } from './wire/cluster.ts';

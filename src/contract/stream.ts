@@ -1,4 +1,4 @@
-import { type AlarmUpdate, alarmUpdateSchema } from './model/alarmUpdate.ts';
+import { type AlarmUpdate, alarmUpdateSchema } from './model/alarms/alarmUpdate.ts';
 import {
   type FleetBegin,
   type FleetDelta,

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import type { Logger } from '../base/logger.ts';
-import type { AggregatorConfigInput } from '../contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../contract/config/aggregatorConfig.ts';
 import { permissions } from '../contract/intent/permissions.ts';
 import { startChildService } from './childService.ts';
 import { childServiceMessages } from './childServiceMessages.ts';

@@ -1,7 +1,7 @@
 import { isRecord } from '../base/parseJson.ts';
-import type { SourceInfo } from './desired.ts';
+import type { SourceInfo } from './desired/desired.ts';
+import { sourceInfoField, syncTagSlug } from './desired/sharedObjects.ts';
 import type { NetBoxKind } from './kinds.ts';
-import { sourceInfoField, syncTagSlug } from './sharedObjects.ts';
 
 /** The actual state of NetBox: the objects that were read, and accessors for their fields. */
 

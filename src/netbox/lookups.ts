@@ -1,11 +1,11 @@
 import { type ActualObjects, assigneeOf, fieldOf, sourceInfoOf, textOf } from './actual.ts';
-import { hostOf } from './addressObjects.ts';
-import type { DesiredObject, DesiredObjects } from './desired.ts';
-import { isSameName } from './hostNames.ts';
-import { linkedId, type TrackedKind } from './identityIndex.ts';
+import { hostOf } from './desired/addressObjects.ts';
+import type { DesiredObject, DesiredObjects } from './desired/desired.ts';
+import { isSameName } from './desired/hostNames.ts';
+import { isListNeeded } from './desired/nestedObjects.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
-import { isListNeeded } from './nestedObjects.ts';
-import type { ObjectMatches } from './objectMatches.ts';
+import { linkedId, type TrackedKind } from './matching/identityIndex.ts';
+import type { ObjectMatches } from './matching/objectMatches.ts';
 
 /** Determines which additional objects must be fetched from NetBox to compare it with Proxmox. */
 

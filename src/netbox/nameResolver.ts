@@ -1,8 +1,8 @@
 import type { Message } from '../base/messageCatalog.ts';
 import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf, textOf } from './actual.ts';
-import { type DesiredObject, isRef } from './desired.ts';
-import { isSameName } from './hostNames.ts';
-import type { Matching } from './matching.ts';
+import { type DesiredObject, isRef } from './desired/desired.ts';
+import { isSameName } from './desired/hostNames.ts';
+import type { Matching } from './matching/matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 
 /** Chooses unique NetBox names within NetBox's length limits. */

@@ -1,7 +1,7 @@
 import { isRecord } from '../base/parseJson.ts';
-import { isRef } from './desired.ts';
-import type { Change, NetBoxPlan } from './plan.ts';
-import { discoveryTags, syncTag } from './sharedObjects.ts';
+import { isRef } from './desired/desired.ts';
+import { discoveryTags, syncTag } from './desired/sharedObjects.ts';
+import type { Change, NetBoxPlan } from './reconcile/plan.ts';
 
 /**
  * Restricts a plan to these clusters, nodes or guests (keys such as `vm:prod/105`) and the objects that they depend

@@ -1,4 +1,4 @@
-import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
+import type { NetBoxConfig, OverwriteFlags } from '../contract/config/netboxConfig.ts';
 import type { PluginFeatures } from './pluginFeatures.ts';
 
 /** Types of the settings that control a NetBox sync. */

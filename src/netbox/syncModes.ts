@@ -1,7 +1,7 @@
 import { type StageQuery, syncModes } from '../contract/plugin/stageRoutes.ts';
-import { isRef } from './desired.ts';
+import { isRef } from './desired/desired.ts';
 import type { NetBoxKind } from './kinds.ts';
-import type { Change, NetBoxPlan } from './plan.ts';
+import type { Change, NetBoxPlan } from './reconcile/plan.ts';
 import { withDependencies } from './selection.ts';
 
 /** Removes the changes that the NetBox plugin's sync modes disable from a plan. */

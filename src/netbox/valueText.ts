@@ -1,7 +1,7 @@
 import { isRecord } from '../base/parseJson.ts';
 import { plainText } from '../base/text.ts';
 import { type ActualObjects, textOf } from './actual.ts';
-import { isRef } from './desired.ts';
+import { isRef } from './desired/desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { FleetCollector } from '../../src/aggregator/collector.ts';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import type { FleetCollector } from '../../src/aggregator/collect/collector.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';

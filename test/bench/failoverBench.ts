@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';

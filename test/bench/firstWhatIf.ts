@@ -1,6 +1,6 @@
 // Prints the duration, in milliseconds, of the first prediction for a large cluster in a process that has just loaded
 // it.
-import { warmUpPrediction } from '../../src/aggregator/serve/warmUpPrediction.ts';
+import { warmUpPrediction } from '../../src/aggregator/serve/routes/warmUpPrediction.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../src/contract/model/fleet.ts';

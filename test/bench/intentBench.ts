@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { AuditJournal } from '../../src/aggregator/audit/auditJournal.ts';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
+import { AuditJournal } from '../../src/aggregator/store/audit/auditJournal.ts';
 import { openStore } from '../../src/aggregator/store/openStore.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { FleetCollector } from '../../src/aggregator/collector.ts';
+import type { FleetCollector } from '../../src/aggregator/collect/collector.ts';
 
 /**
  * Waits until a cluster has been polled after `sinceMs` through a node other than `exceptNode`, and returns that

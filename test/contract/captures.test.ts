@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import type { ListResult } from '../../src/aggregator/collector.ts';
-import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
-import { applyRound, emptyParts, type RoundResults } from '../../src/aggregator/model/clusterParts.ts';
-import { noLocalResources } from '../../src/aggregator/model/localResourceRecords.ts';
-import { emptyMetadata } from '../../src/aggregator/model/recordInputs.ts';
+import type { ListResult } from '../../src/aggregator/collect/collector.ts';
+import { buildRecords } from '../../src/aggregator/collect/model/buildRecords.ts';
+import {
+  applyRound,
+  emptyParts,
+  type RoundResults,
+} from '../../src/aggregator/collect/model/clusterParts.ts';
+import { noLocalResources } from '../../src/aggregator/collect/model/localResourceRecords.ts';
+import { emptyMetadata } from '../../src/aggregator/collect/model/recordInputs.ts';
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';

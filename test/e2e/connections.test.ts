@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { connectivityAlarmMessages } from '../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';

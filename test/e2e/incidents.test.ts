@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Frame, Locator } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
-import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
+import { guestAlarmMessages } from '../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { notificationMessages } from '../../src/domain/notifications/notificationMessages.ts';
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import * as vscode from 'vscode';
 import { parse } from 'yaml';
-import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
+import { aggregatorConfigSchema } from '../../src/contract/config/aggregatorConfig.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { channelsSecretId } from '../../src/extension/storage/connectionSecrets.ts';
 import { channelMessages } from '../../src/ui/flows/notifications/channelMessages.ts';

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
+import { consoleProxyMessages } from '../../src/aggregator/changes/consoleProxy/consoleProxyMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { consoleTabMessages } from '../../src/ui/consoles/consoleTabMessages.ts';

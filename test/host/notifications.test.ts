@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
-import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { notificationMessages } from '../../src/domain/notifications/notificationMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { messagePattern } from '../support/messagePattern.ts';

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { alarmStatusMessages } from '../../src/domain/alarms/alarmMessages.ts';
-import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { hostMessages } from '../../src/ui/host/hostMessages.ts';

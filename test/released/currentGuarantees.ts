@@ -7,7 +7,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { subcommands } from '../../src/cli/commands.ts';
-import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
+import { aggregatorConfigSchema } from '../../src/contract/config/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { FilledStore } from './fillStore.ts';
 import { aggregatorProgram, type RunningStore, runNode } from './runningStore.ts';

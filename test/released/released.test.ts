@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
+import { parseConfigText, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { waitUntil } from '../support/processes.ts';

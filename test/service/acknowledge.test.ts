@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { channelAlarm } from '../../src/aggregator/notifications/deliveryAlarms.ts';
+import { channelAlarm } from '../../src/aggregator/alarms/notifications/deliveryAlarms.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { createIntentClient } from '../../src/client/intentClient.ts';
 import type { Alarm } from '../../src/domain/alarms/alarm.ts';
-import { toSharedAlarm } from '../../src/domain/alarms/sharedAcknowledgements.ts';
+import { toSharedAlarm } from '../../src/domain/alarms/suppression/sharedAcknowledgements.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { suppressionRows } from '../../src/ui/silences/suppressionRows.ts';
 import { type IntentService, type Person, people, startIntentService } from './intentHarness.ts';

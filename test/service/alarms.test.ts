@@ -5,7 +5,7 @@ import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
-import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { staticHeadline } from '../../src/domain/alarms/alarmText.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';

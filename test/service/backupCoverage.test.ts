@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type FleetBackups, fleetBackupsSchema } from '../../src/contract/model/backupCoverage.ts';
+import { type FleetBackups, fleetBackupsSchema } from '../../src/contract/model/storage/backupCoverage.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { type Service, startService } from './harness.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as z from 'zod';
-import { fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { cephMessages } from '../../src/ha/ceph/cephMessages.ts';
 import type { SimCeph } from '../../src/simulator/world/cephModel.ts';

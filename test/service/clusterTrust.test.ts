@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { readClusterAddresses } from '../../src/aggregator/collect/clusterAddresses.ts';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
-import { createReaders } from '../../src/aggregator/createReaders.ts';
+import { readClusterAddresses } from '../../src/aggregator/collect/endpoints/clusterAddresses.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
+import { createReaders } from '../../src/aggregator/config/createReaders.ts';
 import { systemClock } from '../../src/base/clock.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import type { ClusterAddresses } from '../../src/contract/model/clusterAddresses.ts';
 import { clusterAddressesSchema } from '../../src/contract/model/clusterAddresses.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';

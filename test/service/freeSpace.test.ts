@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
-import { freeBytesOf } from '../../src/contract/model/storageRisk.ts';
+import { freeBytesOf } from '../../src/contract/model/storage/storageRisk.ts';
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { eventually } from './harness.ts';

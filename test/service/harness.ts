@@ -1,13 +1,13 @@
 import http from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AlarmFeed } from '../../src/aggregator/alarms/alarmFeed.ts';
-import type { FleetCollector } from '../../src/aggregator/collector.ts';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import type { AlarmFeed } from '../../src/aggregator/alarms/engine/alarmFeed.ts';
+import type { FleetCollector } from '../../src/aggregator/collect/collector.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import type { Fault } from '../../src/simulator/faults/fault.ts';
 import {
   type SimulatedCluster,

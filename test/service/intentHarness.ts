@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';

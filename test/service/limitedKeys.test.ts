@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
+import { apiKeyMessages } from '../../src/aggregator/store/accounts/apiKeyMessages.ts';
 import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
-import type { Guest } from '../../src/contract/model/guest.ts';
+import type { Guest } from '../../src/contract/model/guests/guest.ts';
 import { snapshotHeader, snapshotInParts } from '../../src/contract/stream.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestLocalResources } from '../../src/contract/model/guestLocalResources.ts';
+import type { GuestLocalResources } from '../../src/contract/model/guests/guestLocalResources.ts';
 import type { Fault } from '../../src/simulator/faults/fault.ts';
 import { callDeadlineMs, type Service, serviceKey, startService, until } from './harness.ts';
 

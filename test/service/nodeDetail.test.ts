@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { failedTasksSchema } from '../../src/contract/model/failedTasks.ts';
-import { guestDetailSchema } from '../../src/contract/model/guestDetail.ts';
+import { guestDetailSchema } from '../../src/contract/model/guests/guestDetail.ts';
 import { nodeDetailSchema, nodePartNames } from '../../src/contract/model/nodeDetail.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { serviceKey } from './harness.ts';

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Channel } from '../../src/aggregator/notifications/channels/channel.ts';
-import { defaultClientName } from '../../src/aggregator/notifications/channels/emailChannel.ts';
-import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
-import { notificationText } from '../../src/aggregator/notifications/notificationText.ts';
+import type { Channel } from '../../src/aggregator/alarms/notifications/channels/channel.ts';
+import { defaultClientName } from '../../src/aggregator/alarms/notifications/channels/emailChannel.ts';
+import { deliveryMessages } from '../../src/aggregator/alarms/notifications/deliveryMessages.ts';
+import { notificationText } from '../../src/aggregator/alarms/notifications/notificationText.ts';
 import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
-import type { Channel } from '../../src/aggregator/notifications/channels/channel.ts';
-import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
-import { testNotification } from '../../src/aggregator/notifications/testNotification.ts';
+import type { Channel } from '../../src/aggregator/alarms/notifications/channels/channel.ts';
+import { deliveryMessages } from '../../src/aggregator/alarms/notifications/deliveryMessages.ts';
+import { testNotification } from '../../src/aggregator/alarms/notifications/testNotification.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { checkChannels } from '../../src/cli/check/checkChannels.ts';
 import { checkMessages } from '../../src/cli/check/checkMessages.ts';
 import { setUpChannel } from '../../src/cli/init/setUpChannel.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
+import { deliveryMessages } from '../../src/aggregator/alarms/notifications/deliveryMessages.ts';
 import { testNotificationMessages } from '../../src/cli/cliMessages.ts';
 import { startWebhookReceiver, type WebhookReceiver } from '../support/notifications/webhookReceiver.ts';
 import { aggregatorBundle, startOwned } from '../support/processes.ts';

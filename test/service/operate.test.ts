@@ -5,7 +5,7 @@ import { guestStepMessages } from '../../src/aggregator/changes/operations/guest
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
-import { guestDetailSchema } from '../../src/contract/model/guestDetail.ts';
+import { guestDetailSchema } from '../../src/contract/model/guests/guestDetail.ts';
 import type { DispatchedOperation } from '../../src/contract/operate/compatOperationRoutes.ts';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';

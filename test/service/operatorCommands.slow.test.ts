@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
-import type { FleetAlarm } from '../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
 import {

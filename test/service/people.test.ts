@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createActorLookup } from '../../src/aggregator/actorLookup.ts';
+import { createActorLookup } from '../../src/aggregator/changes/actorLookup.ts';
 import { onBehalfOf } from '../../src/aggregator/changes/intentActor.ts';
 import { readKeysCommand } from '../../src/cli/keysCommand.ts';
 import { runPeopleCommand } from '../../src/cli/peopleCommand.ts';

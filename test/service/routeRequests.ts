@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Guest } from '../../src/contract/model/guest.ts';
+import type { Guest } from '../../src/contract/model/guests/guest.ts';
 import { type RouteScope, routePath } from '../../src/contract/routes.ts';
 
 /** Builds a valid request for any route from the OpenAPI document. */

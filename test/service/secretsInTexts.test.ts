@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { sql } from 'kysely';
-import { redactStoredTexts } from '../../src/aggregator/store/redactStoredTexts.ts';
+import { redactStoredTexts } from '../../src/aggregator/store/schema/redactStoredTexts.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { matchesDigest } from '../../src/aggregator/identity/keyFormat.ts';
+import { matchesDigest } from '../../src/aggregator/store/accounts/keyFormat.ts';
 import type { CheckResult } from '../../src/cli/check/checkResult.ts';
 import { loadConfig } from '../../src/cli/configFile.ts';
 import { initVariables } from '../../src/cli/init/initArguments.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { roles } from '../../src/contract/access/roles.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import { freePort } from '../support/processes.ts';
 import { CookieClient } from '../support/signIn/cookieClient.ts';
 import { startIdentityProvider } from '../support/signIn/identityProvider.ts';

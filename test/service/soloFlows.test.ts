@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { parsePveToken } from '../../src/contract/pveToken.ts';
-import { operatorPrivileges } from '../../src/contract/pveumCommands.ts';
+import { parsePveToken } from '../../src/contract/config/pveToken.ts';
+import { operatorPrivileges } from '../../src/contract/config/pveumCommands.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';

@@ -7,7 +7,7 @@ import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { type FleetEvent, type FleetEvents, fleetEventsSchema } from '../../src/contract/model/fleetEvent.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import { formatEvent } from '../unit/aggregator/history/harness.ts';
+import { formatEvent } from '../unit/aggregator/collect/history/harness.ts';
 import { configFor, request, type Service, startService } from './harness.ts';
 
 /** Polls until the result meets a condition. The test timeout ends it otherwise. */

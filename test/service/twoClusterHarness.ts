@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
-import type { ReloadResult } from '../../src/aggregator/configReload.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
+import type { ReloadResult } from '../../src/aggregator/config/configReload.ts';
 import { type OpenedAggregator, openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import type { Guest } from '../../src/contract/model/guest.ts';
+import type { Guest } from '../../src/contract/model/guests/guest.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { configFor, serviceKey } from './harness.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { readKeysCommand } from '../../src/cli/keysCommand.ts';
-import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import { type Permission, permissions } from '../../src/contract/intent/permissions.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';

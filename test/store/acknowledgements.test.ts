@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { acknowledgementLimits } from '../../src/aggregator/silences/acknowledgementLimits.ts';
+import { acknowledgementLimits } from '../../src/aggregator/alarms/silences/acknowledgementLimits.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 

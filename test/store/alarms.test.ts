@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { AlarmStore, OccurrenceFilter } from '../../src/aggregator/alarms/alarmStore.ts';
-import { createMemoryAlarmStore } from '../../src/aggregator/alarms/memoryAlarmStore.ts';
-import { alarmSeverities } from '../../src/contract/model/alarmSeverity.ts';
-import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';
+import { createMemoryAlarmStore } from '../../src/aggregator/alarms/engine/memoryAlarmStore.ts';
+import type { AlarmStore, OccurrenceFilter } from '../../src/aggregator/store/records/alarmStore.ts';
+import { alarmSeverities } from '../../src/contract/model/alarms/alarmSeverity.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { changeResource, openEngine, setOnline } from '../unit/aggregator/alarms/engineHarness.ts';
 import { FakeProxmox, failure } from '../unit/aggregator/collect/harness.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
-import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
-import { AuditUnavailableError } from '../../src/aggregator/audit/auditUnavailableError.ts';
-import { StoreChangeRejectedError } from '../../src/aggregator/audit/storeChangeRejectedError.ts';
+import { auditJournalMessages } from '../../src/aggregator/store/audit/auditJournalMessages.ts';
+import { AuditUnavailableError } from '../../src/aggregator/store/audit/auditUnavailableError.ts';
+import { StoreChangeRejectedError } from '../../src/aggregator/store/audit/storeChangeRejectedError.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { undoMigrations } from './support/undoMigrations.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
 import { traceIssuers } from '../../src/aggregator/identity/keyIssuers.ts';
+import { apiKeyMessages } from '../../src/aggregator/store/accounts/apiKeyMessages.ts';
 import { cliMessages } from '../../src/cli/cliMessages.ts';
 import { UsageError } from '../../src/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/cli/keysCommand.ts';

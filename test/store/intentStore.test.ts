@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
-import type { ApprovalRequestRecord } from '../../src/aggregator/store/approvalRequestRepository.ts';
-import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
+import type { ApprovalRequestRecord } from '../../src/aggregator/store/repositories/approvalRequestRepository.ts';
+import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/repositories/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { emptyResumeColumns } from './support/emptyResumeColumns.ts';

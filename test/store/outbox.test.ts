@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { leaseMs } from '../../src/aggregator/notifications/outboxStore.ts';
-import { testNotification } from '../../src/aggregator/notifications/testNotification.ts';
+import { testNotification } from '../../src/aggregator/alarms/notifications/testNotification.ts';
+import { leaseMs } from '../../src/aggregator/store/records/outboxStore.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const [event] = testNotification('ops', 1_000).events;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { openNetBox } from '../../src/aggregator/netbox/openNetBox.ts';
-import { SyncLocks } from '../../src/aggregator/netbox/syncLocks.ts';
+import { SyncLocks } from '../../src/aggregator/netbox/write/syncLocks.ts';
 import type { Store } from '../../src/aggregator/store/store.ts';
-import { netboxConfigSchema } from '../../src/contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../src/contract/config/netboxConfig.ts';
 import { startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { describeOnEngines } from './support/engines.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { ClusterTask, StateChange } from '../../src/aggregator/history/historyStore.ts';
+import type { ClusterTask, StateChange } from '../../src/aggregator/store/records/historyStore.ts';
 import { buildNode, buildOfflineNode } from '../support/fleetBuilders.ts';
-import { fleetWith, formatEvent, RecordedFleet } from '../unit/aggregator/history/harness.ts';
+import { fleetWith, formatEvent, RecordedFleet } from '../unit/aggregator/collect/history/harness.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const baseMs = Date.UTC(2026, 0, 1);

@@ -1,7 +1,7 @@
-import { backupStatusSchema } from '../../src/contract/model/backupStatus.ts';
-import { cephSchema } from '../../src/contract/model/ceph.ts';
-import { failedBackupSchema } from '../../src/contract/model/failedBackup.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
+import { backupStatusSchema } from '../../src/contract/model/storage/backupStatus.ts';
+import { cephSchema } from '../../src/contract/model/storage/ceph.ts';
+import { failedBackupSchema } from '../../src/contract/model/storage/failedBackup.ts';
 import { buildFleet, buildGuest, buildStorage, builtAtMs, type ClusterOverrides } from './fleetBuilders.ts';
 
 const hourMs = 3_600_000;

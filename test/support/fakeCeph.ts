@@ -1,6 +1,6 @@
 import { CephPoller } from '../../src/aggregator/collect/ceph/cephPoller.ts';
-import type { Ceph } from '../../src/contract/model/ceph.ts';
 import { emptyRecords, type FleetRecords } from '../../src/contract/model/fleet.ts';
+import type { Ceph } from '../../src/contract/model/storage/ceph.ts';
 import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { FakeClock } from './fakeClock.ts';
 import { buildCluster, buildNode, buildStorage } from './fleetBuilders.ts';

@@ -1,5 +1,5 @@
-import type { GuestCoverage } from '../../src/contract/model/backupCoverage.ts';
 import { emptyRecords, type FleetRecords } from '../../src/contract/model/fleet.ts';
+import type { GuestCoverage } from '../../src/contract/model/storage/backupCoverage.ts';
 import {
   buildCluster,
   buildGuest,

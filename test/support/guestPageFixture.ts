@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { Emitter } from '../../src/base/event.ts';
 import { meSchema } from '../../src/contract/intent/identity.ts';
-import type { Guest } from '../../src/contract/model/guest.ts';
-import type { GuestDetail } from '../../src/contract/model/guestDetail.ts';
+import type { Guest } from '../../src/contract/model/guests/guest.ts';
+import type { GuestDetail } from '../../src/contract/model/guests/guestDetail.ts';
 import type { ChangesSnapshot } from '../../src/ui/changes/changesPoller.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';

@@ -1,4 +1,4 @@
-import type { ListResult } from '../../src/aggregator/collector.ts';
+import type { ListResult } from '../../src/aggregator/collect/collector.ts';
 import { type PveListName, readPveList } from '../../src/pve/clusterLists.ts';
 
 /** Builds the poll result for a list from the `data` that Proxmox returned. */

@@ -1,6 +1,6 @@
-import type { BackupStatus } from '../../src/contract/model/backupStatus.ts';
-import { type Ceph, cephSchema } from '../../src/contract/model/ceph.ts';
 import { emptyRecords, type FleetRecords } from '../../src/contract/model/fleet.ts';
+import type { BackupStatus } from '../../src/contract/model/storage/backupStatus.ts';
+import { type Ceph, cephSchema } from '../../src/contract/model/storage/ceph.ts';
 import {
   buildCluster,
   buildGuest,

@@ -5,7 +5,7 @@ import { formatProxmoxError } from '../../src/aggregator/changes/operations/prox
 import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
 import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
-import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
+import { isPveTokenId, parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { parseLocalResources } from '../../src/pve/localResources.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../src/aggregator/collect/collectMessages.ts';
-import { findDuplicates, fingerprintCluster } from '../../src/aggregator/model/duplicates.ts';
+import { findDuplicates, fingerprintCluster } from '../../src/aggregator/collect/model/duplicates.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
-import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';

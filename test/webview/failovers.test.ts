@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { countdownMessages } from '../../src/contract/countdownMessages.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
-import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
-import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
+import { nodeAlarmMessages } from '../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../../src/domain/alarms/rules/recoveryMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestCoverage } from '../../src/contract/model/backupCoverage.ts';
+import type { GuestCoverage } from '../../src/contract/model/storage/backupCoverage.ts';
 import type { PageToHostMessage } from '../../src/contract/page.ts';
 import type { PageAction } from '../../src/contract/pageElements.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';

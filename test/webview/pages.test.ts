@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
-import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';

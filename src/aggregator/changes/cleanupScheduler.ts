@@ -1,9 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { AuditRow } from '../database/schema.ts';
-import type { IntentStore } from '../store/intentStore.ts';
+import type { AuditJournal } from '../store/audit/auditJournal.ts';
+import type { AuditRow } from '../store/database/schema.ts';
+import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
 import type { ApprovalService } from './approvals/approvalService.ts';
 import type { RequestExecutor } from './approvals/requestExecutor.ts';

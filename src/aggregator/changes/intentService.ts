@@ -5,8 +5,8 @@ import { allClusters, type ClusterLimit, canAccessCluster } from '../../contract
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
-import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { IntentStore } from '../store/intentStore.ts';
+import type { AuditJournal } from '../store/audit/auditJournal.ts';
+import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
 import { ApprovalService } from './approvals/approvalService.ts';
 import { RequestExecutor } from './approvals/requestExecutor.ts';

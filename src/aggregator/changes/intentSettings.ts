@@ -1,4 +1,4 @@
-import type { Person } from '../identity/personRepository.ts';
+import type { Person } from '../store/accounts/personRepository.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './clusterAccess.ts';

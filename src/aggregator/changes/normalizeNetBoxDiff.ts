@@ -1,5 +1,5 @@
 import type { IntentDiff } from '../../contract/intent/diff.ts';
-import { isSyncTag } from '../../netbox/sharedObjects.ts';
+import { isSyncTag } from '../../netbox/desired/sharedObjects.ts';
 
 /** Translates the diffs that the NetBox plugin sends into the aggregator's own payload fields. */
 

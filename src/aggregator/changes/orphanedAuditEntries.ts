@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { AuditResult } from '../audit/auditJournal.ts';
-import type { AuditRow } from '../database/schema.ts';
-import type { IntentStore } from '../store/intentStore.ts';
-import type { RunItemRecord } from '../store/runRepository.ts';
+import type { AuditResult } from '../store/audit/auditJournal.ts';
+import type { AuditRow } from '../store/database/schema.ts';
+import type { IntentStore } from '../store/repositories/intentStore.ts';
+import type { RunItemRecord } from '../store/repositories/runRepository.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 
 /** Determines the result of audit log entries that were started but never completed. */

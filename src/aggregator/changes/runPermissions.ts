@@ -1,5 +1,5 @@
 import { isOperationName } from '../../contract/operate/operationNames.ts';
-import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
+import type { RunItemRecord, RunWithItems } from '../store/repositories/runRepository.ts';
 import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';
 import { operationByName } from './operations/operationRegistry.ts';

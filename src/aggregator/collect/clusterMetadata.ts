@@ -6,12 +6,12 @@ import {
   parseNodeCertificates,
 } from '../../pve/nodeCertificates.ts';
 import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
-import type { ClusterTask } from '../history/historyStore.ts';
-import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
-import type { KnownMetadata } from '../model/recordInputs.ts';
+import type { ClusterTask } from '../store/records/historyStore.ts';
 import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracker.ts';
+import { UnexpectedStopDetector } from './detectors/unexpectedStopDetector.ts';
+import { missingOperationPrivileges, missingReadPrivileges } from './model/missingPrivileges.ts';
+import type { KnownMetadata } from './model/recordInputs.ts';
 import { SlowPoller } from './slowPoller.ts';
-import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
 /** Polls the cluster data that changes slowly, such as the token's privileges and the node certificates. */
 

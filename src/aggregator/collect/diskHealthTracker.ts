@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
-import type { FlaggedDisk } from '../../contract/model/diskHealth.ts';
-import { type DiskHealth, wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
+import type { FlaggedDisk } from '../../contract/model/storage/diskHealth.ts';
+import { type DiskHealth, wornOutPercent, type ZfsPool } from '../../contract/model/storage/diskHealth.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import { readStorages, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
 import {
   type DiskRow,
@@ -18,10 +18,10 @@ import {
   type ZfsPoolRow,
   zfsCachePath,
 } from '../../pve/nodeDisks.ts';
-import type { ClusterApiClient } from '../clusterApiClient.ts';
-import type { KnownNodeDisks } from '../model/recordInputs.ts';
+import type { ClusterApiClient } from './clusterApiClient.ts';
 import { collectMessages } from './collectMessages.ts';
 import { KeyedPoller } from './keyedPoller.ts';
+import type { KnownNodeDisks } from './model/recordInputs.ts';
 import { ReservedSpacePoller } from './reservedSpacePoller.ts';
 import { toFleetError } from './toFleetError.ts';
 

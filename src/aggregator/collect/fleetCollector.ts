@@ -13,25 +13,25 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import type { ClusterApiClient } from '../clusterApiClient.ts';
-import type { FleetCollector } from '../collector.ts';
-import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import { toClusterTasks } from '../history/taskEvents.ts';
-import { diffRecords } from '../model/diff.ts';
-import { duplicateCheckKey, findDuplicates, fingerprintCluster } from '../model/duplicates.ts';
-import { PlacementArchive } from '../placement/placementArchive.ts';
-import type { PlacementRepository } from '../placement/placementRepository.ts';
-import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './adaptivePollInterval.ts';
+import type { PlacementRepository } from '../store/records/placementRepository.ts';
+import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
-import { CachedReader } from './cachedReader.ts';
-import { readClusterAddresses } from './clusterAddresses.ts';
+import type { ClusterApiClient } from './clusterApiClient.ts';
 import { ClusterCollector, type SavedGuestState } from './clusterCollector.ts';
-import { ClusterLoop } from './clusterLoop.ts';
-import type { PveClusterReader } from './clusterReader.ts';
-import { ConfigChangeDetector } from './configChangeDetector.ts';
+import type { FleetCollector } from './collector.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
+import { ConfigChangeDetector } from './detectors/configChangeDetector.ts';
+import { CachedReader } from './endpoints/cachedReader.ts';
+import { readClusterAddresses } from './endpoints/clusterAddresses.ts';
+import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
+import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { readGuestDetail } from './guestDetail.ts';
+import { diffRecords } from './model/diff.ts';
+import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
+import { PlacementArchive } from './placement/placementArchive.ts';
+import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
+import { ClusterLoop } from './rounds/clusterLoop.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */
 

@@ -1,8 +1,8 @@
-import type { AggregatorConfig } from '../../contract/aggregatorConfig.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { AggregatorConfig } from '../../contract/config/aggregatorConfig.ts';
+import type { ThresholdsConfig, UsageLevelsConfig } from '../../contract/config/thresholdsConfig.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import type { Thresholds, UsageLevels } from '../../contract/model/thresholds.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
-import type { ThresholdsConfig, UsageLevelsConfig } from '../../contract/thresholdsConfig.ts';
 
 /** The thresholds of one cluster. */
 export interface ClusterThresholds extends Thresholds {

@@ -6,16 +6,16 @@ import type {
   GuestSnapshotRow,
   GuestTask,
   LoadPoint,
-} from '../../contract/model/guestDetail.ts';
+} from '../../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import { pveGuestStatus, pveRrdPoint, redactedConfig } from '../../pve/guestDetail.ts';
 import { parsePending } from '../../pve/guestPending.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
 import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
-import { pendingSettings } from '../model/pendingSettings.ts';
 import type { ClusterCollector } from './clusterCollector.ts';
 import { collectMessages } from './collectMessages.ts';
+import { pendingSettings } from './model/pendingSettings.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Reads the details that the guest page shows from Proxmox, on demand. */

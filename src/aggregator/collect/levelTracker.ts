@@ -3,10 +3,10 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import type { EffectiveLevels, UsageLevels } from '../../contract/model/thresholds.ts';
 import { diskUsageRatio, levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
-import { minOverloadMs } from '../../domain/alarms/capacityAlarms.ts';
+import { minOverloadMs } from '../../domain/alarms/rules/capacityAlarms.ts';
 import type { ClusterThresholds } from './fleetThresholds.ts';
 import { nodeThresholds, storageThresholds } from './fleetThresholds.ts';
 

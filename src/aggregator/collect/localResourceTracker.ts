@@ -3,19 +3,19 @@ import { internJson } from '../../base/interner.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import { mappingKindOf } from '../../contract/model/nodeCapabilities.ts';
-import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { nodesAtRisk } from '../../contract/model/storage/storageRisk.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/localResources.ts';
-import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
-import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
-import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
-import { reuseIfEqual } from '../model/diff.ts';
-import type { KnownLocalResources } from '../model/localResourceRecords.ts';
-import { CapabilityTracker } from '../placement/capabilityTracker.ts';
-import type { PlacementArchive } from '../placement/placementArchive.ts';
+import type { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from './guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from './guestConfigs/guestQueue.ts';
+import { reuseIfEqual } from './model/diff.ts';
+import type { KnownLocalResources } from './model/localResourceRecords.ts';
+import { CapabilityTracker } from './placement/capabilityTracker.ts';
+import type { PlacementArchive } from './placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
 /** Tracks which storages, devices and networks guests need, and which ones each node provides. */

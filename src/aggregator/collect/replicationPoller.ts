@@ -3,13 +3,13 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
-import type { FailedReplication } from '../../contract/model/failedReplication.ts';
+import type { FailedReplication } from '../../contract/model/storage/failedReplication.ts';
 import type {
   DelayedReplication,
   DisabledReplication,
   Replica,
   ReplicationTarget,
-} from '../../contract/model/replication.ts';
+} from '../../contract/model/storage/replication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 import { collectMessages } from './collectMessages.ts';
 import { detectReplicationDelay, isFailing, summarizeTargets, toSyncMs } from './replicationState.ts';

@@ -1,4 +1,8 @@
-import type { DelayedReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import type {
+  DelayedReplication,
+  Replica,
+  ReplicationTarget,
+} from '../../contract/model/storage/replication.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../pve/clusterRecords.ts';
 

@@ -1,6 +1,6 @@
-import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { type GetRequest, readStorageStatus } from '../placement/nodeReads.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { KeyedPoller, type KeyedPollerOptions } from './keyedPoller.ts';
+import { type GetRequest, readStorageStatus } from './placement/nodeReads.ts';
 
 const intervalMs = 30 * 60_000;
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { flaggedDiskSchema } from '../../contract/model/diskHealth.ts';
+import { flaggedDiskSchema } from '../../contract/model/storage/diskHealth.ts';
 import { savedChecksSchema } from './checks/clusterChecks.ts';
 import { reachedLevelsSchema } from './levelTracker.ts';
 

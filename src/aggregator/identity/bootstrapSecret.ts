@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { hashKey, matchesDigest } from './keyFormat.ts';
+import { hashKey, matchesDigest } from '../store/accounts/keyFormat.ts';
 
 /**
  * The secret that is required to register the first API key over HTTP. It is written to a file that only the owner of

@@ -1,5 +1,5 @@
-import { normalizeActorName } from '../actorNames.ts';
-import { type KeyDisclosure, listRotations, type StoredKey } from './keyRepository.ts';
+import { normalizeActorName } from '../store/accounts/actorNames.ts';
+import { type KeyDisclosure, listRotations, type StoredKey } from '../store/accounts/keyRepository.ts';
 
 /** Traces who could have obtained an API key, so that one person cannot approve their own request with a second key. */
 

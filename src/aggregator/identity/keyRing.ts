@@ -3,10 +3,10 @@ import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
+import { keyIdOf, matchesDigest } from '../store/accounts/keyFormat.ts';
+import { isUsable, type KeyRepository, type StoredKey } from '../store/accounts/keyRepository.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
-import { keyIdOf, matchesDigest } from './keyFormat.ts';
 import { issuerOf, traceIssuers } from './keyIssuers.ts';
-import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';
 
 /** An in-memory cache of the stored API keys, which authenticates requests. */
 

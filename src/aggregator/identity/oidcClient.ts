@@ -2,7 +2,7 @@ import * as oidc from 'openid-client';
 import type { OidcConfig } from '../../contract/access/accessConfig.ts';
 import type { SignInErrorCode } from '../../contract/access/signInErrorMessages.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import type { Account } from './personRepository.ts';
+import type { Account } from '../store/accounts/personRepository.ts';
 import { createProviderFetch } from './providerFetch.ts';
 import { SignInError } from './signInError.ts';
 

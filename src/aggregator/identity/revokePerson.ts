@@ -1,8 +1,8 @@
+import { type AuditActor, KeyChangeError, type KeyRepository } from '../store/accounts/keyRepository.ts';
+import { hasLink, type Person } from '../store/accounts/personRepository.ts';
 import type { ConfiguredKeys } from './apiKeys.ts';
 import type { IdentityProvider } from './identityProvider.ts';
-import { type AuditActor, KeyChangeError, type KeyRepository } from './keyRepository.ts';
 import type { KeyRing } from './keyRing.ts';
-import { hasLink, type Person } from './personRepository.ts';
 
 /** Everything through which a person can have access. */
 export interface PersonAccess {

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { TlsConfig } from '../../contract/access/accessConfig.ts';
-import { configFileMessages } from '../configFileMessages.ts';
+import { configFileMessages } from '../../contract/config/configFileMessages.ts';
 
 /** The certificate chain and private key of the aggregator, in PEM format. */
 export interface ServerCertificate {

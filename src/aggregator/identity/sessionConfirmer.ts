@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { SignInErrorCode } from '../../contract/access/signInErrorMessages.ts';
-import type { SessionRow } from '../database/schema.ts';
+import type { SessionRow } from '../store/database/schema.ts';
 import type { Sessions } from './sessions.ts';
 import { SignInError } from './signInError.ts';
 

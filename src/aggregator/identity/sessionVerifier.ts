@@ -2,9 +2,9 @@ import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { SessionClient } from '../../contract/access/accessRoutes.ts';
-import type { SessionRow } from '../database/schema.ts';
+import { hashKey } from '../store/accounts/keyFormat.ts';
+import type { SessionRow } from '../store/database/schema.ts';
 import type { KeyIdentity } from './apiKeys.ts';
-import { hashKey } from './keyFormat.ts';
 import { SessionConfirmer, type SessionConfirmerOptions } from './sessionConfirmer.ts';
 
 export interface SessionVerifierOptions extends SessionConfirmerOptions {

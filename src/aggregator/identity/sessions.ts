@@ -2,15 +2,15 @@ import { hash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { SessionsConfig } from '../../contract/access/accessConfig.ts';
 import { sessionIdOf } from '../../contract/access/signInRoutes.ts';
-import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { SessionRow } from '../database/schema.ts';
-import { parseStoredStrings } from '../database/storedStrings.ts';
+import { generateId, generateSessionToken, hashKey, matchesDigest } from '../store/accounts/keyFormat.ts';
+import type { AuditActor } from '../store/accounts/keyRepository.ts';
+import type { SessionStore } from '../store/accounts/sessionStore.ts';
+import type { AuditJournal } from '../store/audit/auditJournal.ts';
+import type { SessionRow } from '../store/database/schema.ts';
+import { parseStoredStrings } from '../store/database/storedStrings.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import type { IdentityProvider } from './identityProvider.ts';
-import { generateId, generateSessionToken, hashKey, matchesDigest } from './keyFormat.ts';
-import type { AuditActor } from './keyRepository.ts';
 import type { SignInChecks } from './oidcClient.ts';
-import type { SessionStore } from './sessionStore.ts';
 import { SignInError } from './signInError.ts';
 
 export interface SessionsOptions {

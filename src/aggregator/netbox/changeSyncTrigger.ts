@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { FleetCollector } from '../collector.ts';
-import { GuestPoller } from './guestPoller.ts';
+import type { FleetCollector } from '../collect/collector.ts';
 import type { RunRequest } from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
+import { GuestPoller } from './read/guestPoller.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { subjectOfGuest, subjectOfNode } from './subjects.ts';
 import { SyncThrottle } from './syncThrottle.ts';

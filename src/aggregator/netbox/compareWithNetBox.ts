@@ -1,17 +1,17 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { buildDesiredObjects, unavailableReason } from '../../netbox/desiredObjects.ts';
-import type { AdoptionPredicate } from '../../netbox/match.ts';
-import type { NetBoxPlan } from '../../netbox/plan.ts';
-import { reconcile } from '../../netbox/reconcile.ts';
+import { buildDesiredObjects, unavailableReason } from '../../netbox/desired/desiredObjects.ts';
+import type { AdoptionPredicate } from '../../netbox/matching/match.ts';
+import type { NetBoxPlan } from '../../netbox/reconcile/plan.ts';
+import { reconcile } from '../../netbox/reconcile/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { withoutDisabledModes } from '../../netbox/syncModes.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
-import { matchClusterEndpoints, readPluginEndpoints } from './pluginEndpoints.ts';
-import { applyPluginRules } from './pluginRules.ts';
+import { matchClusterEndpoints, readPluginEndpoints } from './pluginSettings/pluginEndpoints.ts';
+import { applyPluginRules } from './pluginSettings/pluginRules.ts';
 import {
   canFilterByGuest,
   readClusterMembers,
@@ -20,8 +20,8 @@ import {
   readGuests,
   readMatchCandidates,
   readTagsAndCustomFields,
-} from './readNetBox.ts';
-import { readTenants } from './readTenants.ts';
+} from './read/readNetBox.ts';
+import { readTenants } from './read/readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { selectRecords, subjectOfGuest } from './subjects.ts';
 

@@ -1,8 +1,8 @@
-import type { ClusterApiClient } from '../clusterApiClient.ts';
-import type { FleetCollector } from '../collector.ts';
+import type { ClusterApiClient } from '../collect/clusterApiClient.ts';
+import type { FleetCollector } from '../collect/collector.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { SyncFleetAccess } from './netboxRun.ts';
-import { readFleetSource } from './readFleetSource.ts';
+import { readFleetSource } from './read/readFleetSource.ts';
 
 /** Gives a NetBox sync access to the Proxmox clusters. */
 

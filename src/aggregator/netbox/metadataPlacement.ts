@@ -6,12 +6,12 @@ import {
   type DesiredObject,
   type DesiredObjects,
   isRef,
-} from '../../netbox/desired.ts';
-import { keyToName } from '../../netbox/match.ts';
-import type { ObjectMatches } from '../../netbox/objectMatches.ts';
-import { listRowsByIds, nullIfUnavailable, relationId } from './listRows.ts';
+} from '../../netbox/desired/desired.ts';
+import { keyToName } from '../../netbox/matching/match.ts';
+import type { ObjectMatches } from '../../netbox/matching/objectMatches.ts';
 import type { NetBoxClient } from './netboxClient.ts';
-import { pluginRuleMessages } from './pluginRuleMessages.ts';
+import { pluginRuleMessages } from './pluginSettings/pluginRuleMessages.ts';
+import { listRowsByIds, nullIfUnavailable, relationId } from './read/listRows.ts';
 
 /** Applies the cluster, device and site from the metadata in a guest's notes to its NetBox VM. */
 

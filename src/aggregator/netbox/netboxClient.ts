@@ -6,9 +6,9 @@ import { htmlTitle, looksLikeHtml } from '../../http/html.ts';
 import { HttpConnection, type RawReply, type RawRequest } from '../../http/httpConnection.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { TlsTrust } from '../../http/tlsConnect.ts';
-import { formatRejection } from './formatRejection.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import type { SyncLock } from './syncLocks.ts';
+import { formatRejection } from './write/formatRejection.ts';
+import type { SyncLock } from './write/syncLocks.ts';
 
 /** The client for NetBox's REST API. */
 

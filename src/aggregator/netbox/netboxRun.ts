@@ -3,11 +3,11 @@ import type { Clock } from '../../base/clock.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import { type AdoptionPredicate, keyToName, newObjectKeyword } from '../../netbox/match.ts';
-import { sweepPlan } from '../../netbox/orphans.ts';
-import type { NetBoxPlan } from '../../netbox/plan.ts';
+import { type AdoptionPredicate, keyToName, newObjectKeyword } from '../../netbox/matching/match.ts';
+import { sweepPlan } from '../../netbox/reconcile/orphans.ts';
+import type { NetBoxPlan } from '../../netbox/reconcile/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
-import type { ClusterApiClient } from '../clusterApiClient.ts';
+import type { ClusterApiClient } from '../collect/clusterApiClient.ts';
 import {
   type ComparisonOptions,
   compareWithNetBox,
@@ -19,8 +19,8 @@ import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { computeSweepCode, confirmOrphans } from './orphanConfirmation.ts';
 import { toReport } from './report.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { useBranch } from './useBranch.ts';
-import { writePlan } from './writePlan.ts';
+import { useBranch } from './write/useBranch.ts';
+import { writePlan } from './write/writePlan.ts';
 
 /** Runs one NetBox sync: compares Proxmox with NetBox, then writes the differences. */
 

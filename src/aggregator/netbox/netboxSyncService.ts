@@ -5,7 +5,7 @@ import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState } from '../../contract/netboxRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import type { FleetCollector } from '../collector.ts';
+import type { FleetCollector } from '../collect/collector.ts';
 import { ChangeSyncTrigger, type TriggeredRequest } from './changeSyncTrigger.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -17,9 +17,9 @@ import {
   withNetBoxError,
 } from './netboxRun.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { readObjects } from './readObjects.ts';
+import { readObjects } from './read/readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import type { SyncLock, SyncLocks } from './syncLocks.ts';
+import type { SyncLock, SyncLocks } from './write/syncLocks.ts';
 
 /** Syncs NetBox while the aggregator runs: on a schedule, after changes, and on request. */
 

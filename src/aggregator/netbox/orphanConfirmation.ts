@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { OrphanedVm } from '../../netbox/plan.ts';
+import type { OrphanedVm } from '../../netbox/reconcile/plan.ts';
 import { isVmidFree } from '../changes/probe/vmidAvailability.ts';
-import type { ClusterApiClient } from '../clusterApiClient.ts';
+import type { ClusterApiClient } from '../collect/clusterApiClient.ts';
 
 /** Verifies that the guests of orphaned NetBox VMs no longer exist, before the VMs are marked or deleted. */
 

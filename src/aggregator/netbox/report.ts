@@ -1,14 +1,14 @@
 import { isRecord } from '../../base/parseJson.ts';
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import { ownershipField, sourceInfoField } from '../../netbox/desired/sharedObjects.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';
-import type { Change } from '../../netbox/plan.ts';
-import { ownershipField, sourceInfoField } from '../../netbox/sharedObjects.ts';
+import type { Change } from '../../netbox/reconcile/plan.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { nameOfKey } from './nameOfKey.ts';
 import { computeSweepCode } from './orphanConfirmation.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
-import type { WriteOutcome } from './writePlan.ts';
+import type { WriteOutcome } from './write/writePlan.ts';
 
 /** Converts the result of a NetBox sync to the report that the API returns. */
 

@@ -1,4 +1,4 @@
-import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
+import type { NetBoxConfig } from '../../contract/config/netboxConfig.ts';
 
 /** Resolves the API token of the NetBox configuration. */
 

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 
 /** Converts guests and nodes to the keys of a NetBox plan, and selects fleet records by those keys. */

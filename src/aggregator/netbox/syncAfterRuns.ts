@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { IntentService } from '../changes/intentService.ts';
-import type { RunWithItems } from '../store/runRepository.ts';
+import type { RunWithItems } from '../store/repositories/runRepository.ts';
 import type { NetBoxSyncService } from './netboxSyncService.ts';
 
 /** Notifies the sync service of the guests that a run changed, once the run has finished. */

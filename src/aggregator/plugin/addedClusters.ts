@@ -1,8 +1,8 @@
 import { pluginProxmoxEndpointSchema } from '../../contract/plugin/pluginEndpoints.ts';
-import type { ClusterSet } from '../clusterSet.ts';
-import type { ResolvedCluster } from '../config.ts';
+import type { ClusterSet } from '../config/clusterSet.ts';
+import type { ResolvedCluster } from '../config/config.ts';
 import type { CredentialVault } from '../identity/credentialVault.ts';
-import type { PluginRecord } from '../store/pluginRecord.ts';
+import type { PluginRecord } from '../store/records/pluginRecord.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 

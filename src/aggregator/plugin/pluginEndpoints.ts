@@ -5,10 +5,10 @@ import {
   type PluginProxmoxEndpoint,
   pluginProxmoxEndpointSchema,
 } from '../../contract/plugin/pluginEndpoints.ts';
-import type { ClusterSet } from '../clusterSet.ts';
-import type { FleetCollector } from '../collector.ts';
+import type { FleetCollector } from '../collect/collector.ts';
+import type { ClusterSet } from '../config/clusterSet.ts';
 import type { CredentialVault } from '../identity/credentialVault.ts';
-import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
+import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/records/pluginRecord.ts';
 import {
   type AddedClusters,
   decryptSecrets,

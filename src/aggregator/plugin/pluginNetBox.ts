@@ -1,12 +1,12 @@
 import { deepEqual } from '../../base/deepEqual.ts';
-import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../contract/config/netboxConfig.ts';
 import {
   type PluginNetBoxEndpoint,
   pluginNetBoxEndpointSchema,
 } from '../../contract/plugin/pluginEndpoints.ts';
 import type { CredentialVault } from '../identity/credentialVault.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
-import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
+import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/records/pluginRecord.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { RegistrationError } from './registrationError.ts';

@@ -1,6 +1,6 @@
+import { formatPveToken, parsePveToken } from '../../contract/config/pveToken.ts';
 import type { PluginProxmoxEndpoint } from '../../contract/plugin/pluginEndpoints.ts';
-import { formatPveToken, parsePveToken } from '../../contract/pveToken.ts';
-import type { EndpointCredential } from '../config.ts';
+import type { EndpointCredential } from '../config/config.ts';
 
 /** Builds a Proxmox credential from the secrets that the NetBox plugin sends. */
 

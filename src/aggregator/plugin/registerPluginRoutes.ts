@@ -13,11 +13,11 @@ import {
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { SelectorQuery } from '../../contract/routes.ts';
 import { clusterMode } from '../../pve/clusterStatus.ts';
-import type { PveClusterReader } from '../collect/clusterReader.ts';
-import { auditActorOf } from '../serve/identityRoutes.ts';
+import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
-import type { PluginRecord } from '../store/pluginRecord.ts';
+import { auditActorOf } from '../serve/routes/identityRoutes.ts';
+import type { PluginRecord } from '../store/records/pluginRecord.ts';
 import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';

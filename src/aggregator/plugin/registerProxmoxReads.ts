@@ -1,9 +1,9 @@
 import { pluginReadRoutes } from '../../contract/plugin/pluginReadRoutes.ts';
-import { scrub } from '../audit/scrub.ts';
-import type { PveClusterReader } from '../collect/clusterReader.ts';
+import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import { netboxSyncMessages } from '../netbox/netboxSyncMessages.ts';
 import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
+import { scrub } from '../store/audit/scrub.ts';
 import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 

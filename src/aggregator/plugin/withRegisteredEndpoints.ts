@@ -1,6 +1,6 @@
-import type { ResolvedConfig } from '../config.ts';
+import type { ResolvedConfig } from '../config/config.ts';
 import type { CredentialVault } from '../identity/credentialVault.ts';
-import type { PluginRepository } from '../store/pluginRecord.ts';
+import type { PluginRepository } from '../store/records/pluginRecord.ts';
 import { decryptSecrets, isActiveAddedCluster, toCluster } from './addedClusters.ts';
 import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 

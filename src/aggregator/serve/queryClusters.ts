@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { RawRow } from '../../pve/values.ts';
-import type { ClusterList, ClusterReader, ListResult } from '../collector.ts';
+import type { ClusterList, ClusterReader, ListResult } from '../collect/collector.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 
 /** Reads lists from several clusters in parallel, without letting a slow cluster delay the others. */

@@ -7,14 +7,14 @@ import type { AnyRoute, DeepReadonly } from '../../contract/routeCall.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import { toWire } from '../../contract/wireNames.ts';
-import type { ClusterList, ClusterReader } from '../collector.ts';
+import type { ClusterList, ClusterReader } from '../collect/collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
 import { requireClusterAccess } from './access/clusterScope.ts';
+import { selectReaders } from './compat/selectors.ts';
 import { JsonError, parseUntrustedJson } from './parseUntrustedJson.ts';
 import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
 import { ReplyError } from './replyError.ts';
 import { keepLastValues, pickKnownKeys, readInput } from './requestInput.ts';
-import { selectReaders } from './selectors.ts';
 import { sendJson } from './sendJson.ts';
 
 /** Binds the entries of the route table to their handlers, and validates their input. */

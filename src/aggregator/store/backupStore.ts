@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { promisify } from 'node:util';
 import { plainText } from '../../base/text.ts';
-import { scrubText } from '../audit/scrub.ts';
+import { scrubText } from './audit/scrub.ts';
 import { inspectStore } from './inspectStore.ts';
 import { loadSqlite } from './sqliteStore.ts';
 import type { ResolvedStore, StoreOptions } from './store.ts';

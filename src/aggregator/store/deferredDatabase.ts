@@ -13,8 +13,8 @@ import {
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
-import type { Dialect } from '../database/dialect.ts';
-import type { StoreSchema } from '../database/schema.ts';
+import type { Dialect } from './database/dialect.ts';
+import type { StoreSchema } from './database/schema.ts';
 import { storeMessages } from './storeMessages.ts';
 import { StoreUnreachableError } from './storeUnreachableError.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Kysely } from 'kysely';
-import type { StoreSchema } from '../database/schema.ts';
-import { type SchemaState, schemaStateOf } from './migrations.ts';
+import type { StoreSchema } from './database/schema.ts';
 import { connect, hasTables, locationOf } from './openDatabase.ts';
+import { type SchemaState, schemaStateOf } from './schema/migrations.ts';
 import type { ResolvedStore, StoreOptions } from './store.ts';
 
 /** Opens a store for inspection, without creating or migrating it. */

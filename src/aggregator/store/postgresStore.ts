@@ -2,7 +2,7 @@ import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient } f
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { StoreSchema } from '../database/schema.ts';
+import type { StoreSchema } from './database/schema.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { OutageLogger } from './outageLogger.ts';
 import { StoreError } from './storeError.ts';

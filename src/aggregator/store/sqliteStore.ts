@@ -15,7 +15,7 @@ import {
   SqliteDriver,
   type SqliteStatement,
 } from 'kysely';
-import type { StoreSchema } from '../database/schema.ts';
+import type { StoreSchema } from './database/schema.ts';
 import { ensureDirectory } from './ensureDirectory.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';

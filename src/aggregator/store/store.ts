@@ -1,27 +1,27 @@
 import type { Kysely } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { AlarmStore } from '../alarms/alarmStore.ts';
-import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { Dialect } from '../database/dialect.ts';
-import type { StoreSchema } from '../database/schema.ts';
-import type { HistoryStore } from '../history/historyStore.ts';
-import type { KeyRepository } from '../identity/keyRepository.ts';
-import type { PersonRepository } from '../identity/personRepository.ts';
-import type { SessionStore } from '../identity/sessionStore.ts';
-import type { OutboxStore } from '../notifications/outboxStore.ts';
-import type { PlacementRepository } from '../placement/placementRepository.ts';
-import type { KernelObservationStore } from '../updates/pinnedKernel.ts';
-import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
-import type { IntentStore } from './intentStore.ts';
-import type { LeaseRepository } from './leaseRepository.ts';
-import type { PluginRepository } from './pluginRecord.ts';
-import type { RedactText } from './redactStoredTexts.ts';
-import type { RollingStore } from './rollingRepository.ts';
-import type { SettingsRepository } from './settingsRepository.ts';
-import type { SilenceRepository } from './silenceRepository.ts';
+import type { KeyRepository } from './accounts/keyRepository.ts';
+import type { PersonRepository } from './accounts/personRepository.ts';
+import type { SessionStore } from './accounts/sessionStore.ts';
+import type { AuditJournal } from './audit/auditJournal.ts';
+import type { Dialect } from './database/dialect.ts';
+import type { StoreSchema } from './database/schema.ts';
+import type { AlarmStore } from './records/alarmStore.ts';
+import type { HistoryStore } from './records/historyStore.ts';
+import type { OutboxStore } from './records/outboxStore.ts';
+import type { KernelObservationStore } from './records/pinnedKernel.ts';
+import type { PlacementRepository } from './records/placementRepository.ts';
+import type { PluginRepository } from './records/pluginRecord.ts';
+import type { AcknowledgementRepository } from './repositories/acknowledgementRepository.ts';
+import type { IntentStore } from './repositories/intentStore.ts';
+import type { LeaseRepository } from './repositories/leaseRepository.ts';
+import type { RollingStore } from './repositories/rollingRepository.ts';
+import type { SettingsRepository } from './repositories/settingsRepository.ts';
+import type { SilenceRepository } from './repositories/silenceRepository.ts';
+import type { TaskActorRepository } from './repositories/taskActorRepository.ts';
+import type { RedactText } from './schema/redactStoredTexts.ts';
 import type { StoreClock } from './storeClock.ts';
-import type { TaskActorRepository } from './taskActorRepository.ts';
 
 /** The interface of the aggregator's persistent store. */
 

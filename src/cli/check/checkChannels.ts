@@ -1,6 +1,6 @@
-import type { ResolvedConfig } from '../../aggregator/config.ts';
-import { detectService } from '../../aggregator/notifications/channels/detectService.ts';
-import { coversCluster } from '../../aggregator/notifications/resolveNotifications.ts';
+import { detectService } from '../../aggregator/alarms/notifications/channels/detectService.ts';
+import { coversCluster } from '../../aggregator/alarms/notifications/resolveNotifications.ts';
+import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
 

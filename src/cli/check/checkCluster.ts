@@ -1,8 +1,8 @@
-import type { ResolvedCluster, ResolvedEndpoint } from '../../aggregator/config.ts';
 import {
   missingOperationPrivileges,
   missingReadPrivileges,
-} from '../../aggregator/model/missingPrivileges.ts';
+} from '../../aggregator/collect/model/missingPrivileges.ts';
+import type { ResolvedCluster, ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { scrubText } from '../../aggregator/audit/scrub.ts';
-import { type ResolvedConfig, secretsOf } from '../../aggregator/config.ts';
+import { type ResolvedConfig, secretsOf } from '../../aggregator/config/config.ts';
 import { openNetBox, readRelease } from '../../aggregator/netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../../aggregator/netbox/resolveNetBox.ts';
+import { scrubText } from '../../aggregator/store/audit/scrub.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
 import { plainText } from '../../base/text.ts';
 import type { OidcConfig } from '../../contract/access/accessConfig.ts';

@@ -1,9 +1,9 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import type { ResolvedConfig } from '../../aggregator/config.ts';
-import { hasUsableKey } from '../../aggregator/identity/keyRepository.ts';
+import type { ResolvedConfig } from '../../aggregator/config/config.ts';
+import { hasUsableKey } from '../../aggregator/store/accounts/keyRepository.ts';
 import type { InspectedStore } from '../../aggregator/store/inspectStore.ts';
-import { readSettings } from '../../aggregator/store/settingsRepository.ts';
+import { readSettings } from '../../aggregator/store/repositories/settingsRepository.ts';
 import type { ResolvedStore, Store } from '../../aggregator/store/store.ts';
 import { StoreError } from '../../aggregator/store/storeError.ts';
 import { writeProbe } from '../../aggregator/store/storeHealth.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import type { EndpointSet } from '../../aggregator/collect/endpointSet.ts';
+import type { EndpointSet } from '../../aggregator/collect/endpoints/endpointSet.ts';
 import { toFleetError } from '../../aggregator/collect/toFleetError.ts';
-import type { ResolvedEndpoint } from '../../aggregator/config.ts';
-import { createReaders } from '../../aggregator/createReaders.ts';
+import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
+import { createReaders } from '../../aggregator/config/createReaders.ts';
 import { systemClock } from '../../base/clock.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { clusterNameFromStatus, parseClusterStatus } from '../../pve/clusterStatus.ts';

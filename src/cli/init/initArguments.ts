@@ -1,7 +1,7 @@
 import { clusterNameSchema } from '../../contract/clusterLimit.ts';
+import { channelTypes } from '../../contract/config/notificationConfig.ts';
 import { fingerprintSchema } from '../../contract/fingerprint.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
-import { channelTypes } from '../../contract/notificationConfig.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';

@@ -3,8 +3,8 @@ import {
   type ChannelField,
   type NewChannel,
   type ReadField,
-} from '../../contract/channelSetup.ts';
-import { type ChannelType, channelTypes, hasDefaultUrl } from '../../contract/notificationConfig.ts';
+} from '../../contract/config/channelSetup.ts';
+import { type ChannelType, channelTypes, hasDefaultUrl } from '../../contract/config/notificationConfig.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';

@@ -1,15 +1,15 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
-import { readClusterAddresses } from '../../aggregator/collect/clusterAddresses.ts';
-import type { ResolvedEndpoint } from '../../aggregator/config.ts';
+import { readClusterAddresses } from '../../aggregator/collect/endpoints/clusterAddresses.ts';
+import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { systemClock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
-import { type EndpointConfig, endpointConfigSchema } from '../../contract/aggregatorConfig.ts';
 import { clusterNameSchema } from '../../contract/clusterLimit.ts';
+import { type EndpointConfig, endpointConfigSchema } from '../../contract/config/aggregatorConfig.ts';
+import { formatPveToken, isPveTokenId, parsePveToken } from '../../contract/config/pveToken.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
-import { formatPveToken, isPveTokenId, parsePveToken } from '../../contract/pveToken.ts';
 import { checkPrivileges } from '../check/checkCluster.ts';
 import {
   describeProbeError,

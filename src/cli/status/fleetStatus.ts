@@ -1,7 +1,7 @@
-import { type AlarmSeverity, countBySeverity } from '../../contract/model/alarmSeverity.ts';
+import { type AlarmSeverity, countBySeverity } from '../../contract/model/alarms/alarmSeverity.ts';
+import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ClusterSummary } from '../../contract/model/fleetQueries.ts';
 import { statusMessages } from './statusMessages.ts';
 

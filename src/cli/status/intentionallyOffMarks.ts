@@ -1,9 +1,9 @@
-import type { ResolvedCluster, ResolvedConfig } from '../../aggregator/config.ts';
-import { silenceRepository } from '../../aggregator/store/silenceRepository.ts';
+import type { ResolvedCluster, ResolvedConfig } from '../../aggregator/config/config.ts';
+import { silenceRepository } from '../../aggregator/store/repositories/silenceRepository.ts';
 import { systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';
-import type { IntentionallyOffMark } from '../../contract/model/acknowledgement.ts';
-import { hasExpired } from '../../contract/model/suppressionScope.ts';
+import type { IntentionallyOffMark } from '../../contract/model/alarms/acknowledgement.ts';
+import { hasExpired } from '../../contract/model/alarms/suppressionScope.ts';
 import { warn } from '../commandLine.ts';
 import { describeError } from '../describeError.ts';
 import { statusMessages } from './statusMessages.ts';

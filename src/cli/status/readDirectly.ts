@@ -1,10 +1,10 @@
-import type { ResolvedConfig } from '../../aggregator/config.ts';
+import { storeAlarm } from '../../aggregator/alarms/engine/storeAlarm.ts';
+import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../aggregator/openAggregator.ts';
-import { storeAlarm } from '../../aggregator/store/storeAlarm.ts';
 import { isStoreOutage } from '../../aggregator/store/storeFailure.ts';
 import { delay, systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';
-import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { summarizeCluster } from '../../domain/queries/fleetQueries.ts';
 import type { FleetData } from './fleetStatus.ts';

@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { ClusterStatus, FleetStatus } from './fleetStatus.ts';
 import { statusMessages } from './statusMessages.ts';
 

@@ -2,22 +2,22 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { withOutputSchema } from '../outputSchemas.ts';
 import { wireName } from '../wireNames.ts';
-import { suppressionsSchema } from './acknowledgement.ts';
-import { backupStatusSchema } from './backupStatus.ts';
-import { cephSchema } from './ceph.ts';
-import { failedBackupSchema } from './failedBackup.ts';
-import { failedReplicationSchema } from './failedReplication.ts';
+import { suppressionsSchema } from './alarms/acknowledgement.ts';
 import { fleetErrorSchema } from './fleetError.ts';
+import { unexpectedStopSchema } from './guests/unexpectedStop.ts';
 import { healthChecksSchema } from './healthChecks.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
+import { type SectionName, sectionNames } from './sectionNames.ts';
+import { backupStatusSchema } from './storage/backupStatus.ts';
+import { cephSchema } from './storage/ceph.ts';
+import { failedBackupSchema } from './storage/failedBackup.ts';
+import { failedReplicationSchema } from './storage/failedReplication.ts';
 import {
   delayedReplicationSchema,
   disabledReplicationSchema,
   replicationTargetSchema,
-} from './replication.ts';
-import { type SectionName, sectionNames } from './sectionNames.ts';
+} from './storage/replication.ts';
 import { thresholdsSchema } from './thresholds.ts';
-import { unexpectedStopSchema } from './unexpectedStop.ts';
 import { defaultThresholds } from './usageLevel.ts';
 
 /** The cluster record, with its quorum, HA status, endpoints and data freshness. */

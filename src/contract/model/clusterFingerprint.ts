@@ -1,5 +1,5 @@
 import type { Cluster } from './cluster.ts';
-import type { Guest } from './guest.ts';
+import type { Guest } from './guests/guest.ts';
 import type { ClusterNode } from './node.ts';
 
 /** The data that identifies a Proxmox cluster, independent of its name and addresses. */

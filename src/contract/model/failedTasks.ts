@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
-import { guestTaskSchema } from './guestDetail.ts';
+import { guestTaskSchema } from './guests/guestDetail.ts';
 
 /** The queries and the response of the routes that list Proxmox tasks. */
 

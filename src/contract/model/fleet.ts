@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows } from '../lenient.ts';
 import { clusterSchema } from './cluster.ts';
-import { guestSchema } from './guest.ts';
+import { guestSchema } from './guests/guest.ts';
 import { clusterNodeSchema } from './node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from './placement.ts';
-import { clusterStorageSchema } from './storage.ts';
+import { clusterStorageSchema } from './storage/storage.ts';
 
 /** The fleet snapshot and the events of the fleet stream. */
 

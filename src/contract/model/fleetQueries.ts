@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
-import { backupAvailabilitySchema } from './backupAvailability.ts';
-import { effectiveStates } from './effectiveState.ts';
-import { guestSchema } from './guest.ts';
+import { effectiveStates } from './guests/effectiveState.ts';
+import { guestSchema } from './guests/guest.ts';
+import { backupAvailabilitySchema } from './storage/backupAvailability.ts';
 
 /** The results of queries about the effective state of the fleet. */
 

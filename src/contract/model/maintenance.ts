@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
-import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
+import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';
 import { resourceOutcomeSchema, targetNodeSchema } from './whatIf.ts';
 
 /** The request and response of the maintenance readiness check. */

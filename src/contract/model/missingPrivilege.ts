@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { openEnum } from '../lenient.ts';
-import type { Guest } from './guest.ts';
+import type { Guest } from './guests/guest.ts';
 import type { HaResource } from './placement.ts';
 
 /** Describes the data that is hidden because the Proxmox token lacks a privilege. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
-import { diskHealthSchema } from './diskHealth.ts';
-import { nodeStorageSchema } from './guestLocalResources.ts';
+import { nodeStorageSchema } from './guests/guestLocalResources.ts';
 import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
+import { diskHealthSchema } from './storage/diskHealth.ts';
 import { effectiveLevelsSchema } from './thresholds.ts';
 
 /** Schemas of a cluster node and its HA local resource manager. */

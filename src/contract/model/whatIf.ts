@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
-import { cephPredictionSchema, frozenGuestSchema } from './ceph.ts';
+import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';
 
 /** The request and response of the node failure prediction. */
 

@@ -1,13 +1,13 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
-import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type StateLabel, toMessage } from '../states/states.ts';
-import type { Acknowledgement } from './acknowledgement.ts';
 import { alarmIdOf } from './alarmIds.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
+import type { Acknowledgement } from './suppression/acknowledgement.ts';
 
 /** The `Alarm` type, and helpers for creating alarms. */
 

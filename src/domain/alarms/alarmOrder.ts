@@ -1,4 +1,4 @@
-import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { createImpactCounter } from './alarmImpact.ts';
 import { alarmKind } from './alarmKinds.ts';

@@ -3,7 +3,6 @@ import { formatNameList } from '../../base/format.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { ModelChange } from '../model/modelChange.ts';
-import { AcknowledgementTracker } from './acknowledgementTracker.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { AlarmDelays } from './alarmDelays.ts';
 import { kindOfAlarmId } from './alarmIds.ts';
@@ -14,10 +13,11 @@ import { canBeHeadline } from './alarmProminence.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { mergeLeadingAlarms, staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
-import { connectionAlarm, isAggregatorDown } from './connectivityAlarms.ts';
 import { reportedClusterAlarms, reportedServerAlarms } from './reportedAlarms.ts';
-import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
-import { findSilence } from './silences.ts';
+import { connectionAlarm, isAggregatorDown } from './rules/connectivityAlarms.ts';
+import { AcknowledgementTracker } from './suppression/acknowledgementTracker.ts';
+import { sharedAcknowledgements } from './suppression/sharedAcknowledgements.ts';
+import { findSilence } from './suppression/silences.ts';
 
 /**
  * Holds the alarms of all clusters, and updates them only for clusters that changed. It uses the alarms that a server

@@ -1,9 +1,9 @@
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { alarmSeverities, countBySeverity } from '../../contract/model/alarmSeverity.ts';
-import type { Acknowledgement } from './acknowledgement.ts';
+import { alarmSeverities, countBySeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { alarmStatusMessages as messages } from './alarmMessages.ts';
+import type { Acknowledgement } from './suppression/acknowledgement.ts';
 
 /** Formats alarm counts and acknowledgments. */
 

@@ -2,7 +2,7 @@ import { formatCoarseDuration, formatDuration, formatNameList } from '../../base
 import { formatTimedText } from '../../contract/timedText.ts';
 import { type Alarm, alarmTextFields } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
+import { nodeAlarmMessages } from './rules/nodeAlarmMessages.ts';
 
 /** Formats the headlines of alarms. */
 

@@ -4,7 +4,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { connectivityAlarmMessages } from './connectivityAlarmMessages.ts';
+import { connectivityAlarmMessages } from './rules/connectivityAlarmMessages.ts';
 
 /** Builders for the banners and buttons that pages show for errors and alarms. */
 

@@ -1,5 +1,5 @@
-import type { AlarmDisplay } from '../../contract/model/alarmUpdate.ts';
-import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { AlarmDisplay } from '../../contract/model/alarms/alarmUpdate.ts';
+import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, severityOf } from './alarm.ts';

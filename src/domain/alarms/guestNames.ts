@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { guestLabel, nameText, resourceLabel } from '../text/labels.ts';
 import type { AlarmGuest } from './alarm.ts';

@@ -1,4 +1,4 @@
-import { type EffectiveState, effectiveStates } from '../../contract/model/effectiveState.ts';
+import { type EffectiveState, effectiveStates } from '../../contract/model/guests/effectiveState.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { staleRecordScope } from '../model/missingSections.ts';
 import { displayedStateMessages, quorumLossMessages } from './displayedStateMessages.ts';

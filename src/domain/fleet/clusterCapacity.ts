@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { freeBytesOf } from '../../contract/model/storageRisk.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { storageStateMessages } from '../states/storageStateMessages.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { internText } from '../../base/interner.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { StaleReason } from '../../ha/checks/finding.ts';
 import { guestConditions, hasHungStorage } from '../states/guestConditions.ts';

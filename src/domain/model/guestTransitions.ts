@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 
 /** Tracks when each guest stopped running, which Proxmox does not report. */
 

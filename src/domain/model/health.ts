@@ -1,10 +1,10 @@
-import type { EffectiveState } from '../../contract/model/effectiveState.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { EffectiveState } from '../../contract/model/guests/effectiveState.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isNearlyFull } from '../../contract/model/storageRisk.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { isNearlyFull } from '../../contract/model/storage/storageRisk.ts';
 import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import {

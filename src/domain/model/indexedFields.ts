@@ -1,9 +1,9 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { FleetListName } from '../../contract/model/fleetLists.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { isActive } from '../../ha/prediction/maintenanceState.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import type { IndexedFields } from './clusterIndex.ts';

@@ -1,6 +1,6 @@
-import type { IntentionallyOffMark } from '../../contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark } from '../../contract/model/alarms/acknowledgement.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import type { NodeOutage } from './nodeOutages.ts';

@@ -1,7 +1,7 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { blockedStorageNames } from '../states/cephStates.ts';

@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ShutdownMode } from '../states/nodeStates.ts';
 import type { ClusterIndex } from './clusterIndex.ts';

@@ -1,5 +1,5 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { diskUsageRatio, levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 

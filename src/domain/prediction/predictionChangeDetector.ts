@@ -1,6 +1,6 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import { isManagerStatusCurrent } from '../../ha/prediction/drainProgress.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { Ceph } from '../../contract/model/ceph.ts';
+import type { Ceph } from '../../contract/model/storage/ceph.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';

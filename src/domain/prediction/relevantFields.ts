@@ -1,6 +1,6 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 
 /**
  * Returns the fields of a record that findings and the configuration document depend on. Load, timestamps and raw

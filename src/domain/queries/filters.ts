@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { effectiveStates } from '../../contract/model/effectiveState.ts';
+import { effectiveStates } from '../../contract/model/guests/effectiveState.ts';
 import { queryMessages as messages } from './queryMessages.ts';
 import { type SearchTerm, searchKeys } from './searchTerms.ts';
 

@@ -1,5 +1,5 @@
-import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { displayedResourceState, displayedState } from '../effective/displayedState.ts';
 import { effectiveState } from '../effective/effectiveState.ts';

@@ -1,8 +1,8 @@
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { BackupAvailability } from '../../contract/model/backupAvailability.ts';
-import type { GuestBackupJob, GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import type { BackupJob } from '../../contract/model/backupStatus.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
+import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { BackupJob } from '../../contract/model/storage/backupStatus.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { backupStateMessages as messages } from './backupStateMessages.ts';
 import { stateView } from './states.ts';

@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { Ceph, CephOsdGroup } from '../../contract/model/ceph.ts';
+import type { Ceph, CephOsdGroup } from '../../contract/model/storage/ceph.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { cephStateMessages as messages } from './cephStateMessages.ts';
 

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
-import type { Ceph, CephCheck, CephStatus, CephStorage } from '../../contract/model/ceph.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
+import type { Ceph, CephCheck, CephStatus, CephStorage } from '../../contract/model/storage/ceph.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { categoryOf } from '../../ha/ceph/cephChecks.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';

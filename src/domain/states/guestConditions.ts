@@ -1,6 +1,6 @@
-import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import type { Ceph, CephStorage } from '../../contract/model/storage/ceph.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { blockedState, internalCephStorages } from './cephStates.ts';

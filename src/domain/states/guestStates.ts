@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { EffectiveState } from '../../contract/model/effectiveState.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { EffectiveState } from '../../contract/model/guests/effectiveState.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestStateMessages } from './guestStateMessages.ts';
 import { labelAfterCount } from './labelAfterCount.ts';

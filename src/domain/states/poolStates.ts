@@ -1,8 +1,8 @@
 import { formatPercent } from '../../base/format.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';

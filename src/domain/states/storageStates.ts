@@ -1,12 +1,12 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import {
   freeBytesOf,
   isPreallocated,
   mayHoldDisks,
   type StorageSpace,
-} from '../../contract/model/storageRisk.ts';
+} from '../../contract/model/storage/storageRisk.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';

@@ -1,6 +1,6 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
-import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
+import type { AlarmUpdate } from '../../contract/model/alarms/alarmUpdate.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import {
   emptyRecords,

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { guestLabel, sidLabel } from '../../contract/guestName.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { labelMessages } from './labelMessages.ts';
 
 /** Formats the display names of guests, HA resources and storages. */

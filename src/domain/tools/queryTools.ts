@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { systemClock } from '../../base/clock.ts';
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
-import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';

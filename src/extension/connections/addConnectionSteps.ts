@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import type { TokenPurpose } from '../../contract/pveumCommands.ts';
-import { createTokenCommands, dedicatedTokenId } from '../../contract/pveumCommands.ts';
+import type { TokenPurpose } from '../../contract/config/pveumCommands.ts';
+import { createTokenCommands, dedicatedTokenId } from '../../contract/config/pveumCommands.ts';
 import {
   type ConnectionDraft,
   draftNode,

@@ -1,5 +1,5 @@
-import { formatPveToken, pasteSeparators } from '../../contract/pveToken.ts';
-import type { TokenPurpose } from '../../contract/pveumCommands.ts';
+import { formatPveToken, pasteSeparators } from '../../contract/config/pveToken.ts';
+import type { TokenPurpose } from '../../contract/config/pveumCommands.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret } from '../storage/connectionSecrets.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';

@@ -1,4 +1,4 @@
-import { findPveToken, isPveTokenId, type PveToken, parsePveToken } from '../../contract/pveToken.ts';
+import { findPveToken, isPveTokenId, type PveToken, parsePveToken } from '../../contract/config/pveToken.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps.ts';
 

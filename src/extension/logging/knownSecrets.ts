@@ -1,5 +1,5 @@
 import { minSecretLength } from '../../base/secretNames.ts';
-import { parsePveToken } from '../../contract/pveToken.ts';
+import { parsePveToken } from '../../contract/config/pveToken.ts';
 import type { ConnectionSecret } from '../storage/connectionSecret.ts';
 
 /**

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { connectionUrl } from '../../client/connectionUrl.ts';
-import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../contract/config/netboxConfig.ts';
 import { hostSchema, issueText, portSchema, tlsFields } from './connectionSettings.ts';
 import { settingMessages } from './settingMessages.ts';
 

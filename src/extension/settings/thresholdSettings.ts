@@ -1,5 +1,5 @@
-import type { ThresholdsConfig } from '../../contract/thresholdsConfig.ts';
-import { thresholdsConfigSchema } from '../../contract/thresholdsConfig.ts';
+import type { ThresholdsConfig } from '../../contract/config/thresholdsConfig.ts';
+import { thresholdsConfigSchema } from '../../contract/config/thresholdsConfig.ts';
 
 /**
  * Returns the alarm thresholds of the built-in aggregator. An unset or invalid setting keeps the aggregator's default.

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { channelSchema } from '../../contract/notificationConfig.ts';
+import { channelSchema } from '../../contract/config/notificationConfig.ts';
 
 /** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, the NetBox token, or channels. */
 const connectionSecretSchema = z.discriminatedUnion('kind', [

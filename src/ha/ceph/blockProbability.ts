@@ -1,4 +1,4 @@
-import type { CrushSelection } from '../../contract/model/ceph.ts';
+import type { CrushSelection } from '../../contract/model/storage/ceph.ts';
 import { groupByBucket, type OsdTally, selectedOsds } from './survivingCopies.ts';
 
 /**

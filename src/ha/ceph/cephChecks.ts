@@ -1,4 +1,4 @@
-import type { CephCheck } from '../../contract/model/ceph.ts';
+import type { CephCheck } from '../../contract/model/storage/ceph.ts';
 
 /** Classifies Ceph's health checks. The codes are those of the "Health checks" page in Ceph's documentation. */
 

@@ -1,4 +1,4 @@
-import type { Ceph, CephPool, CephStorage } from '../../contract/model/ceph.ts';
+import type { Ceph, CephPool, CephStorage } from '../../contract/model/storage/ceph.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
 import { categoryOf } from './cephChecks.ts';
 import { cephMessages } from './cephMessages.ts';

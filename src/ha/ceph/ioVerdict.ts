@@ -1,4 +1,4 @@
-import type { Ceph, CephPrediction } from '../../contract/model/ceph.ts';
+import type { Ceph, CephPrediction } from '../../contract/model/storage/ceph.ts';
 import { cephMessages } from './cephMessages.ts';
 
 /** The result of predicting whether I/O on a Ceph storage continues, and helpers to build it. */

@@ -1,4 +1,4 @@
-import type { CephStatus } from '../../contract/model/ceph.ts';
+import type { CephStatus } from '../../contract/model/storage/ceph.ts';
 
 /** Counts Ceph's placement groups by the conditions that affect I/O. */
 

@@ -1,4 +1,10 @@
-import type { Ceph, CephCheck, CephOsdGroup, CephPool, CephStatus } from '../../contract/model/ceph.ts';
+import type {
+  Ceph,
+  CephCheck,
+  CephOsdGroup,
+  CephPool,
+  CephStatus,
+} from '../../contract/model/storage/ceph.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
 import { probabilityOfTooFewCopies } from './blockProbability.ts';
 import { cephMessages } from './cephMessages.ts';

@@ -1,4 +1,4 @@
-import type { CephOsdGroup, CrushSelection } from '../../contract/model/ceph.ts';
+import type { CephOsdGroup, CrushSelection } from '../../contract/model/storage/ceph.ts';
 
 /**
  * Counts the copies that a placement group of a pool keeps in the worst case. Proxmox does not report where each group

@@ -1,4 +1,4 @@
-import type { HostDevice } from '../../contract/model/guestLocalResources.ts';
+import type { HostDevice } from '../../contract/model/guests/guestLocalResources.ts';
 import { mappingId } from '../../contract/model/nodeCapabilities.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {

@@ -1,4 +1,4 @@
-import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import { isLocalDisk, isReplicatedTo, replicaOnTarget } from './checkReplicas.ts';
 import { storageOf } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../base/format.ts';
-import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 

@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
+import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import { isLocalDisk, isReplicatedTo } from './checkReplicas.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 
 /**
  * Returns the memory that a guest will occupy on another node, or `null` if it was not reported. A VM can claim all

@@ -1,10 +1,10 @@
-import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestLocalResources } from '../../contract/model/guestLocalResources.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestLocalResources } from '../../contract/model/guests/guestLocalResources.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { freeBytesOf } from '../../contract/model/storageRisk.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';

@@ -1,5 +1,5 @@
-import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestLocalResources, NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestLocalResources, NodeStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import type { NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import type { Reservations } from './reservations.ts';
 

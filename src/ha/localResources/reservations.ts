@@ -1,4 +1,4 @@
-import type { NodeStorage } from '../../contract/model/guestLocalResources.ts';
+import type { NodeStorage } from '../../contract/model/guests/guestLocalResources.ts';
 
 type StorageName = Pick<NodeStorage, 'name' | 'shared'>;
 

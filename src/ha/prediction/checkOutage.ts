@@ -1,7 +1,7 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
 import type { OutageCheck, OutageRisk, OutageRiskKind } from '../../contract/model/nodeOutage.ts';
+import type { Ceph, CephStorage } from '../../contract/model/storage/ceph.ts';
 import { cephIoOf, explainUnknownProblem } from '../ceph/cephIo.ts';
 import { cephMessages } from '../ceph/cephMessages.ts';
 import { type IoVerdict, unknownVerdict, worstVerdict } from '../ceph/ioVerdict.ts';

@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 
 /** Maps between guests and their HA service IDs (SIDs). */
 

@@ -1,5 +1,5 @@
 import type { Section } from '../../contract/model/cluster.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import { dataGapMessages } from '../checks/dataGapMessages.ts';

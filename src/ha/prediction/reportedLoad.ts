@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadMetrics } from '../haEnvironment.ts';
 import { compareCodeUnits } from '../haRecords.ts';

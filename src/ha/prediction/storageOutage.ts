@@ -1,7 +1,7 @@
 import { sidLabel } from '../../contract/guestName.ts';
-import type { CephPrediction, CephStorage, FrozenGuest } from '../../contract/model/ceph.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OutageCheck, OutageRisk } from '../../contract/model/nodeOutage.ts';
+import type { CephPrediction, CephStorage, FrozenGuest } from '../../contract/model/storage/ceph.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { categoryOf } from '../ceph/cephChecks.ts';
 import { cephIoOf } from '../ceph/cephIo.ts';

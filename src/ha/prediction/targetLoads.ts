@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';

@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import type { Line, LineFact, ListColumn, Span } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { AlarmGuest } from '../../domain/alarms/alarm.ts';

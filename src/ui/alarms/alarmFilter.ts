@@ -1,5 +1,5 @@
 import { matchesWords } from '../../base/matchesWords.ts';
-import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';

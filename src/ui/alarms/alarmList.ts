@@ -1,4 +1,4 @@
-import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
+import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';

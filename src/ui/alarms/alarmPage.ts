@@ -1,8 +1,8 @@
-import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
+import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
+import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { alarmSourceName } from '../../domain/notifications/clusterHeadline.ts';
 import { BasePage } from '../pages/basePage.ts';

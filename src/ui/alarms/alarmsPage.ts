@@ -1,4 +1,4 @@
-import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';

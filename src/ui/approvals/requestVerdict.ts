@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
-import { findExcludedDisks } from '../../contract/model/excludedDisks.ts';
+import { findExcludedDisks } from '../../contract/model/guests/excludedDisks.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
 import { disksOf } from '../changes/disksText.ts';

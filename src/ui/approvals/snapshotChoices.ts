@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { GuestDetail } from '../../contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** Lists the snapshots that a guest can be rolled back to, as quick pick items. */

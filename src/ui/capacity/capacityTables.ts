@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import { freeBytesOf } from '../../contract/model/storageRisk.ts';
+import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';

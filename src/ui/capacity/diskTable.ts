@@ -1,8 +1,8 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import { type DiskHealth, wornOutPercent } from '../../contract/model/diskHealth.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
+import { type DiskHealth, wornOutPercent } from '../../contract/model/storage/diskHealth.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import type { StoragePoint } from '../../contract/model/storageDetail.ts';
+import type { StoragePoint } from '../../contract/model/storage/storageDetail.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 

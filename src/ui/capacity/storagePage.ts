@@ -2,7 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
-import type { StorageDetail } from '../../contract/model/storageDetail.ts';
+import type { StorageDetail } from '../../contract/model/storage/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';

@@ -1,6 +1,6 @@
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
-import type { GuestTask } from '../../contract/model/guestDetail.ts';
+import type { GuestTask } from '../../contract/model/guests/guestDetail.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { guestTaskMessages } from './guestTaskMessages.ts';

@@ -6,7 +6,7 @@ import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { LineFact } from '../../contract/page.ts';
 import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { skippedCheckLabel } from '../../domain/alarms/skippedChecks.ts';
+import { skippedCheckLabel } from '../../domain/alarms/rules/skippedChecks.ts';
 import { outageCountsOn } from '../../domain/effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';

@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { DelayedReplication } from '../../contract/model/replication.ts';
+import type { DelayedReplication } from '../../contract/model/storage/replication.ts';
 import type { Block, ListRow, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

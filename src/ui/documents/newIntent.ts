@@ -1,5 +1,5 @@
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';

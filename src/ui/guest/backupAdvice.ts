@@ -1,5 +1,5 @@
-import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import type { GuestBackups } from '../../contract/model/guestFacts.ts';
+import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { GuestBackupJob, GuestCoverage } from '../../contract/model/backupCoverage.ts';
+import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { withLabel } from '../../domain/states/states.ts';

@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { editButton } from '../drafts/editActions.ts';

@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import type { LoadPoint } from '../../contract/model/guestDetail.ts';
+import type { LoadPoint } from '../../contract/model/guests/guestDetail.ts';
 import type { ChartBlock, PageBlock, Tile } from '../../contract/page.ts';
 import { tiles } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';

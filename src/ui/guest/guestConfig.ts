@@ -1,5 +1,5 @@
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 

@@ -1,5 +1,5 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { GuestDetail } from '../../contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
 import { type GuestDetailResult, type GuestPart, guestParts } from './guestPageInput.ts';
 
 /**

@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guestDetail.ts';
+import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

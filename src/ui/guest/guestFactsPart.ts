@@ -1,10 +1,10 @@
 import { formatAge, formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
+import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../domain/alarms/rules/dataProtectionAlarmMessages.ts';
 import { guestBackupState, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';

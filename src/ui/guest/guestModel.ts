@@ -1,5 +1,5 @@
-import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDetail.ts';
-import type { GuestBackups } from '../../contract/model/guestFacts.ts';
+import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guests/guestDetail.ts';
+import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { ListBlock, PageHead, Span } from '../../contract/page.ts';
 import type { Fact, PageAction } from '../../contract/pageElements.ts';

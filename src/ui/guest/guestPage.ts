@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
-import type { GuestBackups, GuestFacts } from '../../contract/model/guestFacts.ts';
+import type { GuestBackups, GuestFacts } from '../../contract/model/guests/guestFacts.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { type Route, routes } from '../../contract/routes.ts';

@@ -1,6 +1,6 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestDetail } from '../../contract/model/guestDetail.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 

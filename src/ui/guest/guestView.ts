@@ -1,8 +1,8 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestDetail } from '../../contract/model/guestDetail.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Banner, Fact } from '../../contract/pageElements.ts';
 import { errorBanner } from '../../domain/alarms/bannerBuilders.ts';

@@ -1,8 +1,8 @@
 import { internJson } from '../../base/interner.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { BackupAvailability } from '../../contract/model/backupAvailability.ts';
-import type { FleetBackups, GuestCoverage } from '../../contract/model/backupCoverage.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
+import type { FleetBackups, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { backupJobState, evaluateBackups } from '../../domain/states/backupStates.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 

@@ -1,4 +1,4 @@
-import type { GuestAddresses } from '../../contract/model/guestAddresses.ts';
+import type { GuestAddresses } from '../../contract/model/guests/guestAddresses.ts';
 
 /** Converts the addresses that a server reports to one list per guest, for the guest table. */
 

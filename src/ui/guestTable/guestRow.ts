@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { displayedGuestState, displayedResourceState } from '../../domain/effective/displayedState.ts';
 import type { GuestOutages } from '../../domain/effective/quorumLoss.ts';

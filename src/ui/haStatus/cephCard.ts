@@ -1,4 +1,4 @@
-import type { Ceph, CephPool } from '../../contract/model/ceph.ts';
+import type { Ceph, CephPool } from '../../contract/model/storage/ceph.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';

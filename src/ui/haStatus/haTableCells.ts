@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Cell } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { failoverMilestones, failoverOf } from '../../domain/alarms/failover.ts';
+import { failoverMilestones, failoverOf } from '../../domain/alarms/rules/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';

@@ -2,7 +2,7 @@ import { cdMedium } from '../../base/cdDrive.ts';
 import { formatBytes } from '../../base/format.ts';
 import { type PropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { EditableSetting } from '../../contract/pageElements.ts';
 import { parseDiskSizeBytes } from '../changes/disksText.ts';
 import { commonMessages } from '../text/commonMessages.ts';

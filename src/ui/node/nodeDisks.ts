@@ -1,10 +1,10 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import { wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { NodeDisk } from '../../contract/model/nodeDetail.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { wornOutPercent, type ZfsPool } from '../../contract/model/storage/diskHealth.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';

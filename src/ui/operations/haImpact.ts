@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../contract/operate/haOperationNames.ts';
 import { type HaRequestedState, haRequestedStates } from '../../contract/operate/haOperations.ts';

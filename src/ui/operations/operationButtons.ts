@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';

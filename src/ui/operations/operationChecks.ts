@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import {
   type HaResourceOperation,

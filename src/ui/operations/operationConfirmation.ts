@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';

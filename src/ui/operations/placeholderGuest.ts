@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 
 /** Returns a placeholder guest for an HA resource whose guest no longer exists; `null` if the resource has no VMID. */

@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
-import type { GuestTask } from '../../contract/model/guestDetail.ts';
+import type { GuestTask } from '../../contract/model/guests/guestDetail.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';

@@ -1,6 +1,6 @@
 import type { IntentClient } from '../../client/intentClient.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 
 /** Determines from the run history which guests to move back to a node after a drain. */

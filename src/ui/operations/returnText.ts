@@ -1,6 +1,6 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { guestLabel } from '../../contract/guestName.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';

@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import type { StatusMarker } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';

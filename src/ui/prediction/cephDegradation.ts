@@ -1,4 +1,4 @@
-import type { CephPrediction } from '../../contract/model/ceph.ts';
+import type { CephPrediction } from '../../contract/model/storage/ceph.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 
 /** Returns whether Ceph would lose OSDs but keep serving I/O if the given nodes went offline. */

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { FrozenGuest } from '../../contract/model/ceph.ts';
+import type { FrozenGuest } from '../../contract/model/storage/ceph.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';

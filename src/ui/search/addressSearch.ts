@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { GuestSearch } from '../../contract/model/guestSearch.ts';
+import type { GuestSearch } from '../../contract/model/guests/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { parseQuery } from '../../domain/queries/searchTerms.ts';

@@ -4,7 +4,7 @@ import {
   silenceScheduleSchema,
   type Weekday,
   weekdays,
-} from '../../contract/model/silenceSchedule.ts';
+} from '../../contract/model/alarms/silenceSchedule.ts';
 
 /** Parses and formats the schedule of a repeating silence, such as `Mon-Fri 22:00-06:00 Europe/Vienna`. */
 

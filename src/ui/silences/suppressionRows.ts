@@ -3,15 +3,15 @@ import type {
   IntentionallyOffMark,
   SharedAcknowledgement,
   Silence,
-} from '../../contract/model/acknowledgement.ts';
-import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
-import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
+} from '../../contract/model/alarms/acknowledgement.ts';
+import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { alarmStatusMessages } from '../../domain/alarms/alarmMessages.ts';
 import { acknowledgementText, formatDayAndTime } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
+import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
+import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ModelConnection } from '../../domain/model/fleetRecordLookup.ts';

@@ -1,5 +1,5 @@
-import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
-import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
+import { backupAlarmMessages } from '../../domain/alarms/rules/backupAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../domain/alarms/rules/dataProtectionAlarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupRemedyMessages as messages } from './commonMessages.ts';
 

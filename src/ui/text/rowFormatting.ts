@@ -1,4 +1,4 @@
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { commonMessages } from './commonMessages.ts';
 

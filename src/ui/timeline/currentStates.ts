@@ -1,5 +1,5 @@
 import { haMasterSchema } from '../../contract/model/cluster.ts';
-import type { Guest } from '../../contract/model/guest.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { wireValue } from '../../contract/wireNames.ts';

@@ -1,6 +1,6 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { fleetEventKinds, pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
-import { explainsStop, type StoppingTask } from '../../contract/model/unexpectedStop.ts';
+import { explainsStop, type StoppingTask } from '../../contract/model/guests/unexpectedStop.ts';
 import type { Column, PageAction, TableModel } from '../../contract/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -5,7 +5,7 @@ import { pollingEventName, requestedStatePrefix } from '../../contract/model/fle
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire, parseWire } from '../../contract/wireNames.ts';
-import { checkAlarmMessages } from '../../domain/alarms/checkAlarmMessages.ts';
+import { checkAlarmMessages } from '../../domain/alarms/rules/checkAlarmMessages.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
 import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';

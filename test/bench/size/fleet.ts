@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rootDir } from '../../../scripts/lib/base.mjs';
-import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { type ReadyProgram, startProgram } from '../../support/processes.ts';
 import { lastUsage, type Usage, usages } from './usage.ts';

@@ -1,5 +1,5 @@
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
-import { nodeAlarmMessages } from '../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 /** Patterns for texts that the end-to-end tests look for, built from the message catalogs. */

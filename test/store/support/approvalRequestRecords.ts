@@ -1,7 +1,7 @@
 import type {
   NewRequestRecord,
   RequestHistoryEntry,
-} from '../../../src/aggregator/store/approvalRequestRepository.ts';
+} from '../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 
 /** The first step in the history of a request. */
 export const firstStep: RequestHistoryEntry = {

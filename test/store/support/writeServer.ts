@@ -1,10 +1,10 @@
 import type { InjectOptions } from 'fastify';
-import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
+import { parseConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../../src/aggregator/serve/access/sameSite.ts';
 import type { ResolvedStore } from '../../../src/aggregator/store/store.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
-import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
 import { permissions } from '../../../src/contract/intent/permissions.ts';
 import type { FakeClock } from '../../support/fakeClock.ts';
 

@@ -1,8 +1,8 @@
-import { CollectorSource } from '../../../src/aggregator/alarms/collectorSource.ts';
-import { clusterMetrics, type ScrapedCluster } from '../../../src/aggregator/metrics/clusterMetrics.ts';
+import { CollectorSource } from '../../../src/aggregator/alarms/engine/collectorSource.ts';
+import { clusterMetrics, type ScrapedCluster } from '../../../src/aggregator/serve/metrics/clusterMetrics.ts';
 import { DisposableStore } from '../../../src/base/lifecycle.ts';
-import { type EffectiveState, effectiveStates } from '../../../src/contract/model/effectiveState.ts';
 import type { GuestState } from '../../../src/contract/model/fleetQueries.ts';
+import { type EffectiveState, effectiveStates } from '../../../src/contract/model/guests/effectiveState.ts';
 import type { Tone } from '../../../src/contract/stateView.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { queryGuests } from '../../../src/domain/queries/fleetQueries.ts';

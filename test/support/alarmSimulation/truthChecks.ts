@@ -1,4 +1,4 @@
-import type { IncidentEvent } from '../../../src/aggregator/notifications/incident.ts';
+import type { IncidentEvent } from '../../../src/aggregator/store/records/incident.ts';
 import { isOsdUp, monitorQuorum, placementGroups } from '../../../src/simulator/world/ceph.ts';
 import type { SimGuest } from '../../../src/simulator/world/model.ts';
 import { servedGuests } from './surfaces.ts';

@@ -1,21 +1,24 @@
-import { AlarmEngine } from '../../../src/aggregator/alarms/alarmEngine.ts';
+import { AlarmEngine } from '../../../src/aggregator/alarms/engine/alarmEngine.ts';
+import { createFleetPolling } from '../../../src/aggregator/alarms/notifications/fleetPolling.ts';
+import type { Notice } from '../../../src/aggregator/alarms/notifications/noticeKinds.ts';
+import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
 import type { IntentCluster } from '../../../src/aggregator/changes/clusterAccess.ts';
-import { PveClusterReader } from '../../../src/aggregator/collect/clusterReader.ts';
-import { EndpointSet } from '../../../src/aggregator/collect/endpointSet.ts';
+import { PveClusterReader } from '../../../src/aggregator/collect/endpoints/clusterReader.ts';
+import { EndpointSet } from '../../../src/aggregator/collect/endpoints/endpointSet.ts';
 import {
   createFleetCollector,
   type MutableFleetCollector,
 } from '../../../src/aggregator/collect/fleetCollector.ts';
-import { type HistoryRecorder, recordHistory } from '../../../src/aggregator/history/historyRecorder.ts';
-import { createMemoryHistory } from '../../../src/aggregator/history/memoryHistory.ts';
-import { createFleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
-import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
-import type { Notice } from '../../../src/aggregator/notifications/noticeKinds.ts';
-import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
-import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+import {
+  type HistoryRecorder,
+  recordHistory,
+} from '../../../src/aggregator/collect/history/historyRecorder.ts';
+import { createMemoryHistory } from '../../../src/aggregator/collect/history/memoryHistory.ts';
+import type { Notification } from '../../../src/aggregator/store/records/incident.ts';
+import { transientOutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import { delay } from '../../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../../src/base/logger.ts';
-import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { PveParams } from '../../../src/pve/pveClient.ts';
 import { AccessControl, type TokenPermission } from '../../../src/simulator/auth.ts';
 import { FaultRegistry } from '../../../src/simulator/faults/fault.ts';

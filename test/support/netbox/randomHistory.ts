@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NetBoxPlan } from '../../../src/netbox/plan.ts';
+import type { NetBoxPlan } from '../../../src/netbox/reconcile/plan.ts';
 import type { FleetSource, GuestNic } from '../../../src/netbox/source.ts';
 import { assignedToInterface, mergeFleets, paths, putNamed, writtenValue } from './existingData.ts';
 import { fleetOf, macOf, type UpdateOptions, update } from './netboxFleet.ts';

@@ -1,9 +1,9 @@
-import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
+import { parseConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
 import { systemClock } from '../../../src/base/clock.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { SyncArguments } from '../../../src/cli/syncArguments.ts';
 import { runSync } from '../../../src/cli/syncCommand.ts';
-import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';
+import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
 import type { NetBoxReport } from '../../../src/contract/netboxReport.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 

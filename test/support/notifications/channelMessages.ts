@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
-import { type Channel, DeliveryError } from '../../../src/aggregator/notifications/channels/channel.ts';
-import { openChannel } from '../../../src/aggregator/notifications/channels/openChannel.ts';
+import {
+  type Channel,
+  DeliveryError,
+} from '../../../src/aggregator/alarms/notifications/channels/channel.ts';
+import { openChannel } from '../../../src/aggregator/alarms/notifications/channels/openChannel.ts';
+import { parseConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
 import {
   type IncidentEvent,
   incidentKey,
   type Notification,
   notificationStatus,
-} from '../../../src/aggregator/notifications/incident.ts';
+} from '../../../src/aggregator/store/records/incident.ts';
 import { type Clock, systemClock } from '../../../src/base/clock.ts';
-import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import { nodeAlarm } from './fakeFleet.ts';
 
 /** Channels and messages for tests of the receivers' protocols. */

@@ -1,16 +1,16 @@
-import type { AlarmFeed } from '../../../src/aggregator/alarms/alarmFeed.ts';
+import type { AlarmFeed } from '../../../src/aggregator/alarms/engine/alarmFeed.ts';
+import type { Channel } from '../../../src/aggregator/alarms/notifications/channels/channel.ts';
+import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
 import {
   approvalNotices,
   type PendingApprovalRequest,
-} from '../../../src/aggregator/notices/approvalNotice.ts';
-import type { Channel } from '../../../src/aggregator/notifications/channels/channel.ts';
-import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
-import type { OutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+} from '../../../src/aggregator/changes/notices/approvalNotice.ts';
+import type { OutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { Emitter } from '../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
-import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FakeClock } from '../fakeClock.ts';
 
 /** Builds an alarm about a node of the cluster `prod`. Its kind is `nodeLost` by default. */

@@ -1,6 +1,6 @@
-import { createFleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
-import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
-import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+import { createFleetPolling } from '../../../src/aggregator/alarms/notifications/fleetPolling.ts';
+import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
+import { transientOutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import type { WatchedCluster } from '../alarmSimulation/watchedCluster.ts';
 import { channelConfig, RecordingChannel } from './recordingChannel.ts';
 

@@ -1,6 +1,9 @@
-import type { Channel, DeliveryError } from '../../../src/aggregator/notifications/channels/channel.ts';
-import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
-import type { ResolvedChannel } from '../../../src/aggregator/notifications/resolveNotifications.ts';
+import type {
+  Channel,
+  DeliveryError,
+} from '../../../src/aggregator/alarms/notifications/channels/channel.ts';
+import type { ResolvedChannel } from '../../../src/aggregator/alarms/notifications/resolveNotifications.ts';
+import type { Notification } from '../../../src/aggregator/store/records/incident.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 
 /** One attempt to send a message. */

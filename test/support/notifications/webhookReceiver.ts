@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { webhookBody } from '../../../src/aggregator/notifications/channels/formats/webhook.ts';
+import type { webhookBody } from '../../../src/aggregator/alarms/notifications/channels/formats/webhook.ts';
 
 /** The JSON body of a webhook. */
 export type WebhookBody = ReturnType<typeof webhookBody>;

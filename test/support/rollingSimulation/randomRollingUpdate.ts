@@ -1,5 +1,5 @@
 import { ChangeRejectedError } from '../../../src/aggregator/changes/changeRejectedError.ts';
-import { gateMessages } from '../../../src/aggregator/rolling/rollingMessages.ts';
+import { gateMessages } from '../../../src/aggregator/changes/rolling/rollingMessages.ts';
 import type { RollingUpdate } from '../../../src/contract/rolling/rollingUpdate.ts';
 import { WorldCommandError } from '../../../src/simulator/world/behavior.ts';
 import { createRandom, type Random } from '../../../src/simulator/world/random.ts';

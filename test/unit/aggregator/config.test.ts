@@ -5,10 +5,10 @@ import {
   parseConfigText,
   resolveConfig,
   secretsOf,
-} from '../../../src/aggregator/config.ts';
-import { configFileMessages } from '../../../src/aggregator/configFileMessages.ts';
+} from '../../../src/aggregator/config/config.ts';
 import { decodeConfig } from '../../../src/cli/decodeConfig.ts';
-import { configSchemaMessages } from '../../../src/contract/configSchemaMessages.ts';
+import { configFileMessages } from '../../../src/contract/config/configFileMessages.ts';
+import { configSchemaMessages } from '../../../src/contract/config/configSchemaMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 const token = 'root@pam!console=11111111-2222-3333-4444-555555555555';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ConfigError, parseConfigText } from '../../../src/aggregator/config.ts';
-import { configFileMessages } from '../../../src/aggregator/configFileMessages.ts';
+import { ConfigError, parseConfigText } from '../../../src/aggregator/config/config.ts';
+import { configFileMessages } from '../../../src/contract/config/configFileMessages.ts';
 import { intentValidationMessages } from '../../../src/contract/intent/intentValidationMessages.ts';
 import { pastedTextMessages } from '../../../src/contract/pastedTextMessages.ts';
 

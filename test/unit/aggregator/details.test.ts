@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../src/aggregator/collect/collectMessages.ts';
-import { detailReadMessages } from '../../../src/aggregator/details/detailReadMessages.ts';
-import { readGuestBackups } from '../../../src/aggregator/details/guestBackups.ts';
-import { readGuestFacts } from '../../../src/aggregator/details/guestFacts.ts';
-import { readNodeTasks } from '../../../src/aggregator/details/nodeTasks.ts';
+import { detailReadMessages } from '../../../src/aggregator/collect/details/detailReadMessages.ts';
+import { readGuestBackups } from '../../../src/aggregator/collect/details/guestBackups.ts';
+import { readGuestFacts } from '../../../src/aggregator/collect/details/guestFacts.ts';
+import { readNodeTasks } from '../../../src/aggregator/collect/details/nodeTasks.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
-import type { Guest } from '../../../src/contract/model/guest.ts';
-import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';
+import type { Guest } from '../../../src/contract/model/guests/guest.ts';
+import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guests/guestFacts.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode, buildOfflineNode } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { FleetAddressIndex } from '../../../src/aggregator/details/fleetAddressIndex.ts';
-import { GuestConfigCache } from '../../../src/aggregator/guestConfigs/guestConfigCache.ts';
+import { FleetAddressIndex } from '../../../src/aggregator/collect/details/fleetAddressIndex.ts';
+import { GuestConfigCache } from '../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../support/fleetBuilders.ts';

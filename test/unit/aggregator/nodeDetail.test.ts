@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { readNodeDetail } from '../../../src/aggregator/details/nodeDetail.ts';
-import { createTaskActorLookup } from '../../../src/aggregator/serve/taskActors.ts';
+import { readNodeDetail } from '../../../src/aggregator/collect/details/nodeDetail.ts';
+import { createTaskActorLookup } from '../../../src/aggregator/serve/routes/taskActors.ts';
 import { maxNodeRows, nodePartNames } from '../../../src/contract/model/nodeDetail.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../support/fakeClock.ts';

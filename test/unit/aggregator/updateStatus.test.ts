@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readNodeUpdates } from '../../../src/aggregator/updates/nodeUpdates.ts';
+import { readNodeUpdates } from '../../../src/aggregator/collect/updates/nodeUpdates.ts';
+import { UpdateStatusReader } from '../../../src/aggregator/collect/updates/updateStatusReader.ts';
 import {
   createInMemoryKernelObservationStore,
   withPinnedKernel,
-} from '../../../src/aggregator/updates/pinnedKernel.ts';
-import { UpdateStatusReader } from '../../../src/aggregator/updates/updateStatusReader.ts';
+} from '../../../src/aggregator/store/records/pinnedKernel.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { NodeUpdates } from '../../../src/contract/model/updateStatus.ts';
 import { FakeClock, settle } from '../../support/fakeClock.ts';

@@ -1,5 +1,5 @@
-import { scrub, scrubText } from '../../../src/aggregator/audit/scrub.ts';
 import { inspectUserData } from '../../../src/aggregator/changes/guest/cloudInit.ts';
+import { scrub, scrubText } from '../../../src/aggregator/store/audit/scrub.ts';
 import { redactText } from '../../../src/base/redact.ts';
 import { htmlTitle } from '../../../src/http/html.ts';
 import { redactedConfig } from '../../../src/pve/guestDetail.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootCertificates } from 'node:tls';
-import { ConfigError, parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
+import { ConfigError, parseConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
 import { requireCaFiles } from '../../../src/cli/caFiles.ts';
 
 describe('the validation of CA files', () => {

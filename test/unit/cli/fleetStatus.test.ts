@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type FleetData, toFleetStatus } from '../../../src/cli/status/fleetStatus.ts';
 import { statusLines } from '../../../src/cli/status/statusLines.ts';
-import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import {
   buildError,
   buildFleet,

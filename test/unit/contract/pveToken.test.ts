@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formatPveToken, isPveTokenId, parsePveToken } from '../../../src/contract/pveToken.ts';
+import { formatPveToken, isPveTokenId, parsePveToken } from '../../../src/contract/config/pveToken.ts';
 
 const secret = '11111111-2222-3333-4444-555555555555';
 

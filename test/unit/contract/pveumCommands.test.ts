@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { createTokenCommands, grantCommands } from '../../../src/contract/config/pveumCommands.ts';
 import { operationNames } from '../../../src/contract/operate/operationNames.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
-import { createTokenCommands, grantCommands } from '../../../src/contract/pveumCommands.ts';
 
 describe('the pveum commands', () => {
   const privilegesOf = (block: string | null) =>

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../src/base/format.ts';
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
-import { nodeAlarmMessages } from '../../../src/domain/alarms/nodeAlarmMessages.ts';
-import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
 
 /** Builds the expected headline of an alarm from its parts. `ageMs` adds the default form of the elapsed time. */

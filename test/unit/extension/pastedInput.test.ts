@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { findPveToken } from '../../../src/contract/pveToken.ts';
-import { createTokenCommands } from '../../../src/contract/pveumCommands.ts';
+import { findPveToken } from '../../../src/contract/config/pveToken.ts';
+import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
 import { parseAddressList } from '../../../src/extension/connections/connectionDraft.ts';
 
 const [id, secret] = ['proxbox@pve!editor-1', '00000000-1111-4222-8333-444444444444'];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
-import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
+import { aggregatorConfigSchema } from '../../../src/contract/config/aggregatorConfig.ts';
 import { netboxContractMessages } from '../../../src/contract/netboxContractMessages.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guests/guestLocalResources.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { Guest } from '../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import type {
   GuestLocalResources,
   GuestStorage,
   NodeStorage,
-} from '../../../src/contract/model/guestLocalResources.ts';
+} from '../../../src/contract/model/guests/guestLocalResources.ts';
 import { LocalResourceChecker } from '../../../src/ha/localResources/localResourceChecker.ts';
 import { localResourceMessages } from '../../../src/ha/localResources/localResourceMessages.ts';
 import { buildLocalResources, buildNode, buildReplica } from '../../support/fleetBuilders.ts';

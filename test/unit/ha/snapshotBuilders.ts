@@ -1,4 +1,4 @@
-import type { Guest } from '../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { buildCluster, buildLocalResources, buildNode, buildResource } from '../../support/fleetBuilders.ts';

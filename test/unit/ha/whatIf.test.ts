@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guests/guestLocalResources.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';

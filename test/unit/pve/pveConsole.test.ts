@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { classifyFailure } from '../../../src/aggregator/collect/failureCategory.ts';
+import { classifyFailure } from '../../../src/aggregator/collect/endpoints/failureCategory.ts';
 import { connectToConsole, parseConsoleTicket } from '../../../src/pve/pveConsole.ts';
 import { pveMessages } from '../../../src/pve/pveMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';

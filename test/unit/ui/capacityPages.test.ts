@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { backupStatusSchema } from '../../../src/contract/model/backupStatus.ts';
+import { backupStatusSchema } from '../../../src/contract/model/storage/backupStatus.ts';
 import type { TableModel } from '../../../src/contract/pageElements.ts';
 import { backupStateMessages } from '../../../src/domain/states/backupStateMessages.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';

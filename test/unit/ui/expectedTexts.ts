@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { countdownMessages } from '../../../src/contract/countdownMessages.ts';
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
-import { capacityAlarmMessages } from '../../../src/domain/alarms/capacityAlarmMessages.ts';
-import { nodeAlarmMessages } from '../../../src/domain/alarms/nodeAlarmMessages.ts';
-import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
+import { capacityAlarmMessages } from '../../../src/domain/alarms/rules/capacityAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
 import { marginText } from '../../../src/domain/states/quorumStates.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../src/base/clock.ts';
-import type { Guest } from '../../../src/contract/model/guest.ts';
-import type { GuestLocalResources } from '../../../src/contract/model/guestLocalResources.ts';
+import type { Guest } from '../../../src/contract/model/guests/guest.ts';
+import type { GuestLocalResources } from '../../../src/contract/model/guests/guestLocalResources.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../../src/domain/prediction/modelSnapshot.ts';
 import { PredictionChangeDetector } from '../../../src/domain/prediction/predictionChangeDetector.ts';

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { IntentStore } from '../../store/intentStore.ts';
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ApprovalService } from '../approvals/approvalService.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';

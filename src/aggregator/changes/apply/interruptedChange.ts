@@ -1,4 +1,4 @@
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';

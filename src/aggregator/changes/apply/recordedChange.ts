@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
-import { scrub } from '../../audit/scrub.ts';
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import { scrub } from '../../store/audit/scrub.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
 

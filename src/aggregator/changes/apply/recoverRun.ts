@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isOperationName } from '../../../contract/operate/operationNames.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
-import type { IntentStore } from '../../store/intentStore.ts';
-import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord, RunRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';

@@ -1,8 +1,8 @@
 import type { ApprovalRequest, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import { redactResponse } from '../../../pve/redactResponse.ts';
-import { pick, seconds } from '../../database/rowMapping.ts';
-import type { RequestHistoryRow } from '../../database/schema.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import { pick, seconds } from '../../store/database/rowMapping.ts';
+import type { RequestHistoryRow } from '../../store/database/schema.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';

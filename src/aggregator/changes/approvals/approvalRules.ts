@@ -1,5 +1,5 @@
 import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';

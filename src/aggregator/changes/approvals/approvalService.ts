@@ -6,8 +6,11 @@ import type {
   RequestComparison,
   RequestPreview,
 } from '../../../contract/intent/approvalRequest.ts';
-import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';

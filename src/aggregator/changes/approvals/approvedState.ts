@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 
 /** The state of a guest at its approval, which the request stores in `approved_material`. */
 

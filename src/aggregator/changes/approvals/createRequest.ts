@@ -2,8 +2,11 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { RequestAction, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';

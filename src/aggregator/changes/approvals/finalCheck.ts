@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';

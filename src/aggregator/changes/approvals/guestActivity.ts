@@ -2,7 +2,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 import { pveTaskRow } from '../../../pve/tasks.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { readPastNodeTime } from '../clusterTime.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';

@@ -1,5 +1,5 @@
 import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';

@@ -1,4 +1,4 @@
-import type { RequestHistoryEntry } from '../../store/approvalRequestRepository.ts';
+import type { RequestHistoryEntry } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 
 /** Builds the history entries of an approval request. */

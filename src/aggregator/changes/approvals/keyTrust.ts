@@ -1,5 +1,5 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
-import { isSameActor, normalizeActorName } from '../../actorNames.ts';
+import { isSameActor, normalizeActorName } from '../../store/accounts/actorNames.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';

@@ -2,7 +2,10 @@ import type { Clock } from '../../../base/clock.ts';
 import type { LatestBackup, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';

@@ -2,8 +2,11 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
-import type { AuditJournal, AuditResult } from '../../audit/auditJournal.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type { AuditJournal, AuditResult } from '../../store/audit/auditJournal.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
   ApprovalRequestRecord,
   ApprovalRequestStore,
   RequestHistoryEntry,
-} from '../../store/approvalRequestRepository.ts';
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';

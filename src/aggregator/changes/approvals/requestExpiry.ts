@@ -1,6 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { readClusterTime } from '../clusterTime.ts';

@@ -1,5 +1,5 @@
 import type { ConfirmedTarget, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';

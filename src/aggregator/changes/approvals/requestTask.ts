@@ -2,12 +2,12 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { redactText } from '../../../base/redact.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
   ApprovalRequestPatch,
   ApprovalRequestRecord,
   ApprovalRequestStore,
-} from '../../store/approvalRequestRepository.ts';
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';

@@ -1,8 +1,8 @@
 import { type DelegatedActor, parseDelegatedActor } from '../../../contract/intent/delegatedActor.ts';
-import { isSameActor, originalUserName } from '../../actorNames.ts';
-import { parseStoredStrings } from '../../database/storedStrings.ts';
-import { hasLink, type Person } from '../../identity/personRepository.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import { isSameActor, originalUserName } from '../../store/accounts/actorNames.ts';
+import { hasLink, type Person } from '../../store/accounts/personRepository.ts';
+import { parseStoredStrings } from '../../store/database/storedStrings.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 
 /** Determines who counts as the requester of an approval request, for the two-person rule. */

@@ -1,4 +1,4 @@
-import type { ApprovalRequestPatch } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestPatch } from '../../store/repositories/approvalRequestRepository.ts';
 
 /** The patch that returns a request to `approved` when its execution had no effect, so that it can be executed again. */
 export const resetToApproved: ApprovalRequestPatch = {

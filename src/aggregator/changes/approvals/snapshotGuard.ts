@@ -1,5 +1,5 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import type { ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestStore } from '../../store/repositories/approvalRequestRepository.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 

@@ -3,9 +3,9 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { isPlaceholderDescription, notesOf } from '../../../netbox/desired/notes.ts';
+import { isSyncTag } from '../../../netbox/desired/sharedObjects.ts';
 import { defaultGuestName, matchesGuestName } from '../../../netbox/nameResolver.ts';
-import { isPlaceholderDescription, notesOf } from '../../../netbox/notes.ts';
-import { isSyncTag } from '../../../netbox/sharedObjects.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { parseTags } from './tags.ts';
 

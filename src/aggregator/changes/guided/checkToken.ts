@@ -1,5 +1,5 @@
+import { operatorPrivileges } from '../../../contract/config/pveumCommands.ts';
 import type { TokenCheck } from '../../../contract/intent/guidedChanges.ts';
-import { operatorPrivileges } from '../../../contract/pveumCommands.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 

@@ -3,7 +3,7 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import { readBackups, readStorages } from '../../../pve/clusterRecords.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 import { pveFlag, pveText } from '../../../pve/values.ts';
-import { tryGet } from '../../placement/nodeReads.ts';
+import { tryGet } from '../../collect/placement/nodeReads.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestStepMessages } from './guestStepMessages.ts';

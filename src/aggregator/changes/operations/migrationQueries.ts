@@ -1,5 +1,5 @@
 import { mappingId } from '../../../contract/model/nodeCapabilities.ts';
-import type { Replica } from '../../../contract/model/replication.ts';
+import type { Replica } from '../../../contract/model/storage/replication.ts';
 import { isLocalDisk } from '../../../ha/localResources/checkReplicas.ts';
 import { expectedMemoryBytes } from '../../../ha/localResources/expectedMemory.ts';
 import type {
@@ -8,7 +8,7 @@ import type {
   PlacementQuery,
 } from '../../../ha/localResources/placementQuery.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
-import { withSharedFlags } from '../../model/localResourceRecords.ts';
+import { withSharedFlags } from '../../collect/model/localResourceRecords.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';

@@ -17,9 +17,9 @@ import type {
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { IntentStore } from '../../store/intentStore.ts';
-import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';

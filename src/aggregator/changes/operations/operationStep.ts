@@ -1,9 +1,9 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { IntentStore } from '../../store/intentStore.ts';
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { claimOutage, describeRisks, type OutageDecision } from '../outage/outageGuard.ts';

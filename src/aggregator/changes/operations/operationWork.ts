@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../contract/operate/guest/guestOperationMessages.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
+import type { RunItemRecord, RunStore } from '../../store/repositories/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { findGuest } from '../probe/guestState.ts';

@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { OutageRisk, OutageRiskKind } from '../../../contract/model/nodeOutage.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
-import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
+import type { RunItemRecord, RunStore } from '../../store/repositories/runRepository.ts';
 import type { IntentCluster, WorkInProgress } from '../clusterAccess.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';

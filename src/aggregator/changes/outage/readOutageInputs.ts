@@ -6,7 +6,7 @@ import { orNull } from '../../../http/orNull.ts';
 import { isStandalone, parseClusterStatus, pveConfigNode, pveQdevice } from '../../../pve/clusterStatus.ts';
 import { parsePveRows, pveText } from '../../../pve/values.ts';
 import { CephPoller, type ObservedRecords } from '../../collect/ceph/cephPoller.ts';
-import { computeQuorum } from '../../model/quorum.ts';
+import { computeQuorum } from '../../collect/model/quorum.ts';
 import type { ClusterApi, IntentCluster, WorkInProgress } from '../clusterAccess.ts';
 import { isShuttingDown, readTime, readUptime } from '../probe/nodeActivity.ts';
 import { mergeMigrations, readHaMigrations, readMigrationsFrom } from './readMigrations.ts';

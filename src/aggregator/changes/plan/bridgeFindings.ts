@@ -3,7 +3,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PlacementNode } from '../../../ha/localResources/placementQuery.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import type { NodeBridges } from '../../placement/nodeReads.ts';
+import type { NodeBridges } from '../../collect/placement/nodeReads.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { desiredNics } from '../guest/guestParams.ts';
 import { blocked, warning } from '../preflight/findings.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { formatBytes } from '../../../base/format.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { TargetNode, WhatIf } from '../../../contract/model/whatIf.ts';
 import { nodesToSimulate } from '../../../domain/states/failureTolerance.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';

@@ -8,7 +8,7 @@ import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/in
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';

@@ -1,6 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { actionOf, guardedActions, privilegeRequirementOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { compareNatural } from '../../../base/text.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
-import type { Replica } from '../../../contract/model/replication.ts';
-import { zfsPoolCondition } from '../../../contract/model/zfsPoolCondition.ts';
+import type { Replica } from '../../../contract/model/storage/replication.ts';
+import { zfsPoolCondition } from '../../../contract/model/storage/zfsPoolCondition.ts';
 import type { PendingOutage } from '../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -19,7 +19,7 @@ import {
   readReplicaStates,
   readRunningVersions,
   readStorageStatus,
-} from '../../placement/nodeReads.ts';
+} from '../../collect/placement/nodeReads.ts';
 import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isZfsStorage, type StorageFacts, toClusterFacts } from './clusterFacts.ts';

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { redactText } from '../../../base/redact.ts';
-import type { AuditCompletion, AuditJournal } from '../../audit/auditJournal.ts';
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import type { AuditCompletion, AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';

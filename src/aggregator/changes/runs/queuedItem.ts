@@ -1,4 +1,4 @@
-import type { RunItemRecord } from '../../store/runRepository.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 
 type RequiredKeys = 'run_uuid' | 'item_index' | 'op' | 'vmid' | 'name' | 'node';
 

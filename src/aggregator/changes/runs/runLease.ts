@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { OwnedRun, RunStore } from '../../store/runRepository.ts';
+import type { OwnedRun, RunStore } from '../../store/repositories/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
 /** Renews the lease by which a process owns a run. */

@@ -1,9 +1,14 @@
 import * as z from 'zod';
 import type { Outcome } from '../../../contract/intent/outcome.ts';
 import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../contract/intent/run.ts';
-import type { AuditCompletion } from '../../audit/auditJournal.ts';
-import { pick, seconds } from '../../database/rowMapping.ts';
-import type { OverallResult, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { AuditCompletion } from '../../store/audit/auditJournal.ts';
+import { pick, seconds } from '../../store/database/rowMapping.ts';
+import type {
+  OverallResult,
+  RunEvent,
+  RunItemRecord,
+  RunWithItems,
+} from '../../store/repositories/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { parseSentRecord } from './sentRecord.ts';
 

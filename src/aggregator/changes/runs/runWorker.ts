@@ -1,8 +1,8 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { IntentStore } from '../../store/intentStore.ts';
-import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { changeResult } from '../changeResult.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';

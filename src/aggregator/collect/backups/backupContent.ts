@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { GuestBackupStorage } from '../../../contract/model/backupCoverage.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { GuestBackupStorage } from '../../../contract/model/storage/backupCoverage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackups } from '../../../pve/clusterRecords.ts';
 import { canSeeBackups, type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
-import type { ClusterApiClient } from '../../clusterApiClient.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import { backupMessages } from './backupMessages.ts';
 

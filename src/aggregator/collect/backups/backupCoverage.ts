@@ -1,13 +1,13 @@
 import { internJson } from '../../../base/interner.ts';
-import type { BackupAvailability } from '../../../contract/model/backupAvailability.ts';
-import type { GuestCoverage } from '../../../contract/model/backupCoverage.ts';
+import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import {
   type BackupJob,
   type BackupJobState,
   type BackupStatus,
   backupJobStates,
   type StalledBackup,
-} from '../../../contract/model/backupStatus.ts';
+} from '../../../contract/model/storage/backupStatus.ts';
 import { evaluateBackups, hasCorruptBackup, hasUsableBackup } from '../../../domain/states/backupStates.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';

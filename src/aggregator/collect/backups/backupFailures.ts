@@ -1,4 +1,4 @@
-import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';

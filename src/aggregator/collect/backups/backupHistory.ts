@@ -1,6 +1,6 @@
 import type { BackupLog } from '../../../pve/backupLog.ts';
 import type { BackupCommand } from '../../../pve/backupSelection.ts';
-import type { ClusterTask } from '../../history/historyStore.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
 
 /** Holds the recent backup tasks of a cluster, and the results in their logs. */
 

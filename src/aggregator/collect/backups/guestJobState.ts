@@ -1,5 +1,5 @@
-import type { GuestBackupJob } from '../../../contract/model/backupCoverage.ts';
-import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import type { GuestBackupJob } from '../../../contract/model/storage/backupCoverage.ts';
+import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { backupStateMessages } from '../../../domain/states/backupStateMessages.ts';
 import type { BackupPresence } from './backupContent.ts';
 import type { BackupRun } from './backupHistory.ts';

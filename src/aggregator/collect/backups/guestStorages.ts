@@ -1,4 +1,4 @@
-import type { GuestBackupStorage } from '../../../contract/model/backupCoverage.ts';
+import type { GuestBackupStorage } from '../../../contract/model/storage/backupCoverage.ts';
 import { latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
 import type { GuestJobState, JobStateInputs } from './guestJobState.ts';

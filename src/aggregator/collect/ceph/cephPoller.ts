@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
-import type { Ceph } from '../../../contract/model/ceph.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { Ceph } from '../../../contract/model/storage/ceph.ts';
 import {
   buildCeph,
   type CephFailure,
@@ -12,7 +12,7 @@ import {
   crushHostOf,
   findNodeByHost,
   isCephStorage,
-} from '../../model/cephRecord.ts';
+} from '../model/cephRecord.ts';
 import { CephReads } from './cephReads.ts';
 import { type CephGet, CephRequests } from './cephRequests.ts';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { Ceph } from '../../../contract/model/ceph.ts';
+import type { Ceph } from '../../../contract/model/storage/ceph.ts';
 import {
   parseCephDaemons,
   parseCephFilesystems,
@@ -10,7 +10,7 @@ import {
 } from '../../../pve/ceph/cephLayout.ts';
 import { type PveCephStatus, parseCephStatus } from '../../../pve/ceph/cephStatus.ts';
 import { parseCrushRules } from '../../../pve/ceph/crushRules.ts';
-import type { CephFailure, CephPart, CephResult, CephValues } from '../../model/cephRecord.ts';
+import type { CephFailure, CephPart, CephResult, CephValues } from '../model/cephRecord.ts';
 import type { CephRequests } from './cephRequests.ts';
 
 /** Caches the result of each Ceph request, and tracks when it is due again. */

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { CephFailure, CephResult } from '../../model/cephRecord.ts';
 import { collectMessages } from '../collectMessages.ts';
+import type { CephFailure, CephResult } from '../model/cephRecord.ts';
 
 /** Sends Ceph requests to a node that has Ceph installed. */
 

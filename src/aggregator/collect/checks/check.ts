@@ -3,7 +3,7 @@ import { compareNatural } from '../../../base/text.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { CheckName, SkippedCheck } from '../../../contract/model/healthChecks.ts';
 import type { PveGuestRow } from '../../../pve/clusterResources.ts';
-import type { ClusterApiClient } from '../../clusterApiClient.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
 import { checkMessages } from './checkMessages.ts';
 

@@ -1,5 +1,5 @@
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
-import { expiryWarningMs } from '../../../domain/alarms/backupAndCertificateAlarms.ts';
+import { expiryWarningMs } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { readExpirations } from '../../../pve/userExpiry.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import type { BackgroundCheck, CheckGap, CheckOptions } from './check.ts';

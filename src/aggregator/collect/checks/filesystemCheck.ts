@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { FullFilesystem } from '../../../contract/model/healthChecks.ts';
 import type { UsageLevels } from '../../../contract/model/thresholds.ts';
 import { usageLevel } from '../../../contract/model/usageLevel.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
-import { isBlockedByLock } from '../../../domain/alarms/guestLocks.ts';
-import type { ClusterTask } from '../../history/historyStore.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isBlockedByLock } from '../../../domain/alarms/rules/guestLocks.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
 import type { BackgroundCheck, CheckGap, CheckInput } from './check.ts';
 import { readGaps } from './check.ts';
 import { checkMessages } from './checkMessages.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { UncleanRestart } from '../../../contract/model/healthChecks.ts';
-import { toClusterTasks } from '../../history/taskEvents.ts';
+import { toClusterTasks } from '../../store/records/taskEvents.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from './check.ts';
 import { readGaps } from './check.ts';

@@ -1,7 +1,7 @@
-import type { BackupStatus } from '../../../contract/model/backupStatus.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { CheckName } from '../../../contract/model/healthChecks.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
 import { hasUsableBackup } from '../../../domain/states/backupStates.ts';
 import type { CheckGap } from './check.ts';
 import { readGaps } from './check.ts';

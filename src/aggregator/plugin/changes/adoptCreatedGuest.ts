@@ -1,9 +1,9 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { isSyncTag, ownershipField } from '../../../netbox/desired/sharedObjects.ts';
 import { kindDefinitions, type NetBoxKind } from '../../../netbox/kinds.ts';
-import type { Ownership } from '../../../netbox/ownershipRecord.ts';
-import { isSyncTag, ownershipField } from '../../../netbox/sharedObjects.ts';
+import type { Ownership } from '../../../netbox/reconcile/ownershipRecord.ts';
+import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
 import { slugOf } from '../../../netbox/slug.ts';
-import { fingerprintOf } from '../../../netbox/valueFingerprint.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { diskKeys, nicKeys } from './completeCreation.ts';
 import type { NetBoxVm } from './netboxVms.ts';

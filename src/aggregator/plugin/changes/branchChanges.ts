@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { deepEqual } from '../../../base/deepEqual.ts';
-import { listRows, nullIfUnavailable, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { listRows, nullIfUnavailable, optionalNumber, optionalText } from '../../netbox/read/listRows.ts';
 import { userReference } from './netboxUsers.ts';
 
 /** Reads the changes and apply jobs of a netbox-branching branch. */

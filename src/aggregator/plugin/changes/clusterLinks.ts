@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   httpStatusOf,
   listRows,
   nullIfUnavailable,
   optionalText,
   relationId,
-} from '../../netbox/listRows.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+} from '../../netbox/read/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 

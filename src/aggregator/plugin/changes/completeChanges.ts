@@ -1,11 +1,11 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { splitNotes } from '../../../netbox/notes.ts';
-import { fingerprintOf } from '../../../netbox/valueFingerprint.ts';
+import { splitNotes } from '../../../netbox/desired/notes.ts';
+import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { normalizeNetBoxDiff } from '../../changes/normalizeNetBoxDiff.ts';
 import { warning } from '../../changes/preflight/findings.ts';
-import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';

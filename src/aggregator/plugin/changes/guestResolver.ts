@@ -8,8 +8,8 @@ import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
-import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { RegistrationError } from '../registrationError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import {

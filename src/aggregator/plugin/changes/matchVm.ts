@@ -1,5 +1,5 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import { splitNotes } from '../../../netbox/notes.ts';
+import { splitNotes } from '../../../netbox/desired/notes.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';

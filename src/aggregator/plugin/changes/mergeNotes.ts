@@ -1,8 +1,8 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { Scalar } from '../../../netbox/desired.ts';
-import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/notes.ts';
-import { fingerprintOf } from '../../../netbox/valueFingerprint.ts';
+import type { Scalar } from '../../../netbox/desired/desired.ts';
+import { isPlaceholderDescription, notesOf, splitNotes } from '../../../netbox/desired/notes.ts';
+import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
 import { warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 

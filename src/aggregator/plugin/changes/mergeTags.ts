@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { isSyncTag } from '../../../netbox/sharedObjects.ts';
+import { isSyncTag } from '../../../netbox/desired/sharedObjects.ts';
 import { slugOf } from '../../../netbox/slug.ts';
 import { parseTags, pendingTag } from '../../changes/guest/tags.ts';
 import { proxmoxTag } from '../../changes/normalizeNetBoxDiff.ts';
-import { listRows, nullIfUnavailable } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable } from '../../netbox/read/listRows.ts';
 import type { ChangeSource } from './guestResolver.ts';
 import { ownershipOfVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';

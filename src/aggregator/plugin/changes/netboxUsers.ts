@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { isNetBoxFailure, listRows, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { isNetBoxFailure, listRows, optionalNumber, optionalText } from '../../netbox/read/listRows.ts';
 
 /** Looks up the NetBox user behind an apply job or a deletion request. */
 

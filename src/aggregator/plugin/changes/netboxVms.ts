@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
-import { recordedOwnership } from '../../../netbox/ownership.ts';
-import type { Ownership } from '../../../netbox/ownershipRecord.ts';
+import { recordedOwnership } from '../../../netbox/reconcile/ownership.ts';
+import type { Ownership } from '../../../netbox/reconcile/ownershipRecord.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   listRows,
   listRowsByIds,
@@ -10,8 +11,7 @@ import {
   optionalNumber,
   optionalText,
   relationId,
-} from '../../netbox/listRows.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+} from '../../netbox/read/listRows.ts';
 import { readUserName, userReference } from './netboxUsers.ts';
 
 /** Reads virtual machines and their links to Proxmox guests from NetBox. */

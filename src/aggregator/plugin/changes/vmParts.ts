@@ -1,12 +1,12 @@
 import * as z from 'zod';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   listRowsByIds,
   nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
-} from '../../netbox/listRows.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+} from '../../netbox/read/listRows.ts';
 
 /** Reads the disks and interfaces of NetBox VMs, which the plugin omits from its change requests. */
 

@@ -1,5 +1,5 @@
-import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { type NodeRecord, readCredential, readNodeRecords } from './nodeRecords.ts';

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   httpStatusOf,
   listRows,
@@ -7,8 +8,7 @@ import {
   optionalNumber,
   optionalText,
   relationId,
-} from '../../netbox/listRows.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+} from '../../netbox/read/listRows.ts';
 
 /** Reads the NetBox devices and SSH credentials that hardware discovery needs. */
 

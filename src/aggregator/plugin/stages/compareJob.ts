@@ -1,10 +1,10 @@
-import type { NetBoxPlan } from '../../../netbox/plan.ts';
+import type { NetBoxPlan } from '../../../netbox/reconcile/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
-import { SyncOptionsUnreadableError } from '../../netbox/pluginEndpoints.ts';
+import { SyncOptionsUnreadableError } from '../../netbox/pluginSettings/pluginEndpoints.ts';
 import type { ClusterOrphans } from './orphanTracker.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';

@@ -1,6 +1,6 @@
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
-import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
-import type { WriteOutcome } from '../../netbox/writePlan.ts';
+import type { Change, NetBoxPlan } from '../../../netbox/reconcile/plan.ts';
+import type { WriteOutcome } from '../../netbox/write/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import type { JobScope } from './stageRequest.ts';
 import { formatPlanWarnings, toStageResult } from './stageResult.ts';

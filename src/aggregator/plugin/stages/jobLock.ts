@@ -3,7 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
-import type { SyncLock, SyncLocks } from '../../netbox/syncLocks.ts';
+import type { SyncLock, SyncLocks } from '../../netbox/write/syncLocks.ts';
 
 /** Holds the NetBox sync lock across the stages of one plugin job. */
 

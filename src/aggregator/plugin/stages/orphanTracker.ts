@@ -1,4 +1,4 @@
-import type { OrphanedVm } from '../../../netbox/plan.ts';
+import type { OrphanedVm } from '../../../netbox/reconcile/plan.ts';
 import { computeSweepCode } from '../../netbox/orphanConfirmation.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';

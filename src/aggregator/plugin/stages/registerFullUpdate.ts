@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type FullUpdateQuery, fullUpdateRoutes } from '../../../contract/plugin/stageRoutes.ts';
-import type { Change, OrphanedVm } from '../../../netbox/plan.ts';
+import type { Change, OrphanedVm } from '../../../netbox/reconcile/plan.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
-import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
+import { identityOf } from '../../serve/routes/identityRoutes.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';

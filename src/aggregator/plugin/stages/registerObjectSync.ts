@@ -1,9 +1,9 @@
 import { type ObjectKind, objectSyncRoutes } from '../../../contract/plugin/objectSyncRoutes.ts';
-import type { Change } from '../../../netbox/plan.ts';
+import type { Change } from '../../../netbox/reconcile/plan.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
-import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
+import { identityOf } from '../../serve/routes/identityRoutes.ts';
 import type { Plugin } from '../plugin.ts';
 import { stageOf } from './stageScope.ts';
 import { resolveStageTargets } from './stageTargets.ts';

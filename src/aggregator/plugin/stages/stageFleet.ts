@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { PveClusterReader } from '../../collect/clusterReader.ts';
-import type { FleetCollector } from '../../collector.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import type { PveClusterReader } from '../../collect/endpoints/clusterReader.ts';
 import type { SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../../netbox/fleetAccess.ts';
 import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';

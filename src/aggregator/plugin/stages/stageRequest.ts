@@ -1,5 +1,5 @@
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
-import type { Change } from '../../../netbox/plan.ts';
+import type { Change } from '../../../netbox/reconcile/plan.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 
 /** Request types for sync stages. The NetBox plugin syncs in stages, with one backend call per kind of object. */

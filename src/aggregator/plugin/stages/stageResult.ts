@@ -1,7 +1,7 @@
 import { kindDefinitions } from '../../../netbox/kinds.ts';
-import type { Change, NetBoxPlan, PossibleMatch } from '../../../netbox/plan.ts';
+import type { Change, NetBoxPlan, PossibleMatch } from '../../../netbox/reconcile/plan.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
-import type { WriteOutcome } from '../../netbox/writePlan.ts';
+import type { WriteOutcome } from '../../netbox/write/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 

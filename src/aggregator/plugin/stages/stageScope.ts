@@ -1,6 +1,6 @@
 import { type StageName, stagePaths } from '../../../contract/plugin/stageRoutes.ts';
 import type { NetBoxKind } from '../../../netbox/kinds.ts';
-import type { Change } from '../../../netbox/plan.ts';
+import type { Change } from '../../../netbox/reconcile/plan.ts';
 
 /** Assigns the changes of a NetBox plan to the stages of the plugin's sync job. */
 

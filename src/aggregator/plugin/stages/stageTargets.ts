@@ -1,4 +1,4 @@
-import type { OverwriteFlags } from '../../../contract/netboxConfig.ts';
+import type { OverwriteFlags } from '../../../contract/config/netboxConfig.ts';
 import { overwriteParameters, type StageQuery } from '../../../contract/plugin/stageRoutes.ts';
 import { disabledSyncModes } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';

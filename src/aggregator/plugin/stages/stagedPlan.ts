@@ -1,5 +1,5 @@
-import { isRef } from '../../../netbox/desired.ts';
-import type { Change, FieldChange, NetBoxPlan } from '../../../netbox/plan.ts';
+import { isRef } from '../../../netbox/desired/desired.ts';
+import type { Change, FieldChange, NetBoxPlan } from '../../../netbox/reconcile/plan.ts';
 import { withDependencies } from '../../../netbox/selection.ts';
 
 /** Writes a NetBox plan stage by stage, as the plugin's sync job requests it. */

@@ -1,7 +1,7 @@
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../contract/model/fleet.ts';
 import { fleetListNames } from '../../../contract/model/fleetLists.ts';
-import type { FleetCollector } from '../../collector.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
 
 /** Filters fleet data down to the clusters that an API key may access. */
 

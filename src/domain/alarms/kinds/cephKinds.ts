@@ -1,6 +1,6 @@
 import { countPgs } from '../../../ha/ceph/pgStates.ts';
 import { blockedState, degradedState } from '../../states/cephStates.ts';
-import { failedNodes } from '../failedNodes.ts';
+import { failedNodes } from '../rules/failedNodes.ts';
 import { guestSections } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 

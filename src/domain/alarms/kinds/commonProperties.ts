@@ -2,7 +2,7 @@ import type { CheckName } from '../../../contract/model/healthChecks.ts';
 import { mayBeTransient } from '../../model/guestTransitions.ts';
 import { isStarting } from '../../model/nodeRejoin.ts';
 import { isNotReporting } from '../../states/nodeStates.ts';
-import { failedNodes } from '../failedNodes.ts';
+import { failedNodes } from '../rules/failedNodes.ts';
 import type { AlarmInputs, InputContext } from './kindDefinition.ts';
 
 /** Inputs and properties that kinds of several areas share. */

@@ -1,4 +1,4 @@
-import { shouldReportFailureTolerance } from '../failedNodes.ts';
+import { shouldReportFailureTolerance } from '../rules/failedNodes.ts';
 import {
   areAllNodesOnline,
   guestDown,

@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../../contract/model/alarmSeverity.ts';
+import type { AlarmSeverity } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { Cluster, SectionName } from '../../../contract/model/cluster.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 

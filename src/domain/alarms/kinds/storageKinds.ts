@@ -1,4 +1,4 @@
-import type { DiskHealth } from '../../../contract/model/diskHealth.ts';
+import type { DiskHealth } from '../../../contract/model/storage/diskHealth.ts';
 import { systemDiskLevel } from '../../model/systemDisk.ts';
 import { isProblemTone } from '../../states/states.ts';
 import { guestInputs, wasChecked } from './commonProperties.ts';

@@ -1,4 +1,4 @@
-import { formatPveToken, type PveToken, parsePveToken } from '../../../contract/pveToken.ts';
+import { formatPveToken, type PveToken, parsePveToken } from '../../../contract/config/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenPrompts.ts';
 import type { StepPosition } from '../../connections/wizardSteps.ts';

@@ -1,10 +1,10 @@
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
-import { isCoveredByAcknowledgement } from '../../../domain/alarms/acknowledgement.ts';
 import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { serverAlarmId } from '../../../domain/alarms/reportedAlarms.ts';
-import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
+import { isCoveredByAcknowledgement } from '../../../domain/alarms/suppression/acknowledgement.ts';
+import { toSharedAlarm } from '../../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../../domain/text/actorName.ts';

@@ -1,4 +1,4 @@
-import type { SilenceSchedule } from '../../../contract/model/silenceSchedule.ts';
+import type { SilenceSchedule } from '../../../contract/model/alarms/silenceSchedule.ts';
 import { alarmKind, alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../../domain/alarms/guestNames.ts';

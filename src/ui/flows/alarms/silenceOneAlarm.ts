@@ -1,5 +1,5 @@
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
-import { silencesCovering } from '../../../domain/alarms/silences.ts';
+import { silencesCovering } from '../../../domain/alarms/suppression/silences.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { scopeText } from '../../silences/suppressionRows.ts';
 import { argumentText } from '../commandArguments.ts';

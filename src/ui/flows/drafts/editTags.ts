@@ -1,5 +1,5 @@
 import { maxDiffs } from '../../../contract/intent/diff.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';

@@ -1,6 +1,10 @@
 import { formatNameList } from '../../../base/format.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
-import { createTokenCommands, grantCommands, operatorPrivileges } from '../../../contract/pveumCommands.ts';
+import {
+  createTokenCommands,
+  grantCommands,
+  operatorPrivileges,
+} from '../../../contract/config/pveumCommands.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import type { FlowContext } from '../flowContext.ts';

@@ -3,8 +3,8 @@ import {
   type ChannelField,
   type NewChannel,
   type ReadField,
-} from '../../../contract/channelSetup.ts';
-import type { ChannelType } from '../../../contract/notificationConfig.ts';
+} from '../../../contract/config/channelSetup.ts';
+import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { Host } from '../../host/host.ts';
 import { channelMessages as messages } from './channelMessages.ts';
 

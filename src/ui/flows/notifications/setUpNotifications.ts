@@ -1,6 +1,6 @@
-import type { AggregatorConfigInput } from '../../../contract/aggregatorConfig.ts';
-import type { NewChannel } from '../../../contract/channelSetup.ts';
-import type { ChannelType } from '../../../contract/notificationConfig.ts';
+import type { AggregatorConfigInput } from '../../../contract/config/aggregatorConfig.ts';
+import type { NewChannel } from '../../../contract/config/channelSetup.ts';
+import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { ChannelTestResult } from '../../../contract/notificationRoutes.ts';
 import type { Host } from '../../host/host.ts';
 import { channelMessages as messages } from './channelMessages.ts';

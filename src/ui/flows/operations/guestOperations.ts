@@ -1,7 +1,7 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';

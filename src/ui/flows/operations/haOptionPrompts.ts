@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../../contract/operate/haOperationNames.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import {
   type FlagButton,

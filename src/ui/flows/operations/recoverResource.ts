@@ -1,5 +1,5 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';

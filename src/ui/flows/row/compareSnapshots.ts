@@ -1,4 +1,4 @@
-import type { Guest } from '../../../contract/model/guest.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { snapshotChoices } from '../../approvals/snapshotChoices.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';

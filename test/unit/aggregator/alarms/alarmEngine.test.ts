@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { alarmEngineMessages } from '../../../../src/aggregator/alarms/alarmEngineMessages.ts';
+import { alarmEngineMessages } from '../../../../src/aggregator/alarms/engine/alarmEngineMessages.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, healthyLists, never, rowsOf } from '../collect/harness.ts';
 import { changeResource, openEngine, setOnline } from './engineHarness.ts';

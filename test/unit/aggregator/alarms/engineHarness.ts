@@ -1,9 +1,9 @@
-import type { AlarmStore } from '../../../../src/aggregator/alarms/alarmStore.ts';
-import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/memoryAlarmStore.ts';
-import { startAlarmService } from '../../../../src/aggregator/alarms/startAlarmService.ts';
+import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/engine/memoryAlarmStore.ts';
+import { startAlarmService } from '../../../../src/aggregator/alarms/engine/startAlarmService.ts';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
+import type { AlarmStore } from '../../../../src/aggregator/store/records/alarmStore.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
-import type { FleetAlarm } from '../../../../src/contract/model/fleetAlarm.ts';
+import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FakeClock } from '../../../support/fakeClock.ts';
 import { createReader, type FakeProxmox, rowsOf } from '../collect/harness.ts';
 

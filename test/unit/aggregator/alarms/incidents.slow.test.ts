@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
-import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import {
   WatchedCluster,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ServerAlarmState } from '../../../../src/aggregator/alarms/serverAlarmState.ts';
-import { channelAlarm } from '../../../../src/aggregator/notifications/deliveryAlarms.ts';
+import { ServerAlarmState } from '../../../../src/aggregator/alarms/engine/serverAlarmState.ts';
+import { channelAlarm } from '../../../../src/aggregator/alarms/notifications/deliveryAlarms.ts';
 
 describe('an alarm about the aggregator', () => {
   it('is acknowledged until the acknowledgment expires', () => {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sendDelete } from '../../../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendOperationCall.ts';
-import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
+import { EndpointSet } from '../../../../src/aggregator/collect/endpoints/endpointSet.ts';
 import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestOperationDeclaration.ts';
 import { guestOperations } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import { PveClient, type PveEndpoint, sendDestroy } from '../../../../src/pve/pveClient.ts';
@@ -31,8 +31,8 @@ const destroySymbol = /\bsendDestroy\b/;
 /** Matches ways to obtain a symbol without naming it. */
 const symbolReflection = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
 const forwardingFiles = [
-  'aggregator/createReaders.ts',
-  'aggregator/collect/endpointSet.ts',
+  'aggregator/config/createReaders.ts',
+  'aggregator/collect/endpoints/endpointSet.ts',
   'pve/pveClient.ts',
 ];
 
@@ -129,8 +129,8 @@ describe('the ability to destroy a guest', () => {
       'aggregator/changes/clusterAccess.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
-      'aggregator/collect/endpointSet.ts',
-      'aggregator/createReaders.ts',
+      'aggregator/collect/endpoints/endpointSet.ts',
+      'aggregator/config/createReaders.ts',
       'pve/pveClient.ts',
     ]);
     const callsProxmox = (file: string): boolean =>
@@ -176,7 +176,8 @@ describe('the ability to destroy a guest', () => {
     );
     assert.deepEqual(
       filesWith(/\.\s*send\s*\(/, (file) => file.startsWith('aggregator/changes/')),
-      ['aggregator/changes/approvals/requestExecutor.ts'],
+      // The relay sends the frames of a WebSocket.
+      ['aggregator/changes/approvals/requestExecutor.ts', 'aggregator/changes/consoleProxy/consoleRelay.ts'],
     );
   });
 
@@ -190,8 +191,8 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',
-        'aggregator/collect/endpointSet.ts',
-        'aggregator/createReaders.ts',
+        'aggregator/collect/endpoints/endpointSet.ts',
+        'aggregator/config/createReaders.ts',
       ],
     );
   });

@@ -1,8 +1,8 @@
-import type { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
-import type { ApprovalRequestStore } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
-import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
-import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/runRepository.ts';
+import type { AuditJournal } from '../../../../src/aggregator/store/audit/auditJournal.ts';
+import type { ApprovalRequestStore } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
+import type { IntentStore } from '../../../../src/aggregator/store/repositories/intentStore.ts';
+import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/repositories/runRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { type FakeClock, settle } from '../../../support/fakeClock.ts';
 import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';

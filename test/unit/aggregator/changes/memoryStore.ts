@@ -1,11 +1,11 @@
 import { DatabaseSync } from 'node:sqlite';
-import { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
-import { approvalRequestRepository } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
-import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
-import { migrate } from '../../../../src/aggregator/store/migrations.ts';
-import { planRepository } from '../../../../src/aggregator/store/planRepository.ts';
-import { rollingRepository } from '../../../../src/aggregator/store/rollingRepository.ts';
-import { runRepository } from '../../../../src/aggregator/store/runRepository.ts';
+import { AuditJournal } from '../../../../src/aggregator/store/audit/auditJournal.ts';
+import { approvalRequestRepository } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
+import type { IntentStore } from '../../../../src/aggregator/store/repositories/intentStore.ts';
+import { planRepository } from '../../../../src/aggregator/store/repositories/planRepository.ts';
+import { rollingRepository } from '../../../../src/aggregator/store/repositories/rollingRepository.ts';
+import { runRepository } from '../../../../src/aggregator/store/repositories/runRepository.ts';
+import { migrate } from '../../../../src/aggregator/store/schema/migrations.ts';
 import { createQueryBuilder } from '../../../../src/aggregator/store/sqliteStore.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -4,7 +4,7 @@ import type { TaskSuccess } from '../../../../src/aggregator/changes/approvals/a
 import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
 import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

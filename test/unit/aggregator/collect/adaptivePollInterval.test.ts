@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { AdaptivePollInterval } from '../../../../src/aggregator/collect/adaptivePollInterval.ts';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
+import { AdaptivePollInterval } from '../../../../src/aggregator/collect/rounds/adaptivePollInterval.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { createReader, FakeProxmox } from './harness.ts';

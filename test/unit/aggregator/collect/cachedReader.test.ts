@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { CachedReader } from '../../../../src/aggregator/collect/cachedReader.ts';
-import type { ClusterList, ListResult } from '../../../../src/aggregator/collector.ts';
+import type { ClusterList, ListResult } from '../../../../src/aggregator/collect/collector.ts';
+import { CachedReader } from '../../../../src/aggregator/collect/endpoints/cachedReader.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { createReader, FakeProxmox, failure, type ListPath, never, rowsOf } from './harness.ts';
 

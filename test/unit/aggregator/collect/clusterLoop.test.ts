@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ClusterLoop, type RoundOutcome } from '../../../../src/aggregator/collect/clusterLoop.ts';
+import { ClusterLoop, type RoundOutcome } from '../../../../src/aggregator/collect/rounds/clusterLoop.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 /** Returns the intervals between ten minutes of rounds with the same outcome. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ConfigChangeDetector } from '../../../../src/aggregator/collect/configChangeDetector.ts';
+import { ConfigChangeDetector } from '../../../../src/aggregator/collect/detectors/configChangeDetector.ts';
 
 const task = (type: string, vmid: number | '', endtime?: number, start = 1_700_000_000) => ({
   upid: `UPID:pve1:0000AAAA:0BBBBBBB:${start.toString(16).toUpperCase()}:${type}:${vmid}:root@pam:`,

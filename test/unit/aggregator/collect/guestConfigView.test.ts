@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import {
   createSharedReadSchedule,
   GuestConfigView,
-} from '../../../../src/aggregator/guestConfigs/guestConfigView.ts';
-import { GuestReadThrottle } from '../../../../src/aggregator/guestConfigs/guestReadThrottle.ts';
+} from '../../../../src/aggregator/collect/guestConfigs/guestConfigView.ts';
+import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('two guest configuration views of one cluster', () => {

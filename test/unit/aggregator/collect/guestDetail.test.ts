@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { readGuestDetail } from '../../../../src/aggregator/collect/guestDetail.ts';
-import { clusterRecordMessages } from '../../../../src/aggregator/model/clusterRecordMessages.ts';
+import { clusterRecordMessages } from '../../../../src/aggregator/collect/model/clusterRecordMessages.ts';
 import { CollectedCluster, failure, rowsOf } from './harness.ts';
 
 const task = (node: string, startSeconds: number, change: object = {}) => ({

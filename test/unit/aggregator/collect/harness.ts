@@ -1,6 +1,6 @@
 import { ClusterCollector, type RoundResult } from '../../../../src/aggregator/collect/clusterCollector.ts';
-import { PveClusterReader } from '../../../../src/aggregator/collect/clusterReader.ts';
-import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
+import { PveClusterReader } from '../../../../src/aggregator/collect/endpoints/clusterReader.ts';
+import { EndpointSet } from '../../../../src/aggregator/collect/endpoints/endpointSet.ts';
 import type { Cluster, Section, SectionName } from '../../../../src/contract/model/cluster.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ListTimings } from '../../../../src/aggregator/collect/listTimings.ts';
+import { ListTimings } from '../../../../src/aggregator/collect/rounds/listTimings.ts';
 import { fleetError } from '../../../../src/contract/model/createFleetError.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 

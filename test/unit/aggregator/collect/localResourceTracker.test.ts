@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
+import { GuestReadThrottle } from '../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
 import { LocalResourceTracker } from '../../../../src/aggregator/collect/localResourceTracker.ts';
-import { GuestConfigCache } from '../../../../src/aggregator/guestConfigs/guestConfigCache.ts';
-import { GuestReadThrottle } from '../../../../src/aggregator/guestConfigs/guestReadThrottle.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import {
   buildCluster,

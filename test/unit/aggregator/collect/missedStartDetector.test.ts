@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { MissedStartDetector } from '../../../../src/aggregator/collect/missedStartDetector.ts';
-import { GuestConfigCache } from '../../../../src/aggregator/guestConfigs/guestConfigCache.ts';
+import { MissedStartDetector } from '../../../../src/aggregator/collect/detectors/missedStartDetector.ts';
+import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { healthChecksSchema } from '../../../../src/contract/model/healthChecks.ts';
 import type { MissingPrivilege } from '../../../../src/contract/model/missingPrivilege.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
-import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
-import { fingerprintCluster } from '../../../../src/aggregator/model/duplicates.ts';
+import { EndpointSet } from '../../../../src/aggregator/collect/endpoints/endpointSet.ts';
+import { fingerprintCluster } from '../../../../src/aggregator/collect/model/duplicates.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, rowsOf } from './harness.ts';

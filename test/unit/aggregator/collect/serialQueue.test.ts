@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SerialQueue } from '../../../../src/aggregator/collect/serialQueue.ts';
+import { SerialQueue } from '../../../../src/aggregator/collect/endpoints/serialQueue.ts';
 import { delay } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 

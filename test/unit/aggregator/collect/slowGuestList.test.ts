@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterRecordMessages } from '../../../../src/aggregator/model/clusterRecordMessages.ts';
+import { clusterRecordMessages } from '../../../../src/aggregator/collect/model/clusterRecordMessages.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, never, rowsOf } from './harness.ts';
 
 /** Makes the other nodes report this node as offline and fenced. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { UnexpectedStopDetector } from '../../../../src/aggregator/collect/unexpectedStopDetector.ts';
-import type { ClusterTask } from '../../../../src/aggregator/history/historyStore.ts';
+import { UnexpectedStopDetector } from '../../../../src/aggregator/collect/detectors/unexpectedStopDetector.ts';
+import type { ClusterTask } from '../../../../src/aggregator/store/records/historyStore.ts';
 import { buildGuest } from '../../../support/fleetBuilders.ts';
 
 const stopMs = 1_000_000_000;

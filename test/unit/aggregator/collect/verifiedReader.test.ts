@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
-import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReader.ts';
-import type { ListResult } from '../../../../src/aggregator/collector.ts';
+import type { ListResult } from '../../../../src/aggregator/collect/collector.ts';
+import { VerifiedReader } from '../../../../src/aggregator/collect/endpoints/verifiedReader.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { createReader, FakeProxmox, failure, healthyLists, never, rowsOf } from './harness.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { traceIssuers } from '../../../../src/aggregator/identity/keyIssuers.ts';
-import type { StoredKey } from '../../../../src/aggregator/identity/keyRepository.ts';
+import type { StoredKey } from '../../../../src/aggregator/store/accounts/keyRepository.ts';
 
 /** Builds a stored key, with the admin permission by default. */
 function key(

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
-import { type GeneratedKey, generateApiKey, hashKey } from '../../../../src/aggregator/identity/keyFormat.ts';
-import type { StoredKey } from '../../../../src/aggregator/identity/keyRepository.ts';
 import { KeyRing } from '../../../../src/aggregator/identity/keyRing.ts';
+import {
+  type GeneratedKey,
+  generateApiKey,
+  hashKey,
+} from '../../../../src/aggregator/store/accounts/keyFormat.ts';
+import type { StoredKey } from '../../../../src/aggregator/store/accounts/keyRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
+import type { FleetCollector } from '../../../../src/aggregator/collect/collector.ts';
 import {
   ChangeSyncTrigger,
   type ChangeSyncTriggerOptions,
@@ -7,7 +7,7 @@ import {
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../../../src/contract/model/fleet.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 

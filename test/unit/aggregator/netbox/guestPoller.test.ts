@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { ClusterApiClient } from '../../../../src/aggregator/clusterApiClient.ts';
-import { GuestPoller } from '../../../../src/aggregator/netbox/guestPoller.ts';
+import type { ClusterApiClient } from '../../../../src/aggregator/collect/clusterApiClient.ts';
+import { GuestPoller } from '../../../../src/aggregator/netbox/read/guestPoller.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { writePlan } from '../../../../src/aggregator/netbox/writePlan.ts';
+import { writePlan } from '../../../../src/aggregator/netbox/write/writePlan.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
-import { sweepPlan } from '../../../../src/netbox/orphans.ts';
+import { sweepPlan } from '../../../../src/netbox/reconcile/orphans.ts';
 import type { FleetSource, GuestNic, GuestParts } from '../../../../src/netbox/source.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { macOf, type UpdateOptions, update } from '../../../support/netbox/netboxFleet.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
+import type { FleetCollector } from '../../../../src/aggregator/collect/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/syncLockFile.ts';
-import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
+import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/write/syncLockFile.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/write/syncLocks.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { cliMessages } from '../../../../src/cli/cliMessages.ts';
 import { createProgressPrinter } from '../../../../src/cli/syncProgress.ts';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { fleetOf } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
+import type { FleetCollector } from '../../../../src/aggregator/collect/collector.ts';
 import { createFleetAccess } from '../../../../src/aggregator/netbox/fleetAccess.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/write/syncLocks.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../../../src/contract/model/fleet.ts';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { startStandIn } from '../../../support/netbox/netboxUnderTest.ts';

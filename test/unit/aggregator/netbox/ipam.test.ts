@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
-import { keyToName } from '../../../../src/netbox/match.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
+import { keyToName } from '../../../../src/netbox/matching/match.ts';
 import {
   assignedToInterface,
   nicWith,

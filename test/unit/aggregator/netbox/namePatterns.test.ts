@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { compilePythonPattern, testNames } from '../../../../src/aggregator/netbox/namePatterns.ts';
+import {
+  compilePythonPattern,
+  testNames,
+} from '../../../../src/aggregator/netbox/pluginSettings/namePatterns.ts';
 
 describe("name patterns in Python's syntax", () => {
   for (const [pattern, matching, other] of [

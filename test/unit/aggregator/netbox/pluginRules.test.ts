@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pluginRuleMessages } from '../../../../src/aggregator/netbox/pluginRuleMessages.ts';
+import { pluginRuleMessages } from '../../../../src/aggregator/netbox/pluginSettings/pluginRuleMessages.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readExtras } from '../../../../src/aggregator/netbox/readExtras.ts';
+import { readExtras } from '../../../../src/aggregator/netbox/read/readExtras.ts';
 import type { ClusterExtras } from '../../../../src/netbox/source.ts';
 import { buildNode } from '../../../support/fleetBuilders.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
-import { readFleetSource } from '../../../../src/aggregator/netbox/readFleetSource.ts';
+import { readFleetSource } from '../../../../src/aggregator/netbox/read/readFleetSource.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
-import { buildDesiredObjects } from '../../../../src/netbox/desiredObjects.ts';
+import { buildDesiredObjects } from '../../../../src/netbox/desired/desiredObjects.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
-import type { NetBoxPlan } from '../../../../src/netbox/plan.ts';
+import type { NetBoxPlan } from '../../../../src/netbox/reconcile/plan.ts';
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 

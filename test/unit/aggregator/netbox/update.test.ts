@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { WriteOutcome } from '../../../../src/aggregator/netbox/writePlan.ts';
+import type { WriteOutcome } from '../../../../src/aggregator/netbox/write/writePlan.ts';
 import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { nicWith, putDevice } from '../../../support/netbox/existingData.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { forEachInWriteOrder } from '../../../../src/aggregator/netbox/writeOrder.ts';
+import { forEachInWriteOrder } from '../../../../src/aggregator/netbox/write/writeOrder.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
-import type { Change } from '../../../../src/netbox/plan.ts';
+import type { Change } from '../../../../src/netbox/reconcile/plan.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/syncLockFile.ts';
-import { SyncLocks } from '../../../../src/aggregator/netbox/syncLocks.ts';
+import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/write/syncLockFile.ts';
+import { SyncLocks } from '../../../../src/aggregator/netbox/write/syncLocks.ts';
 import { nextStageTimeoutMs } from '../../../../src/aggregator/plugin/stages/jobLock.ts';
 import type { StageSelection } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
 import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
-import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { type StageName, stagePaths } from '../../../../src/contract/plugin/stageRoutes.ts';
 import type { FleetSource } from '../../../../src/netbox/source.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -4,7 +4,7 @@ import { stageOf } from '../../../../src/aggregator/plugin/stages/stageScope.ts'
 import type { StageName } from '../../../../src/contract/plugin/stageRoutes.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
-import type { Change, FieldChange, NetBoxPlan } from '../../../../src/netbox/plan.ts';
+import type { Change, FieldChange, NetBoxPlan } from '../../../../src/netbox/reconcile/plan.ts';
 
 function field(name: string, after: FieldChange['after'], isDeferred = false): FieldChange {
   return { field: name, before: null, after, afterText: '', isDeferred };

@@ -5,10 +5,10 @@ import type {
   FleetCollector,
   ListResult,
   ListTiming,
-} from '../../../../src/aggregator/collector.ts';
+} from '../../../../src/aggregator/collect/collector.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../../src/base/lifecycle.ts';
-import type { Suppressions } from '../../../../src/contract/model/acknowledgement.ts';
+import type { Suppressions } from '../../../../src/contract/model/alarms/acknowledgement.ts';
 import {
   emptyRecords,
   type FleetDelta,
@@ -16,7 +16,7 @@ import {
   type FleetSnapshot,
 } from '../../../../src/contract/model/fleet.ts';
 import type { FleetError } from '../../../../src/contract/model/fleetError.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import type { RawRow } from '../../../../src/pve/values.ts';
 import { toListResult } from '../../../support/listResults.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { fleetSnapshotSchema } from '../../../../src/contract/model/fleet.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
 import { FakeReader } from './fakeCollector.ts';
 import { startTestServer } from './harness.ts';
 

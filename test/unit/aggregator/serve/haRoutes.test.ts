@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterList } from '../../../../src/aggregator/collector.ts';
+import type { ClusterList } from '../../../../src/aggregator/collect/collector.ts';
 import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { settle } from '../../../support/fakeClock.ts';

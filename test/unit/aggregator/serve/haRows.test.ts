@@ -5,7 +5,7 @@ import {
   toHaWireGroup,
   toHaWireResource,
   toHaWireRule,
-} from '../../../../src/aggregator/serve/haRows.ts';
+} from '../../../../src/aggregator/serve/compat/haRows.ts';
 
 /** The documented fields in their documented order. The last two status fields are additions. */
 const statusFields = [

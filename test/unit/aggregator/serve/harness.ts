@@ -1,19 +1,19 @@
 import type { InjectOptions } from 'fastify';
+import { createMemoryHistory } from '../../../../src/aggregator/collect/history/memoryHistory.ts';
+import { toClusterSnapshot } from '../../../../src/aggregator/collect/model/toClusterSnapshot.ts';
 import {
   type Aggregator,
   type AggregatorOptions,
   createAggregator,
 } from '../../../../src/aggregator/createAggregator.ts';
-import { createMemoryHistory } from '../../../../src/aggregator/history/memoryHistory.ts';
 import {
   type ApiKeyVerifier,
   type ConfiguredKey,
   createConfiguredKeys,
 } from '../../../../src/aggregator/identity/apiKeys.ts';
-import { createMemorySessionStore } from '../../../../src/aggregator/identity/sessionStore.ts';
 import { Sessions } from '../../../../src/aggregator/identity/sessions.ts';
-import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import { loopbackHosts } from '../../../../src/aggregator/serve/access/sameSite.ts';
+import { createMemorySessionStore } from '../../../../src/aggregator/store/accounts/sessionStore.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { toOutageInputs } from '../../../../src/ha/prediction/checkOutage.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { idempotentRunId } from '../../../../src/aggregator/serve/idempotentRunId.ts';
+import { idempotentRunId } from '../../../../src/aggregator/serve/routes/idempotentRunId.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('a request with the same Idempotency-Key', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { warmUpPrediction } from '../../../../src/aggregator/serve/warmUpPrediction.ts';
+import { warmUpPrediction } from '../../../../src/aggregator/serve/routes/warmUpPrediction.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { emptyRecords, type FleetDelta } from '../../../../src/contract/model/fleet.ts';
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { StoredAcknowledgement } from '../../../../src/domain/alarms/acknowledgementTracker.ts';
-import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgements.ts';
+import type { StoredAcknowledgement } from '../../../../src/domain/alarms/suppression/acknowledgementTracker.ts';
+import { toSharedAlarm } from '../../../../src/domain/alarms/suppression/sharedAcknowledgements.ts';
 import {
   buildFencing,
   buildGuest,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { capacityAlarmMessages } from '../../../../src/domain/alarms/rules/capacityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Ceph } from '../../../../src/contract/model/ceph.ts';
+import type { Ceph } from '../../../../src/contract/model/storage/ceph.ts';
 import { severityOf } from '../../../../src/domain/alarms/alarm.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type Alarm, alarmTextFields } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { combinedImpact, mergeLeadingAlarms } from '../../../../src/domain/alarms/alarmText.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { buildNode } from '../../../support/fleetBuilders.ts';
 import { openAlarmFixture } from './support.ts';
 

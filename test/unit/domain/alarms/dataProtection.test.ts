@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { FailedBackup } from '../../../../src/contract/model/failedBackup.ts';
+import type { FailedBackup } from '../../../../src/contract/model/storage/failedBackup.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/rules/dataProtectionAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildOfflineNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { failoverOf } from '../../../../src/domain/alarms/failover.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { failoverOf } from '../../../../src/domain/alarms/rules/failover.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';

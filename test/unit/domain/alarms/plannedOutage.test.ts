@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Lrm } from '../../../../src/contract/model/node.ts';
-import { failoverMilestones, failoverOf } from '../../../../src/domain/alarms/failover.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { failoverMilestones, failoverOf } from '../../../../src/domain/alarms/rules/failover.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
   buildGuest,

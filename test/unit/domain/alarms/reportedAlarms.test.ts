@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatUtcOffset, utcOffsetMinutes } from '../../../../src/base/formatTime.ts';
-import { alarmUpdateSchema } from '../../../../src/contract/model/alarmUpdate.ts';
+import { alarmUpdateSchema } from '../../../../src/contract/model/alarms/alarmUpdate.ts';
 import { type Alarm, severityOf } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { toAlarmDisplay, toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';

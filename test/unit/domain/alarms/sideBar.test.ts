@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { labelAfterCount } from '../../../../src/domain/states/labelAfterCount.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { FleetModel, type ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { quorumState } from '../../../../src/domain/states/quorumStates.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';

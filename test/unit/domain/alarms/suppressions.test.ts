@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { IntentionallyOffMark, Silence } from '../../../../src/contract/model/acknowledgement.ts';
-import { isCoveredByAcknowledgement } from '../../../../src/domain/alarms/acknowledgement.ts';
+import type { IntentionallyOffMark, Silence } from '../../../../src/contract/model/alarms/acknowledgement.ts';
+import { isCoveredByAcknowledgement } from '../../../../src/domain/alarms/suppression/acknowledgement.ts';
 import { isIntentionallyOffState } from '../../../../src/domain/states/intentionallyOffStates.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import {
   FleetModel,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestSchema } from '../../../../src/contract/model/guest.ts';
+import { guestSchema } from '../../../../src/contract/model/guests/guest.ts';
 import { differsOnlyInLoad } from '../../../../src/domain/model/indexedFields.ts';
 
 describe('differsOnlyInLoad', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import type { Notification } from '../../../../src/domain/notifications/notificationTypes.ts';
 import { scheduleStartupSummary } from '../../../../src/domain/notifications/startupSummary.ts';

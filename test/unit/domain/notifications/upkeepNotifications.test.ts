@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
-import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
+import { capacityAlarmMessages } from '../../../../src/domain/alarms/rules/capacityAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/rules/dataProtectionAlarmMessages.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { buildGuest, buildLocalResources, buildStorage } from '../../../support/fleetBuilders.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Section } from '../../../../src/contract/model/cluster.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { pageBanners } from '../../../../src/ui/banners/pageBanners.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { CrushSelection } from '../../../../src/contract/model/ceph.ts';
+import type { CrushSelection } from '../../../../src/contract/model/storage/ceph.ts';
 import { probabilityOfTooFewCopies } from '../../../../src/ha/ceph/blockProbability.ts';
 import type { OsdTally } from '../../../../src/ha/ceph/survivingCopies.ts';
 

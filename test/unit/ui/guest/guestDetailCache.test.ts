@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import { GuestDetailCache } from '../../../../src/ui/guest/guestDetailCache.ts';
 import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageInput.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
 import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';

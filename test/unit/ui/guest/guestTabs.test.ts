@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { failedBackupSchema } from '../../../../src/contract/model/failedBackup.ts';
+import { failedBackupSchema } from '../../../../src/contract/model/storage/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
 import { downGuestMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ClientError } from '../../../../src/client/clientError.ts';
-import type { GuestCoverage } from '../../../../src/contract/model/backupCoverage.ts';
+import type { GuestCoverage } from '../../../../src/contract/model/storage/backupCoverage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {

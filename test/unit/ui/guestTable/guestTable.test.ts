@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { GuestExport } from '../../../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';

@@ -5,11 +5,11 @@ import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contr
 import type { Banner, Cell, TableRow } from '../../../../src/contract/pageElements.ts';
 import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
-import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
-import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
+import { haAlarmMessages } from '../../../../src/domain/alarms/rules/haAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumLossMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';

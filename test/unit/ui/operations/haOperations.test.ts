@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
+import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigOperations.ts';
 import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
 import { previewHaChange } from '../../../../src/ui/operations/haChangePreview.ts';

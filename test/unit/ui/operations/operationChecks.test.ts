@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
-import { guestSchema } from '../../../../src/contract/model/guest.ts';
+import { guestSchema } from '../../../../src/contract/model/guests/guest.ts';
 import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
 import { readOnlyMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';

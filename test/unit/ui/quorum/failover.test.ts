@@ -7,8 +7,8 @@ import {
   failoverCountdowns,
   failoverMilestones,
   failoverOf,
-} from '../../../../src/domain/alarms/failover.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+} from '../../../../src/domain/alarms/rules/failover.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';

@@ -4,7 +4,7 @@ import type {
   SideEffect,
 } from '../../../../contract/intent/approvalRequest.ts';
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
-import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';

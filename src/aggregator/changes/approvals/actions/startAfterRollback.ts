@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../../http/httpFailure.ts';
-import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { locateGuest, readGuestStatus } from '../../probe/guestState.ts';

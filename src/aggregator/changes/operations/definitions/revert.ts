@@ -1,6 +1,6 @@
 import { revert as declaration } from '../../../../contract/operate/guest/revert.ts';
 import { pendingKeys } from '../../../../pve/guestPending.ts';
-import { pendingSettings } from '../../../model/pendingSettings.ts';
+import { pendingSettings } from '../../../collect/model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
 import { guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';

@@ -1,6 +1,6 @@
 import { BackupTracker } from '../../../../../src/aggregator/collect/backups/backupTracker.ts';
-import type { BackupStatus } from '../../../../../src/contract/model/backupStatus.ts';
 import { emptyRecords, type FleetRecords } from '../../../../../src/contract/model/fleet.ts';
+import type { BackupStatus } from '../../../../../src/contract/model/storage/backupStatus.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import { parsePermissions } from '../../../../../src/pve/permissions.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { BackupContent } from '../../../../../src/aggregator/collect/backups/backupContent.ts';
-import { findExcludedDisks } from '../../../../../src/contract/model/excludedDisks.ts';
 import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
+import { findExcludedDisks } from '../../../../../src/contract/model/guests/excludedDisks.ts';
 import { parsePermissions } from '../../../../../src/pve/permissions.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';
 import { buildNode, buildStorage } from '../../../../support/fleetBuilders.ts';

@@ -1,0 +1,349 @@
+import type { Clock } from '../../../base/clock.ts';
+import { Emitter, type Event } from '../../../base/event.ts';
+import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { SharedAcknowledgement } from '../../../contract/model/alarms/acknowledgement.ts';
+import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
+import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { createImpactCounter } from '../../../domain/alarms/alarmImpact.ts';
+import { hasRuleInputs } from '../../../domain/alarms/alarmInputs.ts';
+import { stripConnectionId } from '../../../domain/alarms/fleetAlarms.ts';
+import { type ClusterEntry, FleetModel, toFleetId } from '../../../domain/fleet/fleetModel.ts';
+import { FindingsMonitor } from '../../../domain/prediction/findingsMonitor.ts';
+import { PredictionMonitor } from '../../../domain/prediction/predictionMonitor.ts';
+import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
+import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
+import { ClusterAlarmState } from './clusterAlarmState.ts';
+import { CollectorSource, ownConnectionId } from './collectorSource.ts';
+import { dataPendingAlarm, pendingPart } from './dataPendingAlarm.ts';
+import { PollingSession } from './pollingSession.ts';
+import { ServerAlarmState } from './serverAlarmState.ts';
+
+/** Evaluates the alarm rules over the polled clusters, and serves the current alarms. */
+
+export interface AlarmEngineOptions {
+  readonly collector: MutableFleetCollector;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The maximum data age for a request. */
+  readonly maxAgeMs: number;
+  /** How long a request waits for a cluster. */
+  readonly waitMs: number;
+}
+
+/** How long changes are collected before alarms are evaluated. An evaluation visits every cluster. */
+const batchMs = { min: 20, perCluster: 2, max: 250 };
+/** How long polling continues after a request. */
+const pollAfterRequestMs = 60_000;
+/** How long a request waits for predictions and configuration checks. */
+const predictionTimeoutMs = 1_000;
+/**
+ * Limits the time spent on predictions. A large fleet always has some to recompute, and that must not delay polling.
+ */
+const backgroundBudget = { timeFraction: 0.02, burstMs: 2_000 };
+/** How long HA may stay disarmed before a finding is reported. That finding does not raise an alarm. */
+const disarmedLimitMs = 30 * 60_000;
+
+/** Evaluates the domain's alarm rules over the collector's records, for as long as the collector is polling. */
+export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
+  /** The evaluated fleet, for reading only. It is up to date after {@link ensureCurrent}. */
+  readonly model: FleetModel;
+  readonly onDidChange: Event<void>;
+  readonly onDidUpdate: Event<AlarmUpdate>;
+  readonly #options: AlarmEngineOptions;
+  readonly #source: CollectorSource;
+  readonly #predictions: PredictionMonitor;
+  readonly #findings: FindingsMonitor;
+  readonly #changed: Emitter<void>;
+  readonly #updated: Emitter<AlarmUpdate>;
+  readonly #disposables = new DisposableStore();
+  readonly #clusters = new Map<string, ClusterAlarmState>();
+  /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
+  readonly #clusterIds = new Map<string, string>();
+  readonly #serverAlarms = new ServerAlarmState();
+  #storedStartTimes: ReadonlyMap<string, number> = new Map();
+  #sortedAlarms: readonly FleetAlarm[] | null = null;
+  /** `null` while the collector is idle. */
+  #session: PollingSession | null = null;
+  #batchTimer: Disposable | null = null;
+  #evaluatedAtMs = Number.NEGATIVE_INFINITY;
+  #requestWatch: { readonly watch: Disposable; readonly timer: Disposable } | null = null;
+
+  constructor(options: AlarmEngineOptions) {
+    const { collector, clock, logger } = options;
+    const disposables = this.#disposables;
+    const logListenerError = (error: unknown): void => logger.error('an alarm listener failed', { error });
+    this.#options = options;
+    this.#changed = disposables.add(new Emitter<void>(logListenerError));
+    this.#updated = disposables.add(new Emitter<AlarmUpdate>(logListenerError));
+    this.onDidChange = this.#changed.event;
+    this.onDidUpdate = this.#updated.event;
+    this.#source = disposables.add(new CollectorSource(collector, clock));
+    this.model = disposables.add(new FleetModel(clock, backgroundBudget));
+    this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
+    this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
+    this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(stripConnectionId(id, ownConnectionId)));
+    disposables.add(this.model.onDidChangeSync(() => this.#scheduleEvaluation()));
+    disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
+    disposables.add(
+      this.model.errors.onDidFail(({ clusterId, part, error }) =>
+        logger.error('could not evaluate a cluster', {
+          cluster: this.model.cluster(clusterId)?.key,
+          part,
+          error,
+        }),
+      ),
+    );
+    disposables.add(collector.onDidChangePolling((isPolling) => this.#setPolling(isPolling)));
+    this.#setPolling(collector.isPolling);
+  }
+
+  /** When the last evaluation finished, on the monotonic clock. */
+  get evaluatedAtMs(): number {
+    return this.#evaluatedAtMs;
+  }
+
+  all(): readonly FleetAlarm[] {
+    this.#sortedAlarms ??= sortBySeverity([
+      ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
+      ...this.#serverAlarms.alarms,
+    ]);
+    return this.#sortedAlarms;
+  }
+
+  updates(): AlarmUpdate[] {
+    return [...[...this.#clusters.values()].map(({ update }) => update), this.#serverAlarms.update].filter(
+      (update) => update !== null,
+    );
+  }
+
+  canConfirmEnd(alarm: AlarmReference): boolean {
+    if (alarm.cluster === null) return true;
+    const entry = this.model.clusterEntry(this.clusterId(alarm.cluster));
+    if (entry === undefined || this.#session === null) return false;
+    // A pending evaluation of this cluster may be about to raise the alarm.
+    const isEvaluated = this.#clusters.get(alarm.cluster)?.isBasedOn(this.model.alarms.cached(entry.id));
+    return isEvaluated === true && this.#hasDataToEvaluate(entry, alarm);
+  }
+
+  statusReadAtMs(cluster: string): number | null {
+    return this.#clusters.get(cluster)?.statusReadAtMs ?? null;
+  }
+
+  isIncomplete(cluster: string): boolean {
+    return this.#clusters.get(cluster)?.isIncomplete === true;
+  }
+
+  setServerAlarms(component: string, alarms: readonly FleetAlarm[]): void {
+    this.#serverAlarms.alarmsByComponent.set(component, alarms);
+    this.#evaluateServerAlarms();
+  }
+
+  /** Replaces the acknowledgements of the alarms about the aggregator. */
+  setServerAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
+    this.#serverAlarms.acknowledgements = acknowledgements;
+    this.#evaluateServerAlarms();
+  }
+
+  /**
+   * Sets the start times of the alarms that are open in the store, by alarm id. They cap the start times that the
+   * engine reports.
+   */
+  setStoredStartTimes(starts: ReadonlyMap<string, number>): void {
+    this.#storedStartTimes = starts;
+    this.#scheduleEvaluation();
+  }
+
+  /** Returns the id of a cluster in {@link model}. */
+  clusterId(key: string): string {
+    const id = this.#clusterIds.get(key) ?? toFleetId(ownConnectionId, `cluster:${key}`);
+    this.#clusterIds.set(key, id);
+    return id;
+  }
+
+  /**
+   * Returns the time of the data from which a cluster's alarms were evaluated, in epoch milliseconds. Returns `null` if
+   * the cluster is not being evaluated.
+   */
+  observedAtMs(key: string): number | null {
+    const entry = this.model.clusterEntry(this.clusterId(key));
+    if (entry === undefined || this.#session === null || this.#isAwaitingFirstPoll(entry)) return null;
+    return entry.record.freshness.lastAttemptMs;
+  }
+
+  /**
+   * Brings the model and the alarms of one or all clusters up to date, and keeps polling for a minute. It waits a few
+   * seconds at most for slow clusters.
+   */
+  async ensureCurrent(clusterKey?: string): Promise<void> {
+    const { collector, clock, maxAgeMs, waitMs } = this.#options;
+    const selected = (): ClusterEntry[] =>
+      this.entries().filter(({ record }) => (clusterKey ?? record.key) === record.key);
+    this.#keepPolling();
+    await collector.ensureFresh(maxAgeMs, waitMs, clusterKey);
+    if (this.#session?.isStarting === true) {
+      await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
+      this.model.flushChanges();
+      const computations = selected().flatMap(({ id }) => [
+        this.#findings.ensureChecked(id),
+        this.#predictions.ensureEvaluated(id),
+      ]);
+      await waitWithTimeout(Promise.all(computations), clock, predictionTimeoutMs);
+    }
+    this.#evaluate();
+  }
+
+  /**
+   * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet, or whose backups,
+   * Ceph or disks have not been read, has an alarm of the kind `dataPending`, so that it never looks healthy. Such alarms
+   * are neither stored nor sent.
+   */
+  async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
+    await this.ensureCurrent(clusterKey);
+    const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
+    const dataPendingAlarms = this.entries().flatMap((entry) => {
+      if (this.#isAwaitingFirstPoll(entry)) return dataPendingAlarm(entry.record, 'cluster', sinceMs);
+      const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
+      const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
+      return part === null ? [] : dataPendingAlarm(entry.record, part, sinceMs);
+    });
+    const alarms =
+      dataPendingAlarms.length === 0 ? this.all() : sortBySeverity([...this.all(), ...dataPendingAlarms]);
+    return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
+  }
+
+  dispose(): void {
+    this.#session = null;
+    this.#batchTimer?.dispose();
+    this.#requestWatch?.timer.dispose();
+    this.#requestWatch?.watch.dispose();
+    this.#disposables.dispose();
+  }
+
+  /** Returns the clusters of {@link model}, in the order of the configuration. */
+  entries(): ClusterEntry[] {
+    return this.#options.collector.readers
+      .map(({ key }) => this.model.clusterEntry(this.clusterId(key)))
+      .filter((entry) => entry !== undefined);
+  }
+
+  #keepPolling(): void {
+    if (this.#disposables.isDisposed) return;
+    const { collector, clock } = this.#options;
+    const watch = this.#requestWatch?.watch ?? collector.watch({ guestConfigs: true });
+    this.#requestWatch?.timer.dispose();
+    const timer = clock.setTimeout(() => {
+      this.#requestWatch = null;
+      watch.dispose();
+    }, pollAfterRequestMs);
+    this.#requestWatch = { watch, timer };
+  }
+
+  #setPolling(isPolling: boolean): void {
+    if (isPolling === (this.#session !== null)) return;
+    this.#session = isPolling ? new PollingSession(this.#options.collector, this.#options.clock) : null;
+    if (!isPolling) {
+      this.#source.stop();
+      return;
+    }
+    this.#source.start();
+    this.model.setConnections([
+      { id: ownConnectionId, name: 'Proxmox', kind: 'aggregator', tls: null, connection: this.#source },
+    ]);
+  }
+
+  #scheduleEvaluation(): void {
+    if (this.#session === null || this.#batchTimer !== null) return;
+    const { clock, collector } = this.#options;
+    const { min, perCluster, max } = batchMs;
+    const delayMs = Math.min(max, Math.max(min, perCluster * collector.readers.length));
+    this.#batchTimer = clock.setTimeout(() => this.#evaluate(), delayMs);
+  }
+
+  /** Whether a cluster's data is missing or old only because its first round has not ended yet. */
+  #isAwaitingFirstPoll({ id, record }: ClusterEntry): boolean {
+    if (record.freshness.lastAttemptMs === null) return true;
+    const staleReason = this.model.staleReason(id);
+    const isOld = staleReason === 'stale' || staleReason === 'neverLoaded';
+    return isOld && this.#session?.isFirstRoundPending(record) === true;
+  }
+
+  #evaluate(): void {
+    const entries = this.#session === null ? null : this.entries();
+    const updates = (entries ?? [])
+      .map((entry) => this.#evaluateCluster(entry))
+      .filter((update) => update !== null);
+    // Predictions that were computed above have scheduled another evaluation, which is not needed.
+    this.#batchTimer?.dispose();
+    this.#batchTimer = null;
+    if (entries === null) return;
+    this.#evaluatedAtMs = this.#options.clock.monotonicMs();
+    const keys = new Set(entries.map(({ record }) => record.key));
+    for (const key of this.#clusters.keys())
+      if (!keys.has(key) && this.#clusters.delete(key)) this.#sortedAlarms = null;
+    if (updates.length > 0) this.#sortedAlarms = null;
+    for (const update of updates) this.#updated.fire(update);
+    this.#changed.fire();
+  }
+
+  #evaluateServerAlarms(): void {
+    const update = this.#serverAlarms.evaluate(this.#options.clock.now());
+    if (update === null) return;
+    this.#sortedAlarms = null;
+    this.#updated.fire(update);
+    this.#changed.fire();
+  }
+
+  /** Returns the cluster's alarms if they have changed, and otherwise `null`. */
+  #evaluateCluster(entry: ClusterEntry): AlarmUpdate | null {
+    if (this.#isAwaitingFirstPoll(entry)) return null;
+    const state = this.#clusters.get(entry.record.key) ?? new ClusterAlarmState();
+    this.#clusters.set(entry.record.key, state);
+    // The first notification about an offline node must already say what HA will do.
+    if (!state.isBasedOn(this.model.alarms.cached(entry.id))) {
+      if (state.isIncomplete) this.#predictions.updateRecovery(entry.id);
+      else this.#predictions.ensureRecovery(entry.id);
+    }
+    const hasChanged = state.apply({
+      entry,
+      ruleAlarms: this.model.alarms.forCluster(entry.id),
+      storedStartTimes: this.#storedStartTimes,
+      hasEnded: (alarm) => this.#hasDataToEvaluate(entry, alarm),
+      nowMs: this.#options.clock.now(),
+    });
+    return hasChanged ? state.update : null;
+  }
+
+  /** Whether the cluster's current data would raise the alarm if it still applied. */
+  #hasDataToEvaluate({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
+    if (this.model.alarms.isDelayed(clusterId, toFleetId(ownConnectionId, alarm.id ?? ''))) return false;
+    const [, recordId, topic] = alarm.id?.split(' ') ?? [];
+    return hasRuleInputs(
+      {
+        source: this.model,
+        clusterId,
+        cluster,
+        isPredictionPending: this.#predictions.isPending(clusterId),
+        nowMs: this.#options.clock.now(),
+      },
+      {
+        kind: alarm.kind,
+        sinceMs: alarm.sinceMs ?? 0,
+        recordId: recordId === undefined ? null : toFleetId(ownConnectionId, recordId),
+        topic,
+        vmids: alarm.guests?.map(({ vmid }) => vmid) ?? [],
+      },
+    );
+  }
+}
+
+/** Sorts by severity and impact. The sort is stable, so the alarms of a cluster keep their order. */
+function sortBySeverity(alarms: FleetAlarm[]): FleetAlarm[] {
+  const impactOf = createImpactCounter(alarms, ({ cluster }) => cluster);
+  return alarms.sort(
+    (a, b) =>
+      alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) || impactOf(b) - impactOf(a),
+  );
+}

@@ -1,0 +1,15 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms that the aggregator raises about its own evaluation. */
+export const alarmEngineMessages = defineMessages('alarmEngine', {
+  notPolled: 'Not polled yet',
+  notPolledExplanation: 'The cluster has not responded yet, so its alarms are unknown.',
+  backupsNotLoaded: 'Backups not loaded yet',
+  backupsNotLoadedExplanation:
+    'The backup jobs and tasks are still loading, so backup alarms may be missing.',
+  cephNotPolled: 'Ceph not polled yet',
+  cephNotPolledExplanation: 'Ceph has not responded yet, so Ceph alarms may be missing.',
+  disksNotLoaded: 'Disks not loaded yet',
+  disksNotLoadedExplanation: 'The disks and ZFS pools are still loading, so disk alarms may be missing.',
+  retryHint: 'Try again in a few seconds.',
+});

@@ -1,0 +1,113 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { utcOffsetMinutes } from '../../../base/formatTime.ts';
+import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { Cluster } from '../../../contract/model/cluster.ts';
+import type { Alarm } from '../../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../../domain/alarms/alarmKinds.ts';
+import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../../domain/alarms/fleetAlarms.ts';
+import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { isLoadingCeph } from '../../../domain/prediction/predictionMonitor.ts';
+import { internalCephStorages } from '../../../domain/states/cephStates.ts';
+
+/** Holds the current alarms of one cluster, with their start times. */
+
+export interface ClusterEvaluation {
+  readonly entry: ClusterEntry;
+  /** The alarms that the rules raised. The same array instance is passed until the cluster changes. */
+  readonly ruleAlarms: readonly Alarm[];
+  /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
+  readonly storedStartTimes: ReadonlyMap<string, number>;
+  /** Returns whether an alarm that was not found has ended. */
+  readonly hasEnded: (alarm: FleetAlarm) => boolean;
+  readonly nowMs: number;
+}
+
+/** Whether the data that determines which guests an outage affects, and what HA will do, is still on its first load. */
+function isLoadingImpactData({ sections, mode, ceph }: Cluster): boolean {
+  const { resources, haResources, haRules, haGroups, configNodes, qdevice } = sections;
+  const votes = mode === 'cluster' ? [configNodes, qdevice] : [];
+  return (
+    [resources, haResources, haRules, haGroups, ...votes].some(({ state }) => state === 'notLoaded') ||
+    (ceph !== null && internalCephStorages(ceph).length > 0 && isLoadingCeph(ceph))
+  );
+}
+
+/** Holds the alarms of one cluster in the wire format, and keeps their start times for as long as they have not ended. */
+export class ClusterAlarmState {
+  /** When the cluster status of the last evaluation was read, in epoch milliseconds. */
+  statusReadAtMs: number | null = null;
+  /** Whether guests, HA, votes or Ceph had not been loaded yet at the last evaluation. */
+  isIncomplete = false;
+  #alarms: readonly FleetAlarm[] = [];
+  #update: AlarmUpdate | null = null;
+  #inputs: Pick<ClusterEvaluation, 'ruleAlarms' | 'storedStartTimes'> | null = null;
+  /** The last version of each alarm that has not ended, including those that cannot be evaluated now. */
+  readonly #openAlarms = new Map<string, FleetAlarm>();
+  #firstEvaluationMs: number | null = null;
+
+  get alarms(): readonly FleetAlarm[] {
+    return this.#alarms;
+  }
+
+  /** The alarms for the stream; `null` before the first evaluation. */
+  get update(): AlarmUpdate | null {
+    return this.#update;
+  }
+
+  /** Whether `ruleAlarms` is the array that was last passed to {@link apply}. */
+  isBasedOn(ruleAlarms: readonly Alarm[] | undefined): boolean {
+    return ruleAlarms !== undefined && ruleAlarms === this.#inputs?.ruleAlarms;
+  }
+
+  /** Applies an evaluation, and returns whether the alarms changed. */
+  apply({ entry, ruleAlarms, storedStartTimes, hasEnded, nowMs }: ClusterEvaluation): boolean {
+    this.statusReadAtMs = entry.record.sections.status.readAtMs;
+    this.isIncomplete = isLoadingImpactData(entry.record);
+    const previousInputs = this.#inputs;
+    this.#inputs = { ruleAlarms, storedStartTimes };
+    if (
+      ruleAlarms === previousInputs?.ruleAlarms &&
+      this.#haveSameStartTimes(previousInputs.storedStartTimes, storedStartTimes)
+    )
+      return false;
+    this.#firstEvaluationMs ??= nowMs;
+    const firstEvaluationMs = this.#firstEvaluationMs;
+    const rows = ruleAlarms.map((alarm) => {
+      const id = stripConnectionId(alarm.id, alarm.connectionId);
+      // The system clock may have been set back, so no start is later than now.
+      const firstSeenMs = Math.min(
+        this.#openAlarms.get(id)?.sinceMs ?? nowMs,
+        storedStartTimes.get(id) ?? nowMs,
+        nowMs,
+      );
+      const isStartRestored =
+        alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
+      return {
+        alarm: toFleetAlarm(alarm, entry, firstSeenMs),
+        display: toAlarmDisplay(alarm, alarm.sinceMs !== null || isStartRestored),
+      };
+    });
+    const current = new Set(rows.map(({ alarm }) => alarm.id));
+    for (const [id, alarm] of this.#openAlarms)
+      if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
+    const update: AlarmUpdate = {
+      cluster: entry.record.key,
+      utcOffsetMinutes: utcOffsetMinutes(nowMs),
+      alarms: rows.map(({ alarm, display }) => ({ ...alarm, display })),
+    };
+    if (deepEqual(update, this.#update)) return false;
+    this.#update = update;
+    this.#alarms = rows.map(({ alarm }) => alarm);
+    for (const alarm of this.#alarms) this.#openAlarms.set(alarm.id, alarm);
+    return true;
+  }
+
+  /** The start times cover the whole fleet, so most of their changes concern other clusters. */
+  #haveSameStartTimes(
+    a: ClusterEvaluation['storedStartTimes'],
+    b: ClusterEvaluation['storedStartTimes'],
+  ): boolean {
+    return a === b || this.#alarms.every(({ id }) => a.get(id) === b.get(id));
+  }
+}

@@ -1,0 +1,62 @@
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { Cluster } from '../../../contract/model/cluster.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { Ceph } from '../../../contract/model/storage/ceph.ts';
+import { internalCephStorages } from '../../../domain/states/cephStates.ts';
+import { alarmEngineMessages as messages } from './alarmEngineMessages.ts';
+
+/** Builds the alarm for a cluster whose data has not been loaded yet. */
+
+const texts = {
+  cluster: [messages.notPolled, messages.notPolledExplanation],
+  ceph: [messages.cephNotPolled, messages.cephNotPolledExplanation],
+  disks: [messages.disksNotLoaded, messages.disksNotLoadedExplanation],
+  backups: [messages.backupsNotLoaded, messages.backupsNotLoadedExplanation],
+} as const;
+type Part = keyof typeof texts;
+
+/**
+ * Returns a part of a cluster whose first read has neither succeeded nor failed yet, or `null` if there is none.
+ *
+ * @param isStarting whether polling has just started, in which case the cached Ceph status can be arbitrarily old.
+ */
+export function pendingPart(
+  { backups, ceph, freshness, sections }: Cluster,
+  nodes: readonly ClusterNode[],
+  isStarting: boolean,
+): Part | null {
+  if (freshness.error !== null || sections.resources.readAtMs === null) return null;
+  if (backups === null) return 'backups';
+  if (ceph !== null && isCephPending(ceph, isStarting)) return 'ceph';
+  return nodes.some(areDisksPending) ? 'disks' : null;
+}
+
+function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
+  const isLoading = ceph.state === 'notLoaded' || ceph.state === 'pending';
+  return isLoading && (isStarting || ceph.status === null) && internalCephStorages(ceph).length > 0;
+}
+
+function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
+  if (online !== true || diskHealth === null) return false;
+  return (['zfsPools', 'disks'] as const).some(
+    (name) => diskHealth[name] === null && !diskHealth.readErrors.some(({ part }) => part === name),
+  );
+}
+
+/** Returns the alarm that marks a reply as incomplete, because a cluster or a part of it has not been read yet. */
+export function dataPendingAlarm(cluster: Cluster, part: Part, sinceMs: number): FleetAlarm {
+  const [summary, explanation] = texts[part];
+  return {
+    id: `dataPending ${cluster.id}`,
+    kind: 'dataPending',
+    severity: 'warning',
+    cluster: cluster.key,
+    subject: cluster.name,
+    summary: summary(),
+    explanation: explanation(),
+    nextStep: messages.retryHint(),
+    guests: [],
+    sinceMs,
+    acknowledgement: null,
+  };
+}

@@ -1,0 +1,216 @@
+import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { type ChannelFailure, incidentKey } from '../../store/records/incident.ts';
+import type { OutboxStore } from '../../store/records/outboxStore.ts';
+import { ChannelLease } from './channelLease.ts';
+import type { ChannelLedger } from './channelLedger.ts';
+import type { Channel } from './channels/channel.ts';
+import { channelAlarmId } from './deliveryAlarms.ts';
+import { isFlap, isFlappingWarning } from './flapDetection.ts';
+import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
+import { isOutage } from './outages.ts';
+import { OutboxSender } from './outboxSender.ts';
+import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
+
+/** Turns alarms into the notifications of one channel, while this process holds its lease. */
+
+export interface ChannelWorkerOptions {
+  readonly view: AlarmView;
+  readonly store: OutboxStore;
+  /** Identifies this process in leases. */
+  readonly owner: string;
+  /** Returns the clusters whose alarms this process would detect now. */
+  readonly monitoredClusters: () => readonly string[];
+  readonly onStoreError: ((error: unknown) => void) | undefined;
+  readonly openChannel: (config: ResolvedChannel) => Channel;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly random: () => number;
+}
+
+/** The state of a channel in this process. */
+export interface ChannelStatus {
+  readonly name: string;
+  readonly type: ResolvedChannel['type'];
+  /** Whether this process sends the channel's messages. If not, it has no pending events. */
+  readonly isSender: boolean;
+  readonly pendingCount: number;
+  readonly isFailing: boolean;
+  /** When the receiver last confirmed a request from this process, in epoch milliseconds. */
+  readonly lastSuccessMs: number | null;
+}
+
+/** An outage that was seen while another process held the lease. Times are epoch milliseconds. */
+interface ObservedOutage {
+  readonly alarm: FleetAlarm;
+  readonly lastSeenMs: number;
+  readonly readAtMs: number;
+}
+
+/**
+ * How long a new sender waits for fresh data before it reports an outage anyway. This also limits the delay that a
+ * wrong clock can cause.
+ */
+const freshDataTimeoutMs = 60_000;
+
+/** Runs one channel: it turns alarms into events and sends them, for as long as this process holds the lease. */
+export class ChannelWorker {
+  readonly #options: ChannelWorkerOptions;
+  readonly #lease: ChannelLease;
+  #config: ResolvedChannel;
+  #sender: OutboxSender;
+  /** False if the last evaluation threw an error. */
+  #isEvaluating = true;
+  #tracker: IncidentTracker | null = null;
+  /** The outages that were seen while another process held the lease, by alarm ID. */
+  readonly #standbyOutages = new Map<string, ObservedOutage>();
+  /** Data read before this time may show outages that the previous sender has already reported as resolved. */
+  #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
+  /** When this process became the sender, on the monotonic clock. */
+  #takeoverAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
+    this.#options = options;
+    this.#config = config;
+    this.#lease = new ChannelLease({
+      ...options,
+      channel: config.name,
+      clusters: () =>
+        this.#isEvaluating ? options.monitoredClusters().filter((cluster) => this.covers(cluster)) : [],
+      onWillMerge: ({ incidents }) => this.#tracker?.willAdopt(incidents),
+      onAcquired: (ledger, savedAtMs) => this.#takeOver(ledger, savedAtMs),
+    });
+    this.#sender = this.#createSender();
+    this.#lease.start();
+  }
+
+  get failure(): ChannelFailure | null {
+    return this.#lease.failure;
+  }
+
+  get status(): ChannelStatus {
+    const { ledger } = this.#lease;
+    return {
+      name: this.#config.name,
+      type: this.#config.type,
+      isSender: ledger !== null,
+      pendingCount: ledger?.outbox.length ?? 0,
+      isFailing: this.failure !== null,
+      lastSuccessMs: this.#sender.lastSuccessMs,
+    };
+  }
+
+  /** The clusters that a standby monitors for this channel, but its sender does not. */
+  get gaps(): readonly string[] {
+    return this.#lease.gaps;
+  }
+
+  /** Whether the channel is configured for a cluster. */
+  covers(cluster: string | null): boolean {
+    return coversCluster(this.#config, cluster);
+  }
+
+  /** Whether an alarm of a cluster would reach the receiver, as far as this process knows. */
+  wouldDeliver(cluster: string | null): boolean {
+    const isWorking = this.#isEvaluating && this.#lease.isHeld && this.failure === null;
+    return isWorking && this.covers(cluster) && !this.gaps.some((gap) => gap === cluster);
+  }
+
+  /** Compares the current alarms with what the channel has sent. */
+  evaluate(): void {
+    const { ledger } = this.#lease;
+    const { view, clock } = this.#options;
+    this.#isEvaluating = false;
+    if (ledger !== null) this.#track(ledger, this.#currentAlarms(ledger));
+    else
+      for (const alarm of view.all().filter(isOutage))
+        this.#standbyOutages.set(alarm.id, {
+          alarm,
+          lastSeenMs: clock.now(),
+          readAtMs: this.#readAtMs(alarm),
+        });
+    this.#isEvaluating = true;
+  }
+
+  /** Applies new settings. Open incidents are kept, and unsent messages go to the new receiver immediately. */
+  async update(config: ResolvedChannel): Promise<void> {
+    const hasNewReceiver =
+      config.type !== this.#config.type || !deepEqual(config.target, this.#config.target);
+    this.#config = config;
+    if (!hasNewReceiver) return;
+    await this.#sender.dispose();
+    if (this.#lease.ledger !== null) this.#lease.ledger.failure = null;
+    this.#sender = this.#createSender();
+  }
+
+  async dispose(): Promise<void> {
+    await this.#sender.dispose();
+    await this.#lease.dispose();
+  }
+
+  #createSender(): OutboxSender {
+    const channel = this.#options.openChannel(this.#config);
+    return new OutboxSender({ ...this.#options, name: this.#config.name, channel, lease: this.#lease });
+  }
+
+  /**
+   * Starts sending after acquiring the lease. Also announces the outages that began and ended after the previous sender
+   * had stopped.
+   */
+  #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
+    const { view, clock } = this.#options;
+    this.#takeoverAtMs = clock.monotonicMs();
+    this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - resolveDelayMs(view);
+    const warnings = view.all().filter(isFlappingWarning);
+    const missedOutages = [...this.#standbyOutages.values()]
+      .filter(
+        ({ lastSeenMs, readAtMs }) => lastSeenMs > (savedAtMs ?? 0) && readAtMs > this.#outdatedBeforeMs,
+      )
+      .filter(({ alarm, lastSeenMs }) => !isFlap(alarm, lastSeenMs - alarm.sinceMs, warnings))
+      .map(({ alarm }) => alarm)
+      .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
+    this.#standbyOutages.clear();
+    this.#tracker = new IncidentTracker(ledger, view, clock);
+    this.#track(ledger, [...this.#currentAlarms(ledger), ...missedOutages]);
+    this.#sender.wake();
+  }
+
+  /**
+   * Returns the current alarms, except for outages that this process sees only because its polling lags behind the
+   * previous sender's.
+   */
+  #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
+    const { view, clock } = this.#options;
+    if (clock.monotonicMs() - this.#takeoverAtMs > freshDataTimeoutMs) return view.all();
+    const isOutdated = (alarm: FleetAlarm): boolean =>
+      isOutage(alarm) &&
+      !ledger.incidents.has(incidentKey(alarm)) &&
+      this.#readAtMs(alarm) <= this.#outdatedBeforeMs;
+    return view.all().filter((alarm) => !isOutdated(alarm));
+  }
+
+  #readAtMs({ cluster }: FleetAlarm): number {
+    const { view, clock } = this.#options;
+    return (cluster === null ? null : view.statusReadAtMs(cluster)) ?? clock.now();
+  }
+
+  #track(ledger: ChannelLedger, alarms: readonly FleetAlarm[]): void {
+    const { name } = this.#config;
+    // Skip the alarm about this channel's own failure, because it could only be delivered after the channel has
+    // recovered.
+    const ownId = channelAlarmId(name);
+    const events =
+      this.#tracker?.evaluate(
+        alarms.filter(({ id }) => id !== ownId),
+        this.#config,
+      ) ?? [];
+    if (events.length === 0) return;
+    const dropped = events.filter((event) => !ledger.enqueue(event)).length;
+    if (dropped > 0) this.#options.logger.error('a channel outbox is full', { channel: name, dropped });
+    this.#sender.wake();
+    // The sender may be waiting for a retry or for a slow receiver.
+    void this.#lease.save();
+  }
+}

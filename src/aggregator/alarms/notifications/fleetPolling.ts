@@ -1,0 +1,30 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import type { AlarmEngine } from '../engine/alarmEngine.ts';
+import type { FleetPolling } from './notificationService.ts';
+
+/** Reports the state of cluster polling to the notification service. */
+
+/** How long a poll may be overdue. It exceeds the longest backoff for a failing cluster. */
+const maxOverdueMs = 120_000;
+
+/** Describes a collector's polling to the notification service. */
+export function createFleetPolling(
+  collector: FleetCollector,
+  engine: Pick<AlarmEngine, 'evaluatedAtMs'>,
+  clock: Clock,
+  pollIntervalMs: () => number,
+): FleetPolling {
+  return {
+    pollIntervalMs,
+    hasCluster: (key) => collector.readers.some((reader) => reader.key === key),
+    watch: () => collector.watch({ guestConfigs: true }),
+    clusters: () => collector.readers.map(({ key }) => key),
+    isProgressing(key) {
+      const attemptMs = collector.records(key)?.clusters[0]?.freshness.lastAttemptMs ?? null;
+      if (attemptMs === null) return false;
+      const ageMs = Math.max(clock.now() - attemptMs, clock.monotonicMs() - engine.evaluatedAtMs);
+      return ageMs < 2 * pollIntervalMs() + maxOverdueMs;
+    },
+  };
+}

@@ -1,0 +1,293 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../../base/clock.ts';
+import { isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import {
+  type Incident,
+  type IncidentEvent,
+  incidentKey,
+  offlineTotals,
+} from '../../store/records/incident.ts';
+import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
+import type { ChannelLedger } from './channelLedger.ts';
+import { isFlappingWarning } from './flapDetection.ts';
+import { isSingleEvent } from './noticeKinds.ts';
+import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
+import { hasGuestsDown, isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
+import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
+
+/** Compares the current alarms with those that a channel has announced, and decides what to send. */
+
+/** A channel's view of the current alarms, and of the polling state needed to confirm that an alarm has ended. */
+export interface AlarmView {
+  /** Returns the current alarms. */
+  all(): readonly FleetAlarm[];
+  /** Whether the absence of an alarm proves that it has ended. */
+  canConfirmEnd(alarm: FleetAlarm): boolean;
+  /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */
+  statusReadAtMs(cluster: string): number | null;
+  /** Whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
+  isIncomplete(cluster: string): boolean;
+  /** Whether the cluster is still configured. */
+  hasCluster(key: string): boolean;
+  /** Returns the poll interval of the clusters. */
+  pollIntervalMs(): number;
+}
+
+/** The upper limit on the delay between an alarm clearing and its resolved notification. */
+const maxResolveDelayMs = 6_000;
+/** How long an alarm must have improved before a relapse is sent as a worsened alarm. */
+const improvementSettleMs = 5 * 60_000;
+/**
+ * How long an alarm must be unacknowledged before a reminder is sent. This covers the brief gap while an
+ * acknowledgement is being replaced.
+ */
+const reminderSettleMs = 2_000;
+/**
+ * How long to delay the message about an unconfirmed partition, in addition to two poll intervals. This gives the
+ * collector time to detect whether quorum was lost instead.
+ */
+const partitionSettleMs = 6_000;
+/** How long to delay a message until its cluster has fully loaded, because a sent message cannot be corrected. */
+const maxLoadWaitMs = 10_000;
+/** How long the alarm rules and the list of clusters take to load their state from a store that has returned. */
+const storeLoadMs = 30_000;
+
+/** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
+export function resolveDelayMs(view: AlarmView): number {
+  return Math.min(view.pollIntervalMs() + 1_000, maxResolveDelayMs);
+}
+
+/** A change of an alarm that must persist for a settle time before it takes effect. */
+type PendingChange = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved' | 'unmonitored';
+
+/** Compares the current alarms with the incidents of one channel, and decides what must be sent. */
+export class IncidentTracker {
+  readonly #ledger: ChannelLedger;
+  readonly #view: AlarmView;
+  readonly #clock: Clock;
+  readonly #createdAtMs: number;
+  readonly #outages = new Outages();
+  readonly #rateLimit = new AlarmRateLimit();
+  #adopted: { readonly keys: ReadonlySet<string>; readonly untilMs: number } | null = null;
+  /** The pending changes by incident key. Times are monotonic. */
+  #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
+
+  constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
+    this.#ledger = ledger;
+    this.#view = view;
+    this.#clock = clock;
+    this.#createdAtMs = clock.monotonicMs();
+  }
+
+  /** Keeps stored incidents that are new to this process open, until their alarms could have been raised again. */
+  willAdopt(stored: readonly Incident[]): void {
+    const keys = new Set(stored.map(({ key }) => key).filter((key) => !this.#ledger.incidents.has(key)));
+    this.#adopted = { keys, untilMs: this.#clock.monotonicMs() + storeLoadMs };
+  }
+
+  /** Updates the ledger's incidents and returns the events to send. */
+  evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
+    const nowMs = this.#clock.monotonicMs();
+    // The store can hold notices of a cluster that is no longer configured.
+    const isWatched = ({ cluster }: FleetAlarm): boolean =>
+      coversCluster(filter, cluster) && (cluster === null || this.#view.hasCluster(cluster));
+    const alarms = all.filter(isWatched);
+    const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
+    this.#rateLimit.prune(nowMs);
+    const open = [...this.#ledger.incidents.values()];
+    this.#outages.update(
+      alarms,
+      open.filter((incident) => this.#canExplainOthers(incident, nowMs)).map(({ alarm }) => alarm),
+      nowMs,
+      this.#clock.now(),
+    );
+
+    const before = this.#pending;
+    this.#pending = new Map();
+    const markPending = (key: string, state: PendingChange): number => {
+      const known = before.get(key);
+      const sinceMs = known?.state === state ? known.sinceMs : nowMs;
+      this.#pending.set(key, { state, sinceMs });
+      return sinceMs;
+    };
+    const events: IncidentEvent[] = [];
+    for (const [key, current] of activeByKey) {
+      // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
+      const alarm: FleetAlarm = this.#outages.isCrashDuringFlap(current)
+        ? { ...current, severity: 'critical' }
+        : current;
+      const incident = this.#announcedIncident(key);
+      const state = this.#compare(alarm, incident, filter);
+      if (state === null) continue;
+      const sinceMs = markPending(key, state);
+      if (state === 'improved') {
+        if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
+          this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
+      } else if (this.#isDue(alarm, state, sinceMs, nowMs) && this.#isWithinRateLimit(alarm, nowMs))
+        events.push(this.#announce(alarm, state, alarms));
+    }
+    for (const incident of open) {
+      const { key, alarm } = incident;
+      if (this.#adopted?.keys.has(key) && nowMs < this.#adopted.untilMs) continue;
+      if (!isWatched(alarm)) {
+        if (this.#hasEnded(key, markPending(key, 'unmonitored'), nowMs))
+          events.push({ ...this.#resolve(incident, []), isUnmonitored: true });
+        continue;
+      }
+      if (activeByKey.has(key) || this.#outages.supersedes(alarm) || isGuestStillDown(alarm, alarms))
+        continue;
+      if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
+      const isConfirmed = this.#view.canConfirmEnd(alarm);
+      if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
+      if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
+      events.push(this.#resolve(incident, alarms));
+    }
+    for (const { incident } of events) this.#pending.delete(incident.key);
+    return events
+      .filter(({ change, incident }) => change !== 'resolved' || !isSingleEvent(incident.alarm))
+      .map((event) => {
+        this.#rateLimit.record(event, nowMs);
+        return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
+      });
+  }
+
+  /** Whether an active alarm has taken over guests from one that has ended, or is part of the same recovery. */
+  #delaysAllClear(active: FleetAlarm, ended: FleetAlarm): boolean {
+    if (active.cluster !== ended.cluster || !(isOutage(active) || hasGuestsDown(active))) return false;
+    const isAwaitingMessage = this.#pending.get(incidentKey(active))?.state === 'started';
+    return (
+      isAwaitingMessage || active.guests.some(({ vmid }) => ended.guests.some((guest) => guest.vmid === vmid))
+    );
+  }
+
+  #announcedIncident(key: string): Incident | undefined {
+    const incident = this.#ledger.incidents.get(key);
+    return incident?.isOnlyMentioned ? undefined : incident;
+  }
+
+  /** An outage whose incident is open only because of the rate limit must not suppress other alarms. */
+  #canExplainOthers({ key, isOnlyMentioned }: Incident, nowMs: number): boolean {
+    const pending = this.#pending.get(key);
+    const hasEnded = pending?.state === 'resolved' && nowMs - pending.sinceMs > maxResolveDelayMs;
+    return !isOnlyMentioned && !(hasEnded && this.#rateLimit.isLimited(key));
+  }
+
+  /** A severity above that of the last message is never delayed. */
+  #isWithinRateLimit(alarm: FleetAlarm, nowMs: number): boolean {
+    const key = incidentKey(alarm);
+    const { severity } = this.#announcedIncident(key)?.alarm ?? alarm;
+    return !isAtLeast(severity, alarm.severity) || this.#rateLimit.allowsFiring(key, nowMs);
+  }
+
+  /** Returns how a raised alarm differs from what was announced, or `null` if that is still accurate. */
+  #compare(
+    alarm: FleetAlarm,
+    incident: Incident | undefined,
+    { minSeverity }: ChannelFilter,
+  ): Exclude<PendingChange, 'resolved' | 'unmonitored'> | null {
+    if (alarm.acknowledgement !== null) {
+      if (incident?.wasAcknowledged === false)
+        this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
+      return null;
+    }
+    const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
+    if (incident === undefined) return meetsMinSeverity ? 'started' : null;
+    const { severity, vmids } = incident.baseline;
+    const tracksGuests = escalatesOnNewGuests(alarm);
+    const known = new Set(tracksGuests ? vmids : []);
+    const hasNewGuests = tracksGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
+    if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
+    if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
+    return severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)
+      ? 'improved'
+      : null;
+  }
+
+  #isDue(alarm: FleetAlarm, state: PendingChange, sinceMs: number, nowMs: number): boolean {
+    if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
+    if (alarm.cluster !== null && this.#view.isIncomplete(alarm.cluster) && nowMs - sinceMs < maxLoadWaitMs)
+      return false;
+    if (this.#outages.isCrashDuringFlap(alarm)) return true;
+    if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
+    if (this.#outages.isUnconfirmedPartition(alarm))
+      return nowMs - sinceMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs();
+    return hasSettled(
+      alarm.kind,
+      nowMs - sinceMs,
+      state === 'started' ? this.#clock.now() - alarm.sinceMs : 0,
+    );
+  }
+
+  /**
+   * Whether an alarm has been absent for two polls. After a takeover, this also waits for one poll, because the
+   * previous sender may have had newer data.
+   */
+  #hasEnded(key: string, absentSinceMs: number, nowMs: number): boolean {
+    const pollMs = this.#view.pollIntervalMs() + 1_000;
+    const delayMs = this.#rateLimit.isLimited(key) ? limitedIntervalMs : resolveDelayMs(this.#view);
+    return nowMs - absentSinceMs >= delayMs && nowMs - this.#createdAtMs >= pollMs;
+  }
+
+  #announce(
+    alarm: FleetAlarm,
+    change: IncidentEvent['change'],
+    alarms: readonly FleetAlarm[],
+  ): IncidentEvent {
+    const previous = this.#announcedIncident(incidentKey(alarm));
+    const incident = toIncident(alarm, previous);
+    this.#ledger.setIncident(incident.key, incident);
+    const offline =
+      alarm.kind === 'nodeLost'
+        ? offlineTotals(alarms.filter(({ cluster }) => cluster === alarm.cluster))
+        : undefined;
+    return {
+      change,
+      atMs: this.#clock.now(),
+      incident,
+      replaces: previous?.alarm ?? null,
+      remaining: [],
+      ...(offline && { offline }),
+    };
+  }
+
+  #resolve(incident: Incident, alarms: readonly FleetAlarm[]): IncidentEvent {
+    this.#ledger.setIncident(incident.key, null);
+    const stillActive = (isPartOfOutage(incident.alarm) || incident.isOnlyMentioned ? alarms : [])
+      .filter((alarm) => alarm.cluster === incident.alarm.cluster && !isSingleEvent(alarm))
+      .filter(blocksAllClear);
+    // Every alarm that the message lists must get an all-clear, even if it never gets a message of its own.
+    for (const alarm of stillActive)
+      if (!this.#ledger.incidents.has(incidentKey(alarm)))
+        this.#ledger.setIncident(incidentKey(alarm), { ...toIncident(alarm), isOnlyMentioned: true });
+    const remaining = stillActive.map((alarm) => ({
+      summary: alarm.summary,
+      isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
+    }));
+    return { change: 'resolved', atMs: this.#clock.now(), incident, replaces: null, remaining };
+  }
+}
+
+function toIncident(alarm: FleetAlarm, previous?: Incident): Incident {
+  return {
+    key: incidentKey(alarm),
+    id: previous?.id ?? randomUUID(),
+    alarm,
+    startedAtMs: previous?.startedAtMs ?? alarm.sinceMs,
+    baseline: toBaseline(alarm),
+    wasAcknowledged: false,
+  };
+}
+
+/** Whether the notification that an outage has ended must list this alarm as still active. */
+function blocksAllClear(alarm: FleetAlarm): boolean {
+  const { severity, kind } = alarm;
+  return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
+}
+
+function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
+  return {
+    severity: alarm.severity,
+    vmids: escalatesOnNewGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
+  };
+}

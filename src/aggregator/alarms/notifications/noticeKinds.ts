@@ -1,0 +1,30 @@
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { noticeKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
+import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+
+/** Notices report work in the store to the channels. They have the form of an alarm, but are not listed as alarms. */
+
+/** For each kind, the text that is sent when it ends. `null` marks a single event, which has no end. */
+const endTexts = {
+  approvalWaiting: messages.approvalEnded,
+  rollingUpdateWaiting: messages.manualStepEnded,
+  rollingUpdateEnded: null,
+  unsafeNodeOutage: null,
+} as const satisfies Record<keyof typeof noticeKinds, unknown>;
+
+type NoticeKind = keyof typeof endTexts;
+export type Notice = FleetAlarm & { readonly kind: NoticeKind };
+
+export function isNoticeKind(kind: string): kind is NoticeKind {
+  return Object.hasOwn(endTexts, kind);
+}
+
+/** Returns whether an alarm reports a single event, for which no "Resolved" is sent. */
+export function isSingleEvent({ kind }: FleetAlarm): boolean {
+  return isNoticeKind(kind) && endTexts[kind] === null;
+}
+
+/** Returns the text for the end of a notice, or `undefined` for any other alarm. */
+export function noticeEndText({ kind }: FleetAlarm): string | undefined {
+  return isNoticeKind(kind) ? endTexts[kind]?.() : undefined;
+}

@@ -1,0 +1,231 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { Poller } from '../../../base/poller.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { ChannelTestResult } from '../../../contract/notificationRoutes.ts';
+import type { OutboxStore } from '../../store/records/outboxStore.ts';
+import type { AlarmFeed } from '../engine/alarmFeed.ts';
+import type { Channel } from './channels/channel.ts';
+import { HttpReceiver } from './channels/httpReceiver.ts';
+import { openChannel } from './channels/openChannel.ts';
+import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
+import { channelAlarm, heartbeatAlarm } from './deliveryAlarms.ts';
+import { CoverageAlarms, type CoverageInputs, undeliverableClusters } from './deliveryCoverage.ts';
+import { Heartbeat, type HeartbeatOptions } from './heartbeat.ts';
+import type { AlarmView } from './incidentTracker.ts';
+import { isNoticeKind, type Notice } from './noticeKinds.ts';
+import { NoticePoller } from './noticePoller.ts';
+import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
+import { sendTestMessage } from './testNotification.ts';
+
+/** Sends the aggregator's alarms through the configured notification channels. */
+
+/** The state of cluster polling that the notification service depends on. */
+export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'> {
+  /** Keeps all clusters polled until the handle is disposed. */
+  watch(): Disposable;
+  /** Returns the keys of all clusters. */
+  clusters(): readonly string[];
+  /** Whether a poll of a cluster has finished recently, successfully or not, and the alarms were evaluated. */
+  isProgressing(cluster: string): boolean;
+}
+
+export interface NotificationServiceOptions {
+  readonly alarms: AlarmFeed;
+  readonly polling: FleetPolling;
+  readonly store: OutboxStore;
+  readonly onStoreError?: (error: unknown) => void;
+  /** Returns the notices about work in the store, such as requests that wait for a second person. */
+  readonly listNotices: () => Promise<readonly Notice[]>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly random: () => number;
+  /** Default: the channel for the configured type. */
+  readonly openChannel?: (config: ResolvedChannel) => Channel;
+  /** Default: a receiver for the configured URL. */
+  readonly heartbeatReceiver?: HeartbeatOptions['receiver'];
+}
+
+/** How often settle times are checked. A change of the alarms is evaluated immediately. */
+const tickMs = 500;
+/** How long the state of a channel is kept after it was removed from the configuration. */
+const unusedChannelRetentionMs = 7 * 86_400_000;
+
+/** Sends the aggregator's alarms through the configured channels. Channels are independent of each other. */
+export class NotificationService {
+  readonly #options: NotificationServiceOptions;
+  readonly #owner = randomUUID();
+  readonly #workers = new Map<string, ChannelWorker>();
+  readonly #view: AlarmView;
+  readonly #coverageAlarms = new CoverageAlarms();
+  #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
+  /** Everything that runs only while a channel or a heartbeat is configured. */
+  #running: { readonly noticePoller: NoticePoller; readonly disposables: DisposableStore } | null = null;
+  #pendingUpdate: Promise<void> = Promise.resolve();
+  #channels: readonly ResolvedChannel[] = [];
+  #isDisposed = false;
+
+  constructor(options: NotificationServiceOptions) {
+    const { alarms, polling } = options;
+    this.#options = options;
+    this.#view = {
+      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.noticePoller.notices ?? [])],
+      canConfirmEnd: (alarm) =>
+        isNoticeKind(alarm.kind)
+          ? this.#running?.noticePoller.isCurrent === true
+          : alarms.canConfirmEnd(alarm) && !this.#coverageAlarms.isPending(alarm),
+      statusReadAtMs: (key) => alarms.statusReadAtMs(key),
+      isIncomplete: (key) => alarms.isIncomplete(key),
+      hasCluster: (key) => polling.hasCluster(key),
+      pollIntervalMs: () => polling.pollIntervalMs(),
+    };
+  }
+
+  /** Returns the state of each channel. */
+  statuses(): ChannelStatus[] {
+    return [...this.#workers.values()].map(({ status }) => status);
+  }
+
+  /** Sends a test message through each channel. */
+  async sendTest(): Promise<ChannelTestResult[]> {
+    await this.#pendingUpdate;
+    return Promise.all(
+      this.#channels.map(async (config) => ({
+        name: config.name,
+        error: await sendTestMessage(config, this.#options.clock),
+      })),
+    );
+  }
+
+  /** Starts, changes and stops channels to match a configuration. A channel keeps its state unless it is renamed. */
+  update(config: ResolvedNotifications): Promise<void> {
+    this.#pendingUpdate = this.#pendingUpdate.then(() =>
+      this.#isDisposed ? undefined : this.#apply(config),
+    );
+    return this.#pendingUpdate;
+  }
+
+  /** Waits briefly for messages that are being sent, and hands the channels over to other aggregators. */
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    await this.#pendingUpdate;
+    await this.#apply({ channels: [], heartbeat: null });
+  }
+
+  async #apply({ channels, heartbeat }: ResolvedNotifications): Promise<void> {
+    const { store, onStoreError, clock, logger, random } = this.#options;
+    const names = channels.map(({ name }) => name);
+    this.#channels = channels;
+    const removed = [...this.#workers].filter(([name]) => !names.includes(name));
+    for (const [name] of removed) this.#workers.delete(name);
+    this.#setRunning(channels.length > 0 || heartbeat !== null);
+    const open = this.#options.openChannel ?? ((config) => openChannel(config, clock));
+    const options = {
+      view: this.#view,
+      store,
+      owner: this.#owner,
+      openChannel: open,
+      onStoreError,
+      monitoredClusters: () => this.#monitoredClusters(),
+      clock,
+      logger,
+      random,
+    };
+    const updates = channels.flatMap((config) => {
+      const worker = this.#workers.get(config.name);
+      if (worker === undefined) this.#workers.set(config.name, new ChannelWorker(config, options));
+      return worker?.update(config) ?? [];
+    });
+    this.#setHeartbeat(heartbeat);
+    this.#publishFailures();
+    await Promise.all([...updates, ...removed.map(([, worker]) => worker.dispose())]);
+    if (names.length > 0)
+      void store
+        .deleteUnused(clock.now() - unusedChannelRetentionMs, names)
+        .catch((error: unknown) => logger.warn('cannot delete unused notification channels', { error }));
+  }
+
+  #setRunning(isRunning: boolean): void {
+    if (isRunning === (this.#running !== null)) return;
+    this.#running?.disposables.dispose();
+    this.#running = null;
+    if (!isRunning) return;
+    const { alarms, polling, listNotices, clock } = this.#options;
+    const disposables = new DisposableStore();
+    disposables.add(polling.watch());
+    let lastEvaluatedAlarms = alarms.all();
+    disposables.add(
+      alarms.onDidChange(() => {
+        if (alarms.all() === lastEvaluatedAlarms) return;
+        lastEvaluatedAlarms = alarms.all();
+        this.#evaluate();
+      }),
+    );
+    const ticker = new Poller(clock, async () => {
+      this.#evaluate();
+      this.#publishFailures();
+      return tickMs;
+    });
+    disposables.add(ticker).start(tickMs);
+    this.#running = {
+      noticePoller: disposables.add(new NoticePoller(listNotices, clock)),
+      disposables,
+    };
+  }
+
+  #setHeartbeat(config: ResolvedHeartbeat | null): void {
+    if (deepEqual(config, this.#heartbeat?.config ?? null)) return;
+    this.#heartbeat?.sender.dispose();
+    this.#heartbeat = null;
+    if (config === null) return;
+    const { clock, logger } = this.#options;
+    const isMonitoring = (): boolean => this.#isMonitoring();
+    const receiver = this.#options.heartbeatReceiver ?? new HttpReceiver(config.target, clock);
+    const sender = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
+    this.#heartbeat = { config, sender };
+  }
+
+  /** Whether an alarm of every cluster would be detected and delivered. */
+  #isMonitoring(): boolean {
+    const coverage = this.#coverage();
+    return (
+      // Without the store, the clusters of standbys and of the NetBox plugin may be unknown.
+      !this.#options.alarms.all().some(({ kind }) => kind === 'storeFailed' || kind === 'evaluationFailed') &&
+      this.#monitoredClusters().length === coverage.clusters.length &&
+      undeliverableClusters(coverage).length === 0
+    );
+  }
+
+  #monitoredClusters(): string[] {
+    const { polling } = this.#options;
+    return polling.clusters().filter((cluster) => polling.isProgressing(cluster));
+  }
+
+  #coverage(): CoverageInputs {
+    return { workers: [...this.#workers.values()], clusters: this.#options.polling.clusters() };
+  }
+
+  #evaluate(): void {
+    for (const [channel, worker] of this.#workers) {
+      try {
+        worker.evaluate();
+      } catch (error) {
+        this.#options.logger.error('cannot evaluate the alarms of a channel', { channel, error });
+      }
+    }
+  }
+
+  #publishFailures(): void {
+    const heartbeatFailure = this.#heartbeat?.sender.failure ?? null;
+    this.#options.alarms.setServerAlarms('notifications', [
+      ...[...this.#workers].flatMap(([name, { failure }]) =>
+        failure === null ? [] : [channelAlarm(name, failure)],
+      ),
+      ...(heartbeatFailure === null ? [] : [heartbeatAlarm(heartbeatFailure)]),
+      ...this.#coverageAlarms.evaluate(this.#coverage(), this.#heartbeat !== null, this.#options.clock.now()),
+    ]);
+  }
+}

@@ -1,0 +1,147 @@
+import { formatDuration, formatNameList } from '../../../base/format.ts';
+import { plainText } from '../../../base/text.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { type IncidentEvent, type Notification, offlineTotals } from '../../store/records/incident.ts';
+import { limitedIntervalMs } from './alarmRateLimit.ts';
+import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
+import { isDigest } from './messageBatcher.ts';
+import { noticeEndText } from './noticeKinds.ts';
+import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+
+/** Formats notifications as plain text. Every line is sanitized, so names cannot inject line breaks. */
+
+const maxGuestNames = 20;
+const maxDigestLines = 30;
+const maxTitleLength = 200;
+const maxLineLength = 1_500;
+
+/** A message in plain text. */
+export interface NotificationText {
+  /** One line. */
+  readonly title: string;
+  readonly body: string;
+}
+
+/** Formats a message. The result depends only on its events, so a retry has the same text. */
+export function notificationText(notification: Notification): NotificationText {
+  const { events, status } = notification;
+  const [first, ...others] = events;
+  const totals = formatTotals(notification);
+  const headline = totals ?? formatHeadline(first);
+  const firstLines = [...(totals === null ? [] : [formatHeadline(first)]), ...detailLines(first)];
+  if (!isDigest(notification))
+    return toText(headline, [
+      ...firstLines,
+      // These come early, because some services cut the text.
+      ...remainingLines(events.at(-1) ?? first),
+      ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
+    ]);
+  const endTitle = events.some(({ isUnmonitored }) => isUnmonitored)
+    ? messages.closedDigest
+    : messages.resolvedDigest;
+  const title = status === 'firing' ? messages.firingDigest : endTitle;
+  const omittedCount = events.length - maxDigestLines;
+  return toText(title({ count: events.length, headline }), [
+    ...(status === 'firing' ? [...firstLines, ''] : []),
+    ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
+    ...(omittedCount > 0 ? [messages.moreAlarms({ count: omittedCount })] : []),
+  ]);
+}
+
+/** Formats the affected guests of an alarm: "101 (web-1), 102 (db-1) and 3 more". */
+export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): string {
+  const names = guests.map(({ vmid, name }) =>
+    name === String(vmid) ? name : messages.guest({ vmid, name: plainText(name, 64) }),
+  );
+  return formatNameList(names, maxNames);
+}
+
+/**
+ * Formats a time in the server's time zone, like the times in alarm explanations: "2026-03-01 04:57:10 UTC+01:00".
+ */
+export function formatTimestamp(epochMs: number): string {
+  const offsetMinutes = -new Date(epochMs).getTimezoneOffset();
+  const local = new Date(epochMs + offsetMinutes * 60_000).toISOString().slice(0, 19).replace('T', ' ');
+  const offset = new Date(Math.abs(offsetMinutes) * 60_000).toISOString().slice(11, 16);
+  return offsetMinutes === 0 ? `${local} UTC` : `${local} UTC${offsetMinutes > 0 ? '+' : '-'}${offset}`;
+}
+
+function toText(title: string, lines: readonly string[]): NotificationText {
+  return {
+    title: plainText(title, maxTitleLength),
+    body: lines.map((line) => plainText(line, maxLineLength)).join('\n'),
+  };
+}
+
+/** Returns a headline with the totals of a cluster if the message is mainly about several of its nodes. */
+function formatTotals({ events, status }: Notification): string | null {
+  const [first] = events;
+  const { cluster, kind } = first.incident.alarm;
+  const related = events.filter(({ incident }) => incident.alarm.cluster === cluster);
+  const totals =
+    related.findLast(({ offline }) => offline)?.offline ??
+    offlineTotals(related.map(({ incident }) => incident.alarm));
+  if (kind !== 'nodeLost' || totals === undefined) return null;
+  const { nodes, guestCount } = totals;
+  const params = { count: nodes.length, nodes: formatNameList(nodes, 4) };
+  return formatHeadline(
+    first,
+    status === 'firing' && guestCount > 0
+      ? messages.nodesOfflineWithGuests({ ...params, guestCount })
+      : messages.nodesOffline(params),
+  );
+}
+
+function formatHeadline(
+  { change, isUnmonitored, incident: { alarm } }: IncidentEvent,
+  summary = alarm.summary,
+): string {
+  const { cluster } = alarm;
+  const severity = messages[alarm.severity]();
+  const label = {
+    started: severity,
+    worsened: messages.worsened({ severity }),
+    reminder: messages.reminder({ severity }),
+    resolved: isUnmonitored ? messages.unmonitored() : messages.resolved(),
+  }[change];
+  return cluster === null
+    ? messages.headline({ label, summary })
+    : messages.clusterHeadline({ label, cluster, summary });
+}
+
+function digestLine(event: IncidentEvent): string {
+  const { alarm } = event.incident;
+  const shouldListGuests = event.change !== 'resolved' && alarm.guests.length > 0;
+  return [
+    `${formatHeadline(event)}.`,
+    ...(shouldListGuests ? [messages.guests({ guests: guestList(alarm, 5) })] : remainingLines(event)),
+  ].join(' ');
+}
+
+function detailLines({ change, atMs, isUnmonitored, isRateLimited, incident }: IncidentEvent): string[] {
+  const { alarm, startedAtMs } = incident;
+  if (isUnmonitored) return [messages.unmonitoredNote()];
+  if (incident.isOnlyMentioned) return [messages.mentionEnded()];
+  if (change === 'resolved')
+    return [noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) })];
+  return [
+    change === 'reminder' ? messages.reminderNote() : '',
+    alarm.explanation,
+    isRateLimited ? messages.rateLimited({ minutes: limitedIntervalMs / 60_000 }) : '',
+    isFlappingWarning(alarm) ? messages.flapsOmitted({ seconds: maxFlapMs / 1_000 }) : '',
+    alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
+    alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),
+    messages.since({ time: formatTimestamp(startedAtMs) }),
+  ].filter((line) => line !== '');
+}
+
+/** Lists the alarms that are still active, so that the end of one alarm is not mistaken for an all-clear. */
+function remainingLines({ remaining }: IncidentEvent): string[] {
+  return [true, false].flatMap((isAnnounced) => {
+    const summaries = remaining
+      .filter((alarm) => alarm.isAnnounced === isAnnounced)
+      .map(({ summary }) => summary);
+    const format = isAnnounced ? messages.stillActive : messages.stillRecovering;
+    return summaries.length === 0 ? [] : [format({ alarms: summaries.join('; ') })];
+  });
+}

@@ -1,0 +1,52 @@
+import { joinSentences } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
+import { formatTimestamp } from '../../alarms/notifications/notificationText.ts';
+import { notificationTextMessages as messages } from '../../alarms/notifications/notificationTextMessages.ts';
+import type { ApprovalRequestRow } from '../../store/database/schema.ts';
+
+/** The notice about a request that waits for a second person. */
+
+/** The fields of an approval request that its notification shows. */
+export type PendingApprovalRequest = Pick<
+  ApprovalRequestRow,
+  | 'id'
+  | 'action'
+  | 'cluster'
+  | 'vmid'
+  | 'kind'
+  | 'name'
+  | 'requested_by'
+  | 'reason'
+  | 'created_at_ms'
+  | 'expires_at_ms'
+>;
+
+/** Returns a notice for each pending request that has not expired. */
+export function approvalNotices(requests: readonly PendingApprovalRequest[], nowMs: number): Notice[] {
+  return requests.filter((request) => request.expires_at_ms > nowMs).map(toNotice);
+}
+
+function toNotice(request: PendingApprovalRequest): Notice {
+  const { id, vmid, name, reason } = request;
+  const guest = guestLabel({ vmid, name, kind: request.kind === 'lxc' ? 'lxc' : 'qemu' });
+  return {
+    id: `approvalWaiting request:${id}`,
+    kind: 'approvalWaiting',
+    severity: 'warning',
+    cluster: request.cluster,
+    subject: name ?? String(vmid),
+    summary: messages[`${request.action}Waiting`]({
+      id,
+      guest,
+    }),
+    explanation: joinSentences(
+      messages.requestedBy({ actor: request.requested_by, time: formatTimestamp(request.expires_at_ms) }),
+      reason === null || reason === '' ? null : messages.requestReason({ reason }),
+    ),
+    nextStep: messages.approvalNextStep(),
+    guests: [{ vmid, name: name ?? String(vmid) }],
+    sinceMs: request.created_at_ms,
+    acknowledgement: null,
+  };
+}

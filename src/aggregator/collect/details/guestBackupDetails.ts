@@ -1,0 +1,98 @@
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { type ExcludedDisk, findExcludedDisks } from '../../../contract/model/guests/excludedDisks.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { parseSnapshots } from '../../../pve/guestSnapshots.ts';
+import { isJsonObject } from '../../../pve/values.ts';
+import { collectMessages } from '../collectMessages.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { toFleetError } from '../toFleetError.ts';
+
+/** Reads which disks of a cluster's guests are excluded from backups, and which snapshots exist. */
+
+/** How long reading continues after a request. */
+const maxReadDurationMs = 20 * 60_000;
+
+/** A guest is read again after this long, or after `perGuestMs` for each guest of its cluster if that is longer. */
+const minRefreshMs = 15_000;
+const perGuestMs = 1_000;
+
+export interface BackupDetails {
+  readonly excludedDisks: readonly ExcludedDisk[];
+  /** The snapshots, oldest first, or why they could not be read. */
+  readonly snapshots: readonly { readonly name: string; readonly takenAtMs: number | null }[] | string;
+}
+
+/** Reads the excluded disks and the snapshots of a cluster's guests. This takes two requests per guest, so it is on demand. */
+export class GuestBackupDetails implements Disposable {
+  readonly #view: GuestConfigView<BackupDetails>;
+  #guestCount = 0;
+
+  constructor(cache: GuestConfigCache, throttle: GuestReadThrottle) {
+    this.#view = cache.onDemandView<BackupDetails>(
+      {
+        currentOnly: true,
+        refreshAfterMs: () => Math.max(minRefreshMs, this.#guestCount * perGuestMs),
+        derive: async (config, { kind }, path) => {
+          if (!isJsonObject(config) || !('digest' in config)) return null;
+          return {
+            excludedDisks: findExcludedDisks(kind, config),
+            snapshots: await readSnapshots(cache, path),
+          };
+        },
+      },
+      throttle,
+    );
+  }
+
+  get(vmid: number): BackupDetails | undefined {
+    return this.#view.entries.get(vmid)?.value;
+  }
+
+  /** Reads one guest now, or all guests that are due. Reading continues in the background after the timeout. */
+  async read(
+    { clusters, nodes, guests }: FleetRecords,
+    vmid: number | undefined,
+    timeoutMs: number,
+  ): Promise<void> {
+    this.#guestCount = guests.length;
+    this.#view.setGuests(
+      guests.filter(
+        (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
+      ),
+      {
+        onlineNodes: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
+        isReadable: clusters[0]?.freshness.error === null,
+      },
+    );
+    if (vmid !== undefined) {
+      this.#view.invalidate([vmid]);
+      return this.#view.ensure([vmid], timeoutMs);
+    }
+    this.#view.setEnabled(true);
+    void this.#view.waitUntilIdle(maxReadDurationMs).then(() => this.#view.setEnabled(false));
+    await this.#view.waitUntilIdle(timeoutMs);
+  }
+
+  dispose(): void {
+    this.#view.dispose();
+  }
+}
+
+async function readSnapshots(
+  { get, clock }: GuestConfigCache,
+  guestPath: string,
+): Promise<BackupDetails['snapshots']> {
+  try {
+    return (
+      parseSnapshots(await get(`${guestPath}/snapshot`))
+        ?.map(({ name, snaptime }) => ({ name, takenAtMs: snaptime === null ? null : snaptime * 1000 }))
+        .sort((a, b) => (a.takenAtMs ?? 0) - (b.takenAtMs ?? 0)) ?? collectMessages.unexpectedFormat()
+    );
+  } catch (error) {
+    return toFleetError(error, clock.now(), null).message;
+  }
+}

@@ -1,0 +1,59 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { GuestBackups } from '../../../contract/model/guests/guestFacts.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import { hasCorruptBackup, hasUsableBackup } from '../../../domain/states/backupStates.ts';
+import { readStorages } from '../../../pve/clusterRecords.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { readStorageBackups } from './backups.ts';
+
+/** Reads the newest backups of one guest. */
+
+/** How many of a guest's newest backups are returned. */
+const backupLimit = 100;
+
+/** The timeout is long because a backup server scans all its backups to list those of one guest. */
+const timeoutMs = 12_000;
+
+/**
+ * Reads the newest backups of a guest. Never rejects. If a storage cannot be read, the result is marked as
+ * incomplete.
+ */
+export async function readGuestBackups(
+  { get }: ClusterApiClient,
+  { nodes }: Pick<FleetRecords, 'nodes'>,
+  vmid: number,
+  clock: Clock,
+): Promise<GuestBackups> {
+  const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<T | null> =>
+    get(path, timeoutMs).then(parse, () => null);
+  const storages = await read('/storage', readStorages);
+  const found = storages === null ? null : await readStorageBackups(storages, nodes, read, vmid);
+  const guestBackups = found?.backups
+    .filter((backup) => backup.vmid === vmid)
+    .map(({ storage, timeSeconds, sizeBytes, verification }) => ({
+      storage,
+      takenAtSeconds: timeSeconds,
+      sizeBytes,
+      verification,
+    }))
+    .sort((a, b) => (b.takenAtSeconds ?? 0) - (a.takenAtSeconds ?? 0));
+  return {
+    serverTimeMs: clock.now(),
+    backups: guestBackups?.slice(0, backupLimit) ?? null,
+    count: guestBackups?.length ?? null,
+    hasAllBackups: found?.hasAllBackups ?? false,
+    isHidden: found?.isHidden ?? false,
+  };
+}
+
+/** Whether a guest's current backups give another result than the cached content of the storages. */
+export function contradictsCoverage(
+  { backups, hasAllBackups }: GuestBackups,
+  coverage: GuestCoverage | undefined,
+): boolean {
+  if (backups === null || coverage === undefined) return false;
+  if (backups[0]?.verification === 'failed' && !hasCorruptBackup(coverage)) return true;
+  const isUsable = backups.some(({ verification }) => verification !== 'failed');
+  return (isUsable || hasAllBackups === true) && hasUsableBackup(coverage) === !isUsable;
+}

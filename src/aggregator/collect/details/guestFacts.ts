@@ -1,0 +1,120 @@
+import type { Clock } from '../../../base/clock.ts';
+import { fleetError } from '../../../contract/model/createFleetError.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { GuestFacts, GuestReplication } from '../../../contract/model/guests/guestFacts.ts';
+import { type ReplicationState, readReplicationStates } from '../../../pve/clusterRecords.ts';
+import { agentOsName, parseGuestHardware } from '../../../pve/guestHardware.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { collectMessages } from '../collectMessages.ts';
+import { detectReplicationDelay } from '../replicationState.ts';
+import { toFleetError } from '../toFleetError.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
+import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
+
+/** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */
+
+type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'guestInfoError'>;
+type ReplicationInfo = Pick<GuestFacts, 'replications' | 'replicationError'>;
+
+/** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
+export async function readGuestFacts(
+  { key, get }: ClusterApiClient,
+  records: FleetRecords,
+  vmid: number,
+  clock: Clock,
+): Promise<GuestFacts> {
+  const guest = records.guests.find((candidate) => candidate.vmid === vmid);
+  const node = records.nodes.find(({ name }) => name === guest?.node);
+  const unavailable =
+    node?.online === false
+      ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
+          sinceMs: node.offlineSinceMs,
+        })
+      : (guest?.node ?? null) === null
+        ? fleetError('nodeUnreachable', detailReadMessages.guestNodeUnknown())
+        : null;
+  const path = `/nodes/${encodeURIComponent(guest?.node ?? '')}`;
+  const kind = guest?.kind === 'lxc' ? 'lxc' : 'qemu';
+  const [runtime, replication] = await Promise.all([
+    unavailable === null
+      ? readRuntime(kind, `${path}/${kind}/${vmid}`, guest?.status === 'running', get, clock)
+      : { ...emptyRuntimeInfo, guestInfoError: unavailable },
+    unavailable === null
+      ? readReplication(`${path}/replication?guest=${vmid}`, vmid, get, clock)
+      : { replications: null, replicationError: unavailable },
+  ]);
+  return { serverTimeMs: clock.now(), cluster: key, vmid, ...runtime, ...replication };
+}
+
+const emptyRuntimeInfo: RuntimeInfo = {
+  nics: [],
+  agent: null,
+  hostName: null,
+  osName: null,
+  guestInfoError: null,
+};
+
+async function readRuntime(
+  kind: 'qemu' | 'lxc',
+  path: string,
+  isRunning: boolean,
+  get: ClusterApiClient['get'],
+  clock: Clock,
+): Promise<RuntimeInfo> {
+  try {
+    const hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
+    if (hardware === null) return { ...emptyRuntimeInfo, guestInfoError: malformedResponse };
+    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, get);
+    const { agent } = runtime;
+    const [hostName, os] = await Promise.all([
+      readHostName(path, hardware, runtime, get),
+      agent === 'responding' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
+    ]);
+    return {
+      nics: allInterfaces(runtime),
+      agent,
+      hostName,
+      osName: agentOsName(os),
+      guestInfoError: null,
+    };
+  } catch (error) {
+    return { ...emptyRuntimeInfo, guestInfoError: toFleetError(error, clock.now(), null) };
+  }
+}
+
+const malformedResponse: FleetError = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
+
+async function readReplication(
+  path: string,
+  vmid: number,
+  get: ClusterApiClient['get'],
+  clock: Clock,
+): Promise<ReplicationInfo> {
+  try {
+    const states = readReplicationStates(await get(path));
+    if (states === null) return { replications: null, replicationError: malformedResponse };
+    const jobs = states
+      .filter(({ guest }) => guest === vmid)
+      .map((state) => toReplication(state, clock.now()));
+    return { replications: jobs, replicationError: null };
+  } catch (error) {
+    return { replications: null, replicationError: toFleetError(error, clock.now(), null) };
+  }
+}
+
+function toReplication(state: ReplicationState, nowMs: number): GuestReplication {
+  const { id, target, schedule, disable, last_sync, next_sync, fail_count, error } = state;
+  return {
+    id,
+    target,
+    schedule,
+    isDisabled: disable === true,
+    // Proxmox uses zero for "never".
+    lastSyncSeconds: last_sync === 0 ? null : last_sync,
+    nextSyncSeconds: next_sync === 0 ? null : next_sync,
+    failures: fail_count,
+    problem: detectReplicationDelay(state, nowMs)?.problem ?? null,
+    error,
+  };
+}

@@ -1,0 +1,197 @@
+import type * as z from 'zod';
+import { redactText } from '../../../base/redact.ts';
+import { plainText } from '../../../base/text.ts';
+import type { LoadTimeframe } from '../../../contract/model/loadTimeframe.ts';
+import { maxNodeRows, type NodePartData, type NodePartName } from '../../../contract/model/nodeDetail.ts';
+import {
+  isJournalCursor,
+  pveDiskLayout,
+  pveInterfaceRow,
+  pveNodeRrdPoint,
+  pveNodeStatus,
+  pvePackageRow,
+  pveServiceRow,
+} from '../../../pve/nodeDetail.ts';
+import { diskSchema, lifeLeftOf, smartStatus } from '../../../pve/nodeDisks.ts';
+import { parsePveRows } from '../../../pve/values.ts';
+
+/** Defines the Proxmox request and the response parser for each section of a node's details. */
+
+export interface NodePartOptions {
+  readonly timeframe: LoadTimeframe;
+  readonly lines: number;
+  readonly isSmartOff?: boolean;
+}
+
+interface ParsedPart<T> {
+  readonly data: T;
+  readonly omittedRows: number;
+}
+
+export interface NodePart<T> {
+  /** Returns the API path, relative to `/nodes/{node}`. */
+  path(options: NodePartOptions): string;
+  /** The privilege that Proxmox requires on `/nodes/{node}`. */
+  readonly privilege: string | null;
+  /** Returns `null` for a malformed response, which must not look like an empty list. */
+  parse(data: unknown, options: NodePartOptions): ParsedPart<T> | null;
+}
+
+const maxLineLength = 1_000;
+const maxSearchLength = 4 * maxLineLength;
+const maxListItems = 100;
+
+/** Shortens a text from Proxmox to one line. */
+function truncate(text: string | null | undefined): string | null {
+  return text == null || text.trim() === '' ? null : plainText(text.replace(/\s+/g, ' ').trim(), 200);
+}
+
+function splitWords(...texts: readonly (string | null)[]): string[] {
+  const all = texts.flatMap((text) => text?.split(/\s+/) ?? []);
+  return all.slice(0, maxListItems).flatMap((word) => truncate(word) ?? []);
+}
+
+function createRowsParser<Row, T>(
+  schema: z.ZodType<Row>,
+  convert: (row: Row) => T,
+): (data: unknown) => ParsedPart<T[]> | null {
+  return (data) => {
+    if (!Array.isArray(data)) return null;
+    const { rows } = parsePveRows(schema, data.slice(0, maxNodeRows));
+    if (rows.length === 0 && data.length > 0) return null;
+    return { data: rows.map(convert), omittedRows: data.length - rows.length };
+  };
+}
+
+/** Parses one of APT's package lists. Returns `null` for a malformed response. */
+export const parsePackages = createRowsParser(pvePackageRow, (row) => ({
+  name: truncate(row.Package) ?? '',
+  title: truncate(row.Title),
+  installedVersion: truncate(row.OldVersion),
+  candidateVersion: truncate(row.Version),
+  state: truncate(row.CurrentState),
+}));
+
+export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData<Name>> } = {
+  status: {
+    path: () => '/status',
+    privilege: 'Sys.Audit',
+    parse(response) {
+      const status = pveNodeStatus.safeParse(response).data;
+      if (status === undefined) return null;
+      const data = {
+        managerVersion: truncate(status.pveversion?.split('/')[1]),
+        kernel: truncate(status.kversion?.split(' ')[1]),
+        bootMode: truncate(status['boot-info']?.mode),
+        isSecureBoot: status['boot-info']?.secureboot ?? null,
+        cpuModel: truncate(status.cpuinfo?.model),
+        sockets: status.cpuinfo?.sockets ?? null,
+        loadAverage: status.loadavg.slice(0, 3),
+        swapBytes: status.swap?.used ?? null,
+        maxSwapBytes: status.swap?.total ?? null,
+        ksmSharedBytes: status.ksm?.shared ?? null,
+      };
+      return { data, omittedRows: 0 };
+    },
+  },
+  load: {
+    path: ({ timeframe }) => `/rrddata?timeframe=${timeframe}&cf=AVERAGE`,
+    privilege: 'Sys.Audit',
+    parse: createRowsParser(pveNodeRrdPoint, (row) => ({
+      timeSeconds: row.time,
+      cpuRatio: row.cpu,
+      ioWaitRatio: row.iowait,
+      memoryBytes: row.memused,
+      maxMemoryBytes: row.memtotal,
+      netInBytesPerSecond: row.netin,
+      netOutBytesPerSecond: row.netout,
+    })),
+  },
+  disks: {
+    path: ({ isSmartOff }) => `/disks/list${isSmartOff ? '?skipsmart=1' : ''}`,
+    privilege: 'Sys.Audit',
+    parse: createRowsParser(diskSchema.extend(pveDiskLayout.shape), (row) => ({
+      path: truncate(row.devpath) ?? '',
+      type: truncate(row.type),
+      model: truncate(row.model),
+      serial: truncate(row.serial),
+      sizeBytes: row.size,
+      usage: truncate(row.used),
+      osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])]
+        .filter((id) => id >= 0)
+        .slice(0, maxListItems),
+      smart: smartStatus(row.health),
+      smartText: truncate(row.health),
+      lifeLeftPercent: lifeLeftOf(row),
+    })),
+  },
+  network: {
+    path: () => '/network',
+    privilege: null,
+    parse: createRowsParser(pveInterfaceRow, (row) => ({
+      name: truncate(row.iface) ?? '',
+      type: truncate(row.type),
+      isActive: row.active,
+      isAutostart: row.autostart,
+      addresses: splitWords(row.cidr, row.cidr6, [row.method, row.method6].includes('dhcp') ? 'dhcp' : null),
+      gateways: splitWords(row.gateway, row.gateway6),
+      ports: splitWords(row.bridge_ports, row.slaves, row.ovs_ports, row.ovs_bonds, row['vlan-raw-device']),
+      bondMode: truncate(row.bond_mode),
+      isVlanAware: row.bridge_vlan_aware,
+      mtu: row.mtu,
+      comment: truncate(row.comments),
+    })),
+  },
+  services: {
+    path: () => '/services',
+    privilege: 'Sys.Audit',
+    parse: createRowsParser(pveServiceRow, (row) => ({
+      name: truncate(row.name) ?? '',
+      description: truncate(row.desc),
+      state: truncate(row.state),
+      activeState: truncate(row['active-state']),
+      unitState: truncate(row['unit-state']),
+    })),
+  },
+  packages: {
+    path: () => '/apt/versions',
+    privilege: 'Sys.Audit',
+    parse: parsePackages,
+  },
+  // Uses `/journal`, because `/syslog` would read the whole journal to count its lines.
+  log: {
+    path: ({ lines }) => `/journal?lastentries=${lines}`,
+    privilege: 'Sys.Syslog',
+    parse(data, { lines }) {
+      if (!Array.isArray(data)) return null;
+      const texts = data.filter((line) => typeof line === 'string');
+      if (texts.length === 0 && data.length > 0) return null;
+      const entries = texts.filter((line) => !isJournalCursor(line)).flatMap((entry) => entry.split('\n'));
+      return {
+        data: withoutPrivateKeys(entries).slice(-lines).map(toLogLine),
+        omittedRows: data.length - texts.length,
+      };
+    },
+  },
+};
+
+/** Removes the lines of private keys, which cannot be recognized one at a time. The log may start inside a key. */
+function withoutPrivateKeys(lines: readonly string[]): string[] {
+  const findKeyMarker = (line: string) =>
+    /-----(BEGIN|END) [A-Z ]*PRIVATE KEY-----(?!.*-----END )/.exec(line)?.[1];
+  const markers = lines.map((line) =>
+    line.includes('PRIVATE KEY') ? findKeyMarker(line.slice(0, maxSearchLength)) : undefined,
+  );
+  let isInKey = markers.find((marker) => marker !== undefined) === 'END';
+  return lines.filter((line, index) => {
+    const marker = markers[index];
+    if (marker !== undefined) isInKey = marker === 'BEGIN';
+    // Other services keep logging in between, and the end marker may be missing.
+    return marker !== undefined || !isInKey || !/(?:^|: +|^ +)[A-Za-z\d+/=]+$/.test(line.slice(-200));
+  });
+}
+
+/** Redacts before truncating, because a truncated secret may no longer be recognized. */
+function toLogLine(line: string): string {
+  return plainText(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
+}

@@ -1,0 +1,48 @@
+import type { Clock } from '../../../base/clock.ts';
+import { fleetError } from '../../../contract/model/createFleetError.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { GuestSnapshot } from '../../../contract/model/guests/guestSnapshot.ts';
+import { redactedConfig } from '../../../pve/guestDetail.ts';
+import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { collectMessages } from '../collectMessages.ts';
+import { toFleetError } from '../toFleetError.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
+
+/** Reads the guest configuration stored in a Proxmox snapshot. Proxmox errors are returned in the result. */
+export async function readGuestSnapshot(
+  { key, get }: ClusterApiClient,
+  records: FleetRecords,
+  { vmid, snapshot }: { readonly vmid: number; readonly snapshot: string },
+  clock: Clock,
+): Promise<GuestSnapshot> {
+  const reply = (config: GuestSnapshot['config'], error: FleetError | null): GuestSnapshot => ({
+    ...{ serverTimeMs: clock.now(), cluster: key, vmid, snapshot },
+    ...{ config, error },
+  });
+  const guest = records.guests.find((candidate) => candidate.vmid === vmid);
+  if (guest === undefined || guest.node === null)
+    return reply(
+      null,
+      fleetError('httpError', detailReadMessages.guestNotFound({ cluster: key, vmid }), { httpStatus: 404 }),
+    );
+  const node = records.nodes.find(({ name }) => name === guest.node);
+  if (node?.online === false)
+    return reply(
+      null,
+      fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
+        sinceMs: node.offlineSinceMs,
+      }),
+    );
+  const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
+  const path = `/nodes/${encodeURIComponent(guest.node)}/${kind}/${vmid}/snapshot/${encodeURIComponent(snapshot)}/config`;
+  try {
+    const config = redactedConfig(await get(path));
+    return reply(
+      config,
+      config === null ? fleetError('unexpectedShape', detailReadMessages.malformedSnapshotConfig()) : null,
+    );
+  } catch (error) {
+    return reply(null, toFleetError(error, clock.now(), null));
+  }
+}

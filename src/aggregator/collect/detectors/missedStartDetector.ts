@@ -1,0 +1,167 @@
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { guestStopTaskPattern } from '../../../contract/model/guests/unexpectedStop.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { parseGuestHardware } from '../../../pve/guestHardware.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
+import { toClusterTasks } from '../../store/records/taskEvents.ts';
+import { collectMessages } from '../collectMessages.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+
+/** Detects guests that did not start at boot although `onboot` is set. */
+
+/** How long a node may take to start its guests after booting, including their start delays. */
+const bootGraceSeconds = 10 * 60;
+
+/**
+ * How often a guest is rechecked, depending on whether it missed its start. One that did is rechecked often, because
+ * its `onboot` setting may have been changed. Any other guest can miss a start only after it runs or its node
+ * reboots, which triggers a recheck. The longer interval covers changes that happened while polling was off.
+ */
+const refreshAfterMs = { missed: 30 * 60_000, started: 6 * 60 * 60_000 };
+
+/** The status of a guest lags behind its lock, as after a backup in `stop` mode. */
+const unlockGraceMs = 60_000;
+
+/** How many recent tasks are searched. Most of them are backups and consoles. */
+const taskLimit = 200;
+
+/** Proxmox task types that start a guest. */
+const startTaskPattern = /^(?:qm|vz)(?:start|resume)$/;
+
+/** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
+const isDeliberateStop = (type: string): boolean => guestStopTaskPattern.test(type) && type !== 'vzdump';
+
+/**
+ * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node
+ * booted. Only stopped guests that HA does not manage are checked.
+ */
+export class MissedStartDetector {
+  readonly #cache: GuestConfigCache;
+  readonly #view: GuestConfigView<boolean>;
+  /** The boot time of each online node, in epoch milliseconds. */
+  #bootTimes: ReadonlyMap<string, number> = new Map();
+  /** Guests that had missed their start before a restart, and have not been checked again yet. */
+  #restored: readonly number[] = [];
+  /** When each stopped guest last had a lock that explains why it is stopped, on the monotonic clock. */
+  readonly #lockedAtMs = new Map<number, number>();
+
+  constructor(cache: GuestConfigCache) {
+    this.#cache = cache;
+    this.#view = cache.backgroundView<boolean>({
+      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.started),
+      derive: (config, guest) => this.#isMissed(config, guest),
+    });
+  }
+
+  /** The VMIDs of the guests that missed their start, in ascending order. */
+  get list(): readonly number[] {
+    const { entries } = this.#view;
+    const missed = [...entries].flatMap(([vmid, { value }]) => (value ? [vmid] : []));
+    return [...missed, ...this.#restored.filter((vmid) => !entries.has(vmid))].sort((a, b) => a - b);
+  }
+
+  /** Restores an earlier {@link list}. Each guest stays listed until it is checked again or has started. */
+  restore(vmids: readonly number[]): void {
+    this.#restored = vmids;
+  }
+
+  /** Checks the guests that have not been checked yet, without the usual throttling. */
+  ensure(guests: readonly Guest[], timeoutMs: number): Promise<void> {
+    const candidates = guests.filter((guest) => this.#isCandidate(guest));
+    return this.#view.ensure(
+      candidates.map(({ vmid }) => vmid),
+      timeoutMs,
+    );
+  }
+
+  /** Selects the guests to check from the cluster's latest records. */
+  update({ clusters, nodes, guests }: FleetRecords): void {
+    const nowMs = this.#cache.clock.now();
+    const before = this.#bootTimes;
+    this.#bootTimes = new Map(nodes.flatMap((node) => toBootTimeEntry(node, nowMs)));
+    this.#recordLocks(guests, clusters[0]?.checks?.staleLocks ?? []);
+    // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
+    const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
+    const stopped = guests.filter(
+      (guest): guest is Guest & GuestLocation => canSeeTasks && this.#isCandidate(guest),
+    );
+    if (guests.length > 0)
+      this.#restored = this.#restored.filter((vmid) => stopped.some((guest) => guest.vmid === vmid));
+    this.#view.setGuests(stopped, {
+      onlineNodes: new Set(this.#bootTimes.keys()),
+      isReadable: clusters[0]?.freshness.error === null,
+    });
+    // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
+    const hasRestarted = (node: string): boolean =>
+      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) >
+      bootGraceSeconds * 500;
+    const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
+    if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
+  }
+
+  /** A stale lock explains nothing, and neither does a backup of a guest that had already missed its start. */
+  #recordLocks(guests: readonly Guest[], staleLocks: readonly number[]): void {
+    const nowMs = this.#cache.clock.monotonicMs();
+    for (const [vmid, atMs] of this.#lockedAtMs)
+      if (nowMs - atMs >= unlockGraceMs) this.#lockedAtMs.delete(vmid);
+    for (const { vmid, lock, status } of guests)
+      if (lock !== null && status === 'stopped') this.#lockedAtMs.set(vmid, nowMs);
+    for (const vmid of [...staleLocks, ...this.list]) this.#lockedAtMs.delete(vmid);
+  }
+
+  #isCandidate({ vmid, status, template, lock, haManaged, kind, node }: Guest): boolean {
+    return (
+      status === 'stopped' &&
+      !template &&
+      lock !== 'suspended' &&
+      !this.#lockedAtMs.has(vmid) &&
+      haManaged === 'notManaged' &&
+      kind !== 'unknown' &&
+      node !== null &&
+      this.#bootTimes.has(node)
+    );
+  }
+
+  async #isMissed(config: unknown, { kind, node, vmid }: GuestLocation): Promise<boolean | null> {
+    const hardware = parseGuestHardware(kind, config);
+    if (hardware === null) return null;
+    if (!hardware.startsOnBoot) return false;
+    const bootedAtMs = this.#bootTimes.get(node) ?? 0;
+    // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
+    let newest: ClusterTask | null = null;
+    for (const taskNode of new Set([node, ...this.#bootTimes.keys()])) {
+      const found = await this.#newestTask(taskNode, vmid).catch((error: unknown) => {
+        // Wrap errors from other nodes, so that only this guest backs off and not its whole node.
+        throw taskNode === node
+          ? error
+          : new Error(`could not read the tasks of ${taskNode}`, { cause: error });
+      });
+      if (found !== null && found.startMs > (newest?.startMs ?? 0)) newest = found;
+      if (newest !== null && newest.startMs > bootedAtMs && isDeliberateStop(newest.type)) return false;
+    }
+    // Without any start or stop task, the log is too short to show whether the guest was stopped on purpose.
+    return newest !== null;
+  }
+
+  /** Returns the newest task on a node that started or stopped a guest. */
+  async #newestTask(node: string, vmid: number): Promise<ClusterTask | null> {
+    const rows = await this.#cache.get(
+      `/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`,
+    );
+    if (!Array.isArray(rows))
+      throw new HttpFailure('unexpectedShape', '', collectMessages.malformedTaskList());
+    return toClusterTasks(rows)
+      .filter(({ type }) => startTaskPattern.test(type) || isDeliberateStop(type))
+      .reduce<ClusterTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
+  }
+}
+
+function toBootTimeEntry({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {
+  return online === true && uptimeSeconds !== null && uptimeSeconds >= bootGraceSeconds
+    ? [[name, nowMs - uptimeSeconds * 1000]]
+    : [];
+}

@@ -1,0 +1,242 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import {
+  explainsStop,
+  taskListDelayMs,
+  type UnexpectedStop,
+} from '../../../contract/model/guests/unexpectedStop.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
+import { shiftBy } from '../model/shiftTimestamps.ts';
+
+/** Detects guests that stopped without a Proxmox task requesting it. */
+
+/** After a polling gap longer than this, the stop task may have dropped out of the task list. */
+const longGapMs = 10 * 60_000;
+
+/** The cluster's task list holds this many of each node's newest tasks. */
+const listedTasksPerNode = 25;
+
+/** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
+const backupMarginMs = 60_000;
+
+/** How long Proxmox may list a guest as running after it has stopped. */
+const statusLagMs = 30_000;
+
+/** How long a node may take to begin starting its guests after a boot, and to finish that. */
+const bootGraceMs = 60_000;
+const maxStartAllMs = 10 * 60_000;
+
+type ObservedNode = Pick<ClusterNode, 'name' | 'online' | 'statistics'> &
+  Partial<Pick<ClusterNode, 'uptimeSeconds'>>;
+
+/** A guest that has stopped, and the evidence for deciding whether that was requested. */
+export interface TrackedStop extends UnexpectedStop {
+  readonly node: string | null;
+  /** When the guest was last seen running, or `null` if that is unknown. */
+  readonly afterMs: number | null;
+  /** When the guest was first seen running. */
+  readonly runningSinceMs: number;
+  /** Since when the guest has been stopped without a backup lock. `null` while it has the lock. */
+  unlockedSinceMs: number | null;
+  isConfirmed: boolean;
+}
+
+/**
+ * Tracks guests that stopped without a matching task. They crashed, were shut down from inside, or did not start
+ * again with their node.
+ */
+export class UnexpectedStopDetector {
+  /**
+   * Guests that were last reported as running, by VMID. The value is the time of that report if the node has stopped
+   * responding, otherwise `null`.
+   */
+  readonly #running = new Map<number, number | null>();
+  readonly #runningSince = new Map<number, number>();
+  readonly #stops = new Map<number, TrackedStop>();
+  /** Stops that were confirmed before a restart, against a task list that is no longer available. */
+  readonly #restoredStops = new WeakSet<TrackedStop>();
+  #previousGuests: readonly Guest[] = [];
+  #offlineNodes: ReadonlySet<string | null> = new Set();
+  /** When each listed task was first seen finished, by UPID. This does not depend on the clocks of the nodes. */
+  #finishedMs: ReadonlyMap<string, number> = new Map();
+  /** The times of the last two reads of the guest list. */
+  #readAtMs: number | null = null;
+  #previousReadMs: number | null = null;
+
+  get list(): readonly UnexpectedStop[] {
+    return [...this.#stops.values()]
+      .filter(({ isConfirmed }) => isConfirmed)
+      .map(({ vmid, sinceMs, isAfterRestart }) => ({
+        vmid,
+        sinceMs,
+        ...(isAfterRestart && { isAfterRestart }),
+      }));
+  }
+
+  /** The VMIDs of stopped guests whose stop has not yet been classified as requested or unexpected. */
+  get pending(): readonly number[] {
+    return [...this.#stops.values()].filter(({ isConfirmed }) => !isConfirmed).map(({ vmid }) => vmid);
+  }
+
+  /**
+   * Processes the current guests. Unchanged guests must be the same objects as before.
+   *
+   * @param readAtMs when Proxmox reported them, or `null` if it never has.
+   */
+  observe(
+    guests: readonly Guest[],
+    nowMs: number,
+    readAtMs: number | null,
+    nodes: readonly ObservedNode[] = [],
+  ): void {
+    const seen = this.#previousGuests;
+    const offline = new Set<string | null>(
+      nodes
+        .filter(({ online, statistics }) => online === false || statistics?.state === 'stale')
+        .map(({ name }) => name),
+    );
+    const previouslyOffline = this.#offlineNodes;
+    this.#offlineNodes = offline;
+    const hasMembershipChanged =
+      offline.size !== previouslyOffline.size || [...offline].some((name) => !previouslyOffline.has(name));
+    if (readAtMs !== this.#readAtMs) this.#previousReadMs = this.#readAtMs;
+    this.#readAtMs = readAtMs;
+    this.#previousGuests = guests;
+    guests.forEach((guest, index) => {
+      if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nodes, nowMs);
+    });
+    if (guests.length === seen.length) return;
+    const existing = new Set(guests.map(({ vmid }) => vmid));
+    // Guests from the restored state may have been destroyed before the guest list was first read.
+    for (const known of seen.length === 0 ? [this.#stops, this.#running] : [this.#stops])
+      for (const vmid of known.keys()) if (!existing.has(vmid)) known.delete(vmid);
+  }
+
+  /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
+  evaluate(tasks: readonly ClusterTask[], nowMs: number): void {
+    const before = this.#finishedMs;
+    this.#finishedMs = new Map(
+      tasks.flatMap(({ upid, endMs }) => (endMs === null ? [] : [[upid, before.get(upid) ?? nowMs]])),
+    );
+    for (const stop of this.#stops.values()) {
+      if (this.#restoredStops.has(stop)) continue;
+      const seen = { ...stop, atMs: stop.sinceMs };
+      const stopTasks = tasks.filter(
+        (task) => explainsStop(task, seen, nowMs) && !this.#hasRunSince(task, stop),
+      );
+      // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
+      const wasRequested = stopTasks.some(
+        ({ type, startMs }) =>
+          type !== 'vzdump' || (stop.runningSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
+      );
+      const dueMs =
+        stopTasks.length === 0
+          ? stop.sinceMs + confirmationDelayMs(stop, tasks)
+          : (stop.unlockedSinceMs ?? nowMs) + backupMarginMs;
+      if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
+        this.#stops.delete(stop.vmid);
+      else if (nowMs >= dueMs) stop.isConfirmed = true;
+    }
+  }
+
+  /** Returns the guests that were last seen running, and the stops. */
+  save(): { readonly running: readonly number[]; readonly stops: readonly TrackedStop[] } {
+    return { running: [...this.#running.keys()], stops: [...this.#stops.values()] };
+  }
+
+  /** Restores an earlier result of {@link save}, so that a guest that has crashed since then is detected. */
+  restore({ running, stops }: ReturnType<UnexpectedStopDetector['save']>, savedAtMs: number): void {
+    for (const vmid of running) {
+      this.#running.set(vmid, savedAtMs);
+      this.#runningSince.set(vmid, savedAtMs);
+    }
+    for (const stop of stops) {
+      this.#stops.set(stop.vmid, stop);
+      if (stop.isConfirmed) this.#restoredStops.add(stop);
+    }
+  }
+
+  /** Shifts the stored timestamps after the system clock was changed. */
+  shift(byMs: number): void {
+    const shift = shiftBy(byMs);
+    for (const [vmid, lastMs] of this.#running) this.#running.set(vmid, shift(lastMs));
+    for (const [vmid, stop] of this.#stops)
+      this.#stops.set(vmid, {
+        ...stop,
+        sinceMs: stop.sinceMs + byMs,
+        afterMs: shift(stop.afterMs),
+        runningSinceMs: stop.runningSinceMs + byMs,
+        unlockedSinceMs: shift(stop.unlockedSinceMs),
+      });
+    for (const [vmid, sinceMs] of this.#runningSince) this.#runningSince.set(vmid, sinceMs + byMs);
+    this.#finishedMs = new Map([...this.#finishedMs].map(([upid, atMs]) => [upid, atMs + byMs]));
+    this.#readAtMs = shift(this.#readAtMs);
+    this.#previousReadMs = shift(this.#previousReadMs);
+  }
+
+  /** Whether a guest was seen running well after a task had ended, so that the task did not stop it. */
+  #hasRunSince(
+    { upid, type, endMs, status }: ClusterTask,
+    { afterMs, runningSinceMs }: TrackedStop,
+  ): boolean {
+    if (endMs === null || afterMs === null) return false;
+    if (type === 'vzdump' && endMs + backupMarginMs < afterMs) return true;
+    const finishedMs = this.#finishedMs.get(upid) ?? afterMs;
+    // A guest can still obey a shutdown request after its task has timed out.
+    const isPending = type.endsWith('shutdown') && status !== 'OK' && runningSinceMs < finishedMs;
+    return !isPending && finishedMs + statusLagMs < afterMs;
+  }
+
+  /** Records a guest's status. Guests on an unresponsive node keep their last known state. */
+  #observeGuest({ vmid, status, node, lock }: Guest, nodes: readonly ObservedNode[], nowMs: number): void {
+    const lastMs = this.#running.get(vmid);
+    if (status === 'stopped') {
+      const known = this.#stops.get(vmid);
+      const unlockedSinceMs = lock === 'backup' ? null : (known?.unlockedSinceMs ?? nowMs);
+      if (known !== undefined) known.unlockedSinceMs = unlockedSinceMs;
+      if (lastMs === undefined) return;
+      const runningSinceMs = this.#runningSince.get(vmid) ?? nowMs;
+      this.#runningSince.delete(vmid);
+      this.#running.delete(vmid);
+      const afterMs = lastMs ?? this.#previousReadMs;
+      const uptimeSeconds =
+        nodes.find(({ name }) => name === node)?.uptimeSeconds ?? Number.POSITIVE_INFINITY;
+      const bootedAtMs = nowMs - uptimeSeconds * 1000;
+      this.#stops.set(vmid, {
+        ...(bootedAtMs > Math.max(runningSinceMs, (afterMs ?? 0) - statusLagMs) && { isAfterRestart: true }),
+        vmid,
+        node,
+        sinceMs: nowMs,
+        afterMs,
+        runningSinceMs,
+        unlockedSinceMs,
+        isConfirmed: false,
+      });
+    } else if (this.#offlineNodes.has(node) && lastMs !== undefined) {
+      // Proxmox repeats the last status of a guest on an offline node for minutes.
+      if (lastMs === null) this.#running.set(vmid, this.#previousReadMs);
+    } else if (status !== null && status !== 'unknown') {
+      if (lastMs === undefined) this.#runningSince.set(vmid, nowMs);
+      this.#running.set(vmid, null);
+      this.#stops.delete(vmid);
+    } else if (lastMs === null) this.#running.set(vmid, this.#previousReadMs);
+  }
+}
+
+/** Whether a task from the time of the stop may have dropped out of the task list. */
+function mayBeMissingFromTaskList(
+  tasks: readonly ClusterTask[],
+  { node, sinceMs, afterMs }: TrackedStop,
+): boolean {
+  if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
+  const listed = tasks.filter((task) => task.node === node);
+  return listed.length >= listedTasksPerNode && listed.every(({ startMs }) => startMs > afterMs);
+}
+
+/** After a boot, a guest may still be waiting for its turn to start. */
+function confirmationDelayMs({ node, isAfterRestart }: TrackedStop, tasks: readonly ClusterTask[]): number {
+  if (!isAfterRestart) return taskListDelayMs;
+  return tasks.some((task) => task.type === 'startall' && task.node === node && task.endMs === null)
+    ? maxStartAllMs
+    : bootGraceMs;
+}

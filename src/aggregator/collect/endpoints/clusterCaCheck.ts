@@ -1,0 +1,58 @@
+import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { parseNodeCertificates } from '../../../pve/nodeCertificates.ts';
+import type { PveReader } from '../../../pve/pveClient.ts';
+import { SlowPoller } from '../slowPoller.ts';
+
+/** Distinguishes identically configured clusters by their certificate authority. */
+
+/** How long to wait for the CA fingerprints. An address that does not report one in time is trusted without it. */
+const caTimeoutMs = 1_000;
+
+/** The fingerprint of the cluster's CA, as one address reports it. */
+export type CaFingerprintPoller = SlowPoller<string>;
+
+/** Creates the poller for one address. @param node returns the name of the node at that address. */
+export function createCaFingerprintPoller(
+  reader: PveReader,
+  node: () => string | null,
+  clock: Clock,
+): CaFingerprintPoller {
+  return new SlowPoller({
+    clock,
+    // A CA lasts ten years. It is read again only after a mismatch.
+    intervalMs: () => Number.POSITIVE_INFINITY,
+    read: async () => {
+      const info = await reader.get(`/nodes/${encodeURIComponent(node() ?? 'localhost')}/certificates/info`);
+      return parseNodeCertificates(info).ca?.fingerprint ?? null;
+    },
+  });
+}
+
+/**
+ * Compares the CA of each address with that of the first address that responded. Two sites behind gateways can have
+ * the same node names and addresses, but each cluster generates its own CA.
+ */
+export class ClusterCaCheck {
+  readonly #clock: Clock;
+  #first: CaFingerprintPoller | null = null;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Whether an address leads to a cluster with another CA. Never rejects. */
+  async hasDifferentCa(candidate: CaFingerprintPoller): Promise<boolean> {
+    this.#first ??= candidate;
+    const first = this.#first;
+    const reads = Promise.all([candidate.readIfDue(), first.readIfDue()]);
+    if (candidate === first) return false;
+    await waitWithTimeout(reads, this.#clock, caTimeoutMs);
+    const differ = (): boolean =>
+      candidate.value !== null && first.value !== null && candidate.value !== first.value;
+    if (!differ()) return false;
+    // The cluster's CA may have been replaced since it was read.
+    await waitWithTimeout(Promise.all([candidate.readNow(), first.readNow()]), this.#clock, caTimeoutMs);
+    return differ();
+  }
+}

@@ -1,0 +1,71 @@
+import type { Clock } from '../../../base/clock.ts';
+import { mostGuestsMatch } from '../../../contract/model/clusterFingerprint.ts';
+import { fleetError } from '../../../contract/model/createFleetError.ts';
+import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { collectMessages } from '../collectMessages.ts';
+import { haveSameNames } from '../model/diff.ts';
+
+/** Detects a load balancer that forwards one address to two different clusters. */
+
+/** How long the guests must stay the same before the address is trusted again. */
+const stableAfterMs = 5 * 60_000;
+
+type GuestNames = readonly Pick<Guest, 'vmid' | 'name'>[];
+
+/**
+ * Detects contradicting responses from one address, which means that a load balancer is in front of two clusters.
+ * Without this check, the state would flip with every response.
+ */
+export class LoadBalancerDetector {
+  readonly #clock: Clock;
+  #lastResponse: GuestNames = [];
+  #guests: GuestNames = [];
+  /** The guests before the last change. */
+  #previousGuests: GuestNames = [];
+  /** When the set of guests last changed, on the monotonic clock. */
+  #changedMs: number | null = null;
+  #isAlternating = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Records the guests in a response. Guests that are new, or whose node just started or went offline, have no name. */
+  recordGuests(response: GuestNames): void {
+    const before = this.#lastResponse;
+    this.#lastResponse = response;
+    if (haveSameNames(before, response)) {
+      // Replace the reference, so that the previous rows can be garbage collected.
+      if (this.#guests === before) this.#guests = response;
+      return;
+    }
+    if (response.every(({ name }) => name === null)) return;
+    if (!mayBeSameCluster(this.#guests, response)) {
+      // A single change may be a reinstallation. A change back indicates a second cluster.
+      this.#isAlternating =
+        this.#hasJustChanged && (this.#isAlternating || mayBeSameCluster(this.#previousGuests, response));
+      this.#previousGuests = this.#guests;
+      this.#changedMs = this.#clock.monotonicMs();
+    }
+    this.#guests = response;
+  }
+
+  get #hasJustChanged(): boolean {
+    return this.#changedMs !== null && this.#clock.monotonicMs() < this.#changedMs + stableAfterMs;
+  }
+
+  /** The error to report while the address alternates between clusters, otherwise `null`. */
+  get error(): FleetError | null {
+    return this.#isAlternating && this.#hasJustChanged
+      ? fleetError('unexpectedShape', collectMessages.alternatingGuests())
+      : null;
+  }
+}
+
+/** Ignores guests that have no name in either list, because an isolated node knows only the names of its own guests. */
+function mayBeSameCluster(first: GuestNames, second: GuestNames): boolean {
+  const unnamed = new Set([...first, ...second].filter(({ name }) => name === null).map(({ vmid }) => vmid));
+  const withoutUnnamed = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
+  return mostGuestsMatch(withoutUnnamed(first), withoutUnnamed(second));
+}

@@ -1,0 +1,109 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { guestConfigMessages } from './guestConfigMessages.ts';
+import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
+import type { GuestLocation } from './guestQueue.ts';
+import { GuestReadThrottle } from './guestReadThrottle.ts';
+
+/** Fetches and caches the guest configurations of one cluster. */
+
+export interface GuestConfigCacheOptions {
+  /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
+  readonly get: (path: string) => Promise<unknown>;
+  /** Like `get`, but the request never waits for others. It is used while a user is waiting. */
+  readonly getImmediately?: (path: string) => Promise<unknown>;
+  readonly clock: Clock;
+  readonly random: () => number;
+  /** Limits background reads across all clusters. */
+  readonly throttle?: GuestReadThrottle;
+}
+
+/** Describes the value that a view caches for each guest. */
+export interface ViewDefinition<T> {
+  /**
+   * Derives the value from a configuration. Returns `null` if the configuration is malformed.
+   *
+   * @param path `/nodes/{node}/{qemu|lxc}/{vmid}`, for follow-up requests.
+   */
+  readonly derive: (config: unknown, guest: GuestLocation, path: string) => T | null | Promise<T | null>;
+  /** Whether to ignore pending changes. By default they are included, because they apply when the guest next starts. */
+  readonly currentOnly?: boolean;
+  readonly refreshAfterMs: number | ((value: T) => number);
+  /** Called after a batch of values was updated. */
+  readonly onDidChange?: () => void;
+}
+
+/**
+ * Fetches and caches the guest configurations of one cluster. Each consumer gets a view that selects the guests it needs and
+ * stores only a derived value, because the raw configurations of a large fleet would use too much memory. Writes never use this
+ * cache: they read the live configuration.
+ */
+export class GuestConfigCache implements Disposable {
+  readonly get: GuestConfigCacheOptions['get'];
+  readonly getImmediately: GuestConfigCacheOptions['get'];
+  readonly clock: Clock;
+  readonly #random: () => number;
+  readonly #throttle: GuestReadThrottle;
+  readonly #schedule = createSharedReadSchedule();
+  readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
+
+  constructor({
+    get,
+    getImmediately = get,
+    clock,
+    random,
+    throttle = new GuestReadThrottle(),
+  }: GuestConfigCacheOptions) {
+    this.get = get;
+    this.getImmediately = getImmediately;
+    this.clock = clock;
+    this.#random = random;
+    this.#throttle = throttle;
+  }
+
+  /** Adds a view that is refreshed while the cache is enabled, and disposed of with the cache. */
+  backgroundView<T>(definition: ViewDefinition<T>): GuestConfigView<T> {
+    const view = this.#createView(definition, this.get, this.#throttle, this.#schedule);
+    this.#backgroundViews.push(view);
+    return view;
+  }
+
+  /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
+  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestConfigView<T> {
+    return this.#createView(definition, this.getImmediately, throttle, createSharedReadSchedule());
+  }
+
+  /** Starts or stops refreshing the background views. */
+  setEnabled(isEnabled: boolean): void {
+    for (const view of this.#backgroundViews) view.setEnabled(isEnabled);
+  }
+
+  dispose(): void {
+    for (const view of this.#backgroundViews) view.dispose();
+  }
+
+  #createView<T>(
+    definition: ViewDefinition<T>,
+    get: GuestConfigCacheOptions['get'],
+    throttle: GuestReadThrottle,
+    schedule: SharedReadSchedule,
+  ): GuestConfigView<T> {
+    const { derive, currentOnly = false, refreshAfterMs, onDidChange = () => undefined } = definition;
+    const view = new GuestConfigView<T>({
+      clock: this.clock,
+      random: this.#random,
+      schedule,
+      refreshAfterMs,
+      onDidChange,
+      read: async (path, guest) => {
+        const config = await get(`${path}/config${currentOnly ? '?current=1' : ''}`);
+        const value = await derive(config, guest, path);
+        if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
+        return value;
+      },
+    });
+    view.throttle = throttle;
+    return view;
+  }
+}

@@ -1,0 +1,140 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { HistoryConfig } from '../../../contract/config/aggregatorConfig.ts';
+import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
+import { fleetListNames } from '../../../contract/model/fleetLists.ts';
+import type { HistoryStore } from '../../store/records/historyStore.ts';
+import type { FleetCollector, ListResult } from '../collector.ts';
+import { ClusterEventRecorder } from './clusterEventRecorder.ts';
+
+/** Records the timeline of all clusters, and prunes old events. */
+
+export interface HistoryRecorderOptions {
+  readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;
+  /** The current clusters. */
+  readonly clusters: readonly { readonly key: string; readonly readTasks: () => Promise<ListResult> }[];
+  readonly store: HistoryStore;
+  readonly config: HistoryConfig;
+  readonly clock: Clock;
+  /** Returns the current time according to a cluster, in epoch milliseconds, or `null` if none responds. */
+  readonly readClusterTime: () => Promise<number | null>;
+  readonly logger: Logger;
+}
+
+export interface HistoryRecorder {
+  readonly store: HistoryStore;
+  readonly config: HistoryConfig;
+  /** Resolves when all changes observed so far are written. */
+  flush(): Promise<void>;
+  dispose(): Promise<void>;
+}
+
+const pruneIntervalMs = 3_600_000;
+/** The delay before retrying when no cluster reported its time. */
+const timeRetryMs = 300_000;
+
+/** Records the timeline of every cluster from the collector's deltas, and prunes old events. */
+export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
+  const { collector, store, config, clock, logger } = options;
+  const recorders = new Map<string, ClusterEventRecorder>();
+  const getOrCreateRecorder = (key: string): ClusterEventRecorder | null => {
+    const known = recorders.get(key);
+    if (known !== undefined) return known;
+    const cluster = options.clusters.find((candidate) => candidate.key === key);
+    if (cluster === undefined) return null;
+    const { readTasks } = cluster;
+    const recorder = new ClusterEventRecorder({ key, store, clock, logger, readTasks });
+    recorders.set(key, recorder);
+    return recorder;
+  };
+  let pendingFlushes: Promise<unknown> = Promise.resolve();
+  /** Removing a cluster from the aggregator must not be recorded as the removal of its nodes and guests. */
+  const close = (key: string): void => {
+    const recorder = recorders.get(key);
+    if (recorder === undefined) return;
+    recorders.delete(key);
+    recorder.dispose();
+    pendingFlushes = Promise.all([pendingFlushes, recorder.flush()]);
+  };
+  const apply = (records: FleetRecords, removed: readonly string[]): void => {
+    const parts = groupByCluster(records, removed);
+    for (const id of removed) {
+      const key = /^cluster:(.+)$/.exec(id)?.[1];
+      if (key === undefined) continue;
+      close(key);
+      parts.delete(key);
+    }
+    for (const [key, part] of parts) getOrCreateRecorder(key)?.update(part.records, part.removed);
+  };
+  apply(collector.snapshot(), []);
+  const changes = collector.onDidChange((delta) => apply(delta.upserted, delta.removed));
+  const watch = config.readAlways ? collector.watch() : null;
+
+  let pruneTimer: Disposable | null = null;
+  let pendingPrune: Promise<void> = Promise.resolve();
+  let isDisposed = false;
+  const retentionMs = config.retentionDays * 86_400_000;
+  /**
+   * Prunes by age only if a cluster's clock agrees, because this machine may have started with a wrong clock. No
+   * cluster is queried unless some events look old enough.
+   */
+  const pruneOldEvents = async (): Promise<void> => {
+    const recorded = await store.listRecordedSince().catch(() => []);
+    const hasExpiredEvents = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
+    const timeMs = hasExpiredEvents && !isDisposed ? await options.readClusterTime() : null;
+    if (isDisposed) return;
+    const beforeMs = timeMs === null ? 0 : Math.min(timeMs, clock.now()) - retentionMs;
+    pruneTimer = clock.setTimeout(prune, hasExpiredEvents && timeMs === null ? timeRetryMs : pruneIntervalMs);
+    pendingPrune = store
+      .prune(beforeMs, config.maxRows)
+      .catch((error) => logger.warn('could not prune the timeline', { error }));
+  };
+  const prune = (): void => {
+    void pruneOldEvents();
+  };
+  prune();
+
+  const flush = async (): Promise<void> => {
+    await Promise.all([pendingFlushes, ...[...recorders.values()].map((recorder) => recorder.flush())]);
+  };
+  return {
+    store,
+    config,
+    flush,
+    async dispose() {
+      isDisposed = true;
+      changes.dispose();
+      watch?.dispose();
+      pruneTimer?.dispose();
+      for (const recorder of recorders.values()) recorder.dispose();
+      await flush();
+      await pendingPrune;
+    },
+  };
+}
+
+interface ClusterDelta {
+  readonly records: FleetRecords;
+  readonly removed: string[];
+}
+
+function groupByCluster(records: FleetRecords, removed: readonly string[]): Map<string, ClusterDelta> {
+  const parts = new Map<string, ClusterDelta>();
+  const getOrCreateDelta = (key: string): ClusterDelta => {
+    const part = parts.get(key) ?? { records: emptyRecords(), removed: [] };
+    parts.set(key, part);
+    return part;
+  };
+  for (const name of fleetListNames) {
+    for (const record of records[name]) {
+      const list: unknown[] = getOrCreateDelta('key' in record ? record.key : record.cluster).records[name];
+      list.push(record);
+    }
+  }
+  for (const id of removed) {
+    const key = /^[a-z]+:([^/]+)\//.exec(id)?.[1];
+    if (key !== undefined) getOrCreateDelta(key).removed.push(id);
+  }
+  return parts;
+}

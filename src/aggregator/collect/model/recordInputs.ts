@@ -1,0 +1,88 @@
+import type { ClusterEndpoint, QuorumView } from '../../../contract/model/cluster.ts';
+import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { UnexpectedStop } from '../../../contract/model/guests/unexpectedStop.ts';
+import type { MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
+import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
+import type { Ceph } from '../../../contract/model/storage/ceph.ts';
+import type { DiskHealth } from '../../../contract/model/storage/diskHealth.ts';
+import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import type { KnownLocalResources } from './localResourceRecords.ts';
+
+/** Types for the data that a cluster's records are built from, in addition to the polled Proxmox lists. */
+
+/** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
+export interface KnownMetadata {
+  /** The privileges that the credential lacks for reading the whole cluster. */
+  readonly missingReadPrivileges: readonly MissingPrivilege[] | null;
+  /** The privileges that the credential lacks for operations. */
+  readonly missingPrivileges: readonly string[];
+  readonly certificates: {
+    /** The fingerprint of the cluster's CA. */
+    readonly caFingerprint: string | null;
+    readonly byNode: ReadonlyMap<string, string>;
+    /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
+    readonly earliestExpiryMs: number | null;
+    readonly earliestExpiryNode: string | null;
+  } | null;
+  readonly failedBackups: readonly FailedBackup[] | null;
+  readonly backups: BackupStatus | null;
+  /** Guests that stopped without a task that requested it. */
+  readonly unexpectedStops: readonly UnexpectedStop[];
+  readonly failedStarts?: { vmid: number; error: string }[];
+  /** The VMIDs of stopped guests for which it is not known yet whether a task stopped them. */
+  readonly unexplainedStops: readonly number[];
+  readonly taskListError: FleetError | null;
+  readonly missedStarts: readonly number[];
+}
+
+export const emptyMetadata: KnownMetadata = {
+  missingReadPrivileges: null,
+  missingPrivileges: [],
+  certificates: null,
+  failedBackups: null,
+  backups: null,
+  unexpectedStops: [],
+  unexplainedStops: [],
+  taskListError: null,
+  missedStarts: [],
+};
+
+/** The last known disk data of one node. */
+export interface KnownNodeDisks {
+  readonly health: DiskHealth;
+  readonly zfsCacheBytes: number | null;
+  /** The metadata usage of thin pools from 0 to 1, by storage name. */
+  readonly metadataRatios: ReadonlyMap<string, number>;
+  /** The unused space that is not available, by storage. A shared storage is read on only one of its nodes. */
+  readonly reservedBytes: ReadonlyMap<string, number>;
+}
+
+/** The inputs for building a cluster's records, in addition to its Proxmox lists. */
+export interface RecordInputs {
+  readonly key: string;
+  readonly nowMs: number;
+  readonly pveVersion: string | null;
+  readonly views: readonly QuorumView[];
+  /** Returns when a node started to shut down cleanly, or `null`. */
+  readonly shutdownSinceMs?: (node: string) => number | null;
+  readonly statistics?: (node: string) => ClusterNode['statistics'];
+  readonly endpoints: readonly ClusterEndpoint[];
+  readonly freshness: {
+    readonly lastSuccessMs: number | null;
+    readonly lastAttemptMs: number | null;
+    readonly consecutiveFailures: number;
+    readonly intervalMs: number | null;
+    readonly error: FleetError | null;
+  };
+  /** The key of another configured cluster that is the same Proxmox cluster. */
+  readonly duplicateOf: string | null;
+  readonly localResources: KnownLocalResources;
+  readonly metadata: KnownMetadata;
+  readonly ceph?: Ceph | null;
+  /** Whether each guest has a usable backup, by VMID. */
+  readonly guestBackups?: ReadonlyMap<number, BackupAvailability>;
+  /** The disk data by node name. */
+  readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
+}

@@ -1,0 +1,69 @@
+import { compareNatural } from '../../../base/text.ts';
+import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
+import type { PveStorageRow } from '../../../pve/clusterResources.ts';
+import type { RecordInputs } from './recordInputs.ts';
+
+/** Builds the storage records of a cluster from its per-node storage rows. */
+
+const storagesCache = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
+
+/** Builds the storage records of a cluster. Returns the same array for the same rows. */
+export function buildStorages(rows: readonly PveStorageRow[] | null, cluster: string): ClusterStorage[] {
+  if (rows === null) return [];
+  const known = storagesCache.get(rows);
+  if (known !== undefined) return known;
+  const byId = new Map<string, PveStorageRow[]>();
+  for (const row of rows) {
+    const id = `storage:${cluster}/${row.storage}${row.shared === true ? '' : `@${row.node}`}`;
+    byId.set(id, [...(byId.get(id) ?? []), row]);
+  }
+  const storages = [...byId].map(([id, storageRows]) => toStorage(id, cluster, storageRows));
+  storagesCache.set(rows, storages);
+  return storages;
+}
+
+function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]): ClusterStorage {
+  const [first] = rows as readonly [PveStorageRow];
+  const nodes = rows.map(({ node }) => node).sort(compareNatural);
+  // Nodes can report different usage for a shared storage, for example if it is not mounted. The highest usage is
+  // reported, because writes fail there first.
+  const fullest = rows.reduce((worst, row) =>
+    (row.usedRatio ?? -1) > (worst.usedRatio ?? -1) ? row : worst,
+  );
+  return {
+    id,
+    cluster,
+    name: first.storage,
+    node: first.shared === true ? null : first.node,
+    nodes,
+    unresponsiveNodes: nodes.filter((name) =>
+      rows.some(({ node, status }) => node === name && status !== 'available'),
+    ),
+    type: first.type,
+    content: (first.content ?? '')
+      .split(',')
+      .filter((kind) => kind !== '')
+      .sort(),
+    usedRatio: fullest.usedRatio,
+    maxBytes: fullest.maxBytes,
+    poolHealth: null,
+    metadataRatio: null,
+  };
+}
+
+/** Adds their reserved space to storages, and the state of their ZFS pools and thin pools to local ones. */
+export function withPoolState(storages: ClusterStorage[], disks: RecordInputs['disks']): ClusterStorage[] {
+  return storages.map((storage) => {
+    const known = storage.node === null ? undefined : disks?.get(storage.node);
+    const poolHealth =
+      known?.health.zfsPools?.find((pool) => pool.storages.includes(storage.name))?.health ?? null;
+    const metadataRatio = known?.metadataRatios.get(storage.name) ?? null;
+    const [reservedBytes] = storage.nodes.flatMap(
+      (node) => disks?.get(node)?.reservedBytes.get(storage.name) ?? [],
+    );
+    const measured = reservedBytes ? { ...storage, reservedBytes } : storage;
+    return poolHealth === null && metadataRatio === null
+      ? measured
+      : { ...measured, poolHealth, metadataRatio };
+  });
+}

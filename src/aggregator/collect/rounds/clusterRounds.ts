@@ -1,0 +1,341 @@
+import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { SectionName } from '../../../contract/model/cluster.ts';
+import { fleetError } from '../../../contract/model/createFleetError.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { collectMessages } from '../collectMessages.ts';
+import { ClockJumpDetector } from '../detectors/clockJumpDetector.ts';
+import { ShutdownDetector } from '../detectors/shutdownDetector.ts';
+import { StaleStatisticsDetector } from '../detectors/staleStatisticsDetector.ts';
+import type { PveClusterReader } from '../endpoints/clusterReader.ts';
+import { LoadBalancerDetector } from '../endpoints/loadBalancerDetector.ts';
+import { PartitionFilter } from '../endpoints/partitionFilter.ts';
+import { membershipSignature, reportedQuorum } from '../endpoints/reportedQuorum.ts';
+import type { RoundResults } from '../model/clusterParts.ts';
+import {
+  applyRound,
+  type ClusterParts,
+  clearManagerStatus,
+  emptyParts,
+  type SectionResult,
+} from '../model/clusterParts.ts';
+import { shiftBy, shiftSections } from '../model/shiftTimestamps.ts';
+import type { SavedHealth } from '../savedHealth.ts';
+import type { RoundOutcome } from './clusterLoop.ts';
+import { dueSections } from './dueSections.ts';
+import { FreshnessTracker } from './freshnessTracker.ts';
+import { quorumSections, RoundReads } from './roundReads.ts';
+
+/** Reads a cluster's lists in each polling round, and keeps their last known rows. */
+
+/** Lists that rarely change are read once in this many rounds. */
+const fullRoundInterval = 6;
+
+/**
+ * How long to wait for the other lists before publishing the quorum data, so that a fast cluster publishes one update
+ * per round.
+ */
+const publishDelayMs = 250;
+
+/** How much longer the round waits for the other lists before it ends without them. */
+const lateListTimeoutMs = 1_000;
+
+/** A list counts as failed once it has been in flight for this long and for twice its typical duration. */
+const overdueMs = 15_000;
+
+/** How long a refresh waits for requests from earlier rounds. */
+const settleTimeoutMs = 5_000;
+
+/** How long to wait for the other endpoints to report their view of quorum. */
+const probeTimeoutMs = 1_000;
+
+/** The maximum attempts per list and round when a load balancer routes requests to a partition without quorum. */
+const maxAttemptsPerList = 4;
+
+/**
+ * How long to wait for the task list before publishing that a node is offline. The list shows whether it was shut down.
+ */
+export const taskListTimeoutMs = 500;
+
+/** Callbacks into the collector, which builds the fleet records from the poll results. */
+export interface ClusterRoundsDelegate {
+  records(): FleetRecords;
+  /** Reads the metadata that is due, and resolves when the privileges are known. */
+  readMetadata(): Promise<void>;
+  /** The system clock was set back by this many milliseconds. */
+  onClockSetBack(jumpMs: number): void;
+  /** The lists or their freshness have changed, so the records must be rebuilt. */
+  listsChanged(): void;
+  /** A list has arrived after its round had ended. */
+  lateListApplied(): void;
+  /** The records must be published without waiting for the end of a round. */
+  publish(): void;
+  internalError(error: unknown): void;
+}
+
+/** Reads the cluster-wide lists of one cluster in rounds, and keeps their last known rows and their freshness. */
+export class ClusterRounds {
+  readonly freshness: FreshnessTracker;
+  readonly shutdowns = new ShutdownDetector();
+  readonly statistics = new StaleStatisticsDetector();
+  readonly #reader: PveClusterReader;
+  readonly #clock: Clock;
+  readonly #delegate: ClusterRoundsDelegate;
+  readonly #loadBalancer: LoadBalancerDetector;
+  readonly #partitions: PartitionFilter;
+  readonly #clockJumps: ClockJumpDetector;
+  /** Lists from earlier rounds that are still in flight. */
+  readonly #lateSections = new Set<SectionName>();
+  #settled: Promise<void> = Promise.resolve();
+  /** Resolves when every list of the first round has been applied. `null` before and after that round. */
+  #firstLists: Promise<void> | null = null;
+  #parts: ClusterParts = emptyParts;
+  #round = 0;
+  #pveVersion: string | null = null;
+  /** The endpoint that reported the version. */
+  #versionSource: string | null = null;
+
+  constructor(
+    reader: PveClusterReader,
+    clock: Clock,
+    intervalMs: () => number,
+    delegate: ClusterRoundsDelegate,
+  ) {
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#delegate = delegate;
+    this.freshness = new FreshnessTracker(clock);
+    this.#loadBalancer = new LoadBalancerDetector(clock);
+    this.#partitions = new PartitionFilter(clock, intervalMs);
+    this.#clockJumps = new ClockJumpDetector(clock);
+  }
+
+  get parts(): ClusterParts {
+    return this.#parts;
+  }
+
+  /** Restores a quorum device, which Proxmox omits while its service is stopped. Call it before the first round. */
+  restoreQuorumDevice({ version, ...device }: NonNullable<SavedHealth['quorumDevice']>): void {
+    this.#parts = {
+      ...this.#parts,
+      qdevice: { ...device, present: true, state: null, model: null },
+      qdeviceVersion: version,
+    };
+  }
+
+  get pveVersion(): string | null {
+    return this.#pveVersion;
+  }
+
+  /** Conflicting quorum reports from different nodes behind the same load balancer. */
+  get conflictingViews(): PartitionFilter['conflictingViews'] {
+    return this.#partitions.conflictingViews;
+  }
+
+  /** Runs one round. It rejects only because of a bug. */
+  run(): Promise<RoundOutcome> {
+    const isFirst = this.#round === 0;
+    const outcome = this.#readRound();
+    const done = (): void => {
+      this.#firstLists = null;
+    };
+    if (isFirst) this.#firstLists = outcome.then(() => this.#settled).then(done, done);
+    return outcome;
+  }
+
+  /** Reads only the status. Resolves to `true` if the request failed, or if membership or quorum has changed. */
+  async hasStatusChanged(): Promise<boolean> {
+    const result = await this.#reader.queue.run(() => this.#reader.read('status'));
+    return (
+      result.state !== 'read' ||
+      membershipSignature(result.parsed.rows) !== membershipSignature(this.#parts.status ?? [])
+    );
+  }
+
+  /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
+  settled(): Promise<void> {
+    return waitWithTimeout(this.#settled, this.#clock, settleTimeoutMs);
+  }
+
+  /**
+   * Waits for the remaining lists of the first round, which take seconds over a slow link. Resolves to whether there
+   * were any.
+   */
+  async waitForFirstLists(timeoutMs: number): Promise<boolean> {
+    const lists = this.#firstLists;
+    if (lists === null || this.freshness.lastSuccessMs === null) return false;
+    await waitWithTimeout(lists, this.#clock, timeoutMs);
+    return true;
+  }
+
+  async #readRound(): Promise<RoundOutcome> {
+    // Another node may run another version, for example during an upgrade.
+    const hasEndpointChanged = this.#versionSource !== this.#reader.endpoints.source;
+    const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
+    const due = dueSections({
+      parts: this.#parts,
+      records: this.#delegate.records(),
+      lateSections: this.#lateSections,
+      pveVersion: this.#pveVersion,
+      isFullRound,
+      hasEndpointChanged,
+    });
+    if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
+    const isFirst = this.#round === 0;
+    const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
+    // After the first round the version changes only with an upgrade, so it can wait in the queue.
+    const version =
+      isFullRound && (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
+    const reads = await quorumRead;
+    const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
+      ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
+      : null;
+    const privileges = this.#delegate.readMetadata();
+    // The first round waits for the privileges, because an empty list is ambiguous without them.
+    await waitWithTimeout(
+      Promise.all([reads.all, version, isFirst ? privileges : null]),
+      this.#clock,
+      publishDelayMs,
+    );
+    if (tasks !== null) await tasks;
+    if (reads.pending.size > 0) {
+      this.#applyResults(reads);
+      this.#delegate.publish();
+      await waitWithTimeout(reads.all, this.#clock, lateListTimeoutMs);
+    }
+    this.#round += 1;
+    for (const name of reads.pending) this.#lateSections.add(name);
+    this.#failOverdueLists();
+    const outcome = this.#applyResults(reads);
+    if (this.freshness.error !== null) {
+      // Rebuild, so that the records never show an error with a failure count of zero.
+      this.freshness.countFailure();
+      this.#delegate.listsChanged();
+    }
+    reads.onLate((name) => this.#applyLateResult(reads, name));
+    this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
+    return outcome;
+  }
+
+  /**
+   * Starts the requests and waits for the quorum lists. Starts over once if the responses came from another cluster, or if the
+   * collector failed over to another endpoint meanwhile.
+   */
+  async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
+    const { endpoints } = this.#reader;
+    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> =>
+      this.#reader.queue.run(() => this.#readList(name), this.#reader.timing(name).typicalMs);
+    for (let isLastAttempt = false; ; isLastAttempt = true) {
+      const { source } = endpoints;
+      const reads = new RoundReads(names, read);
+      await reads.quorum;
+      if (endpoints.count > 1 && endpoints.source === source) {
+        const { quorate, node } = reportedQuorum(reads.results);
+        await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
+      }
+      if (isLastAttempt || endpoints.source === source) return reads;
+    }
+  }
+
+  /** Reads a list. Resolves with `undefined` if every response came from a partition without quorum. */
+  async #readList<Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> {
+    const { endpoints } = this.#reader;
+    for (let attempt = 0; attempt < maxAttemptsPerList; attempt += 1) {
+      const response = await this.#reader.read(name);
+      if (response.state !== 'read') return response;
+      const result = { state: 'read', parsed: response.parsed } as const;
+      if (this.#partitions.accepts(endpoints.preferredUrl, { [name]: result })) return result;
+    }
+    return undefined;
+  }
+
+  /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
+  #hasNodeLeftUnexpectedly({ status }: RoundResults): boolean {
+    if (status?.state !== 'read') return false;
+    return status.parsed.rows.some(
+      ({ name, online }) =>
+        online === false &&
+        this.#delegate.records().nodes.some((node) => node.name === name && node.online === true) &&
+        this.shutdowns.sinceMs(name ?? '') === null,
+    );
+  }
+
+  /** Marks overdue lists as failed, so that their old rows are not shown as current. */
+  #failOverdueLists(): void {
+    for (const name of this.#lateSections) {
+      const timing = this.#reader.timing(name);
+      const limitMs = Math.max(overdueMs, 2 * (timing.typicalMs ?? 0));
+      if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
+      const error = fleetError(
+        'timeout',
+        collectMessages.listTimedOut({ seconds: Math.round(limitMs / 1000) }),
+      );
+      this.#parts = applyRound(this.#parts, { [name]: { state: 'failed', error } }, this.#clock.now());
+    }
+  }
+
+  /** Applies the responses that have arrived so far to the records. */
+  #applyResults(reads: RoundReads): RoundOutcome {
+    this.#compensateClockJump();
+    const nowMs = this.#clock.now();
+    const results = reads.drain();
+    this.#parts = applyRound(this.#parts, results, nowMs);
+    if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
+    this.statistics.observe(this.#parts);
+    this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
+    const outcome = this.#evaluate(nowMs, reads.pending);
+    this.#delegate.listsChanged();
+    return outcome;
+  }
+
+  /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
+  #compensateClockJump(): void {
+    const jumpMs = this.#clockJumps.check();
+    if (jumpMs === 0) return;
+    const shift = shiftBy(-jumpMs);
+    this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
+    this.freshness.shift(-jumpMs);
+    this.statistics.shift(-jumpMs);
+    this.#delegate.onClockSetBack(jumpMs);
+  }
+
+  #applyLateResult(reads: RoundReads, name: SectionName): void {
+    try {
+      this.#lateSections.delete(name);
+      this.#applyResults(reads);
+      this.#delegate.lateListApplied();
+    } catch (error) {
+      this.#delegate.internalError(error);
+    }
+    this.#delegate.publish();
+  }
+
+  async #readVersion(): Promise<void> {
+    const { source } = this.#reader.endpoints;
+    const result = await this.#reader.read('version');
+    const version = result.state === 'read' ? result.parsed.rows[0]?.version : null;
+    if (version == null) return;
+    this.#pveVersion = version;
+    this.#versionSource = source;
+  }
+
+  /**
+   * Updates the freshness from the quorum lists alone. The guest list is the largest and slowest, so it has its own age and does
+   * not make the rest of the cluster stale.
+   *
+   * @param pending lists that are still in flight. A pending quorum list makes the round partial, not failed.
+   */
+  #evaluate(nowMs: number, pending: ReadonlySet<SectionName>): RoundOutcome {
+    const sections = quorumSections.map((name) => this.#parts.sections[name]);
+    const error = sections.find(({ state }) => state === 'failed')?.error ?? this.#loadBalancer.error;
+    if (error !== null) {
+      this.freshness.recordError(error, nowMs);
+      // If another list was read, the credential is valid.
+      if (sections.some(({ state }) => state === 'read')) return 'partial';
+      return error.code === 'unauthorized' ? 'refused' : 'failed';
+    }
+    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#lateSections.has(name));
+    this.freshness.recordResponse(nowMs, isComplete);
+    return isComplete ? 'complete' : 'partial';
+  }
+}

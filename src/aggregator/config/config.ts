@@ -1,0 +1,370 @@
+import { LineCounter, parseDocument } from 'yaml';
+import type { core } from 'zod';
+import type { OidcConfig, SessionsConfig } from '../../contract/access/accessConfig.ts';
+import { expandRoles } from '../../contract/access/roles.ts';
+import {
+  type AggregatorConfig,
+  type ApprovalsConfig,
+  aggregatorConfigSchema,
+  apiKeyConfigSchema,
+  type EndpointConfig,
+  type HistoryConfig,
+  type IntentionallyOffConfig,
+} from '../../contract/config/aggregatorConfig.ts';
+import { configFileMessages } from '../../contract/config/configFileMessages.ts';
+import { formatPveToken, parsePveToken } from '../../contract/config/pveToken.ts';
+import { findPasteArtifacts } from '../../contract/pastedText.ts';
+import {
+  notificationSecrets,
+  type ResolvedNotifications,
+  resolveNotifications,
+  withPublicUrl,
+} from '../alarms/notifications/resolveNotifications.ts';
+import { type FleetThresholds, resolveThresholds } from '../collect/fleetThresholds.ts';
+import type { ConfiguredKey } from '../identity/apiKeys.ts';
+import { readServerCertificate, type ServerCertificate } from '../identity/serverCertificate.ts';
+import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
+import type { ResolvedStore } from '../store/store.ts';
+import { explainConfigIssue } from './configIssues.ts';
+
+/** Parses and validates the aggregator's configuration, and resolves its secrets from the environment. */
+
+/** The credential for an endpoint, with its secret resolved. */
+export type EndpointCredential =
+  | { readonly kind: 'token'; readonly token: string }
+  | { readonly kind: 'password'; readonly username: string; readonly password: string }
+  /** No credential is configured, so no requests are sent. */
+  | { readonly kind: 'missing' };
+
+export interface ResolvedEndpoint {
+  readonly url: string;
+  readonly credential: EndpointCredential;
+  readonly verifyTls: boolean;
+  /** The pinned SHA-256 fingerprint of the certificate, or `null`. A pin applies regardless of the issuer. */
+  readonly fingerprint: string | null;
+  /** The file with the trusted CA certificates, or `null` for the system's. */
+  readonly caFile: string | null;
+  /** The cluster's CA certificate in PEM format, or `null`. */
+  readonly clusterCa: string | null;
+}
+
+export interface ResolvedCluster {
+  readonly name: string;
+  readonly endpoints: readonly ResolvedEndpoint[];
+  readonly intentionallyOff?: IntentionallyOffConfig;
+}
+
+/** A validated configuration with all secrets resolved. */
+export interface ResolvedConfig {
+  readonly clusters: readonly ResolvedCluster[];
+  readonly apiKeys: readonly ConfiguredKey[];
+  /** `null` makes the aggregator read-only. */
+  readonly store: ResolvedStore | null;
+  /** The URL under which people reach the aggregator, or `null`. */
+  readonly publicUrl: string | null;
+  readonly allowedHosts: readonly string[];
+  readonly servesTls: boolean;
+  /** The contents of the certificate files. */
+  readonly tls: ServerCertificate | null;
+  readonly oidc: OidcConfig | null;
+  readonly sessions: SessionsConfig;
+  readonly history: HistoryConfig;
+  readonly approvals: ApprovalsConfig;
+  readonly enforceNodeSafety: boolean;
+  readonly thresholds: FleetThresholds;
+  readonly notifications: ResolvedNotifications;
+  /** `null` if no NetBox is configured. */
+  readonly netbox: ResolvedNetBox | null;
+  /** Encrypts the credentials that the NetBox plugin sends. If `null`, they are not accepted. */
+  readonly pluginEncryptionKey: string | null;
+  readonly pollIntervalMs: number;
+  readonly callDeadlineMs: number;
+  readonly rateLimitPerMinute: number;
+}
+
+/** An invalid configuration, with one line per problem. It names fields but never includes their values. */
+export class ConfigError extends Error {
+  readonly problems: readonly string[];
+
+  constructor(problems: readonly string[]) {
+    super(problems.join('\n'));
+    this.problems = problems;
+  }
+}
+
+/** Hints by YAML error code. The parser's own messages are not used because they may quote a line with a secret. */
+const syntaxHints: Readonly<Record<string, () => string>> = {
+  TAB_AS_INDENT: configFileMessages.tabIndent,
+  DUPLICATE_KEY: configFileMessages.duplicateKey,
+  MISSING_CHAR: configFileMessages.missingCharacter,
+  BAD_INDENT: configFileMessages.badIndent,
+  BLOCK_AS_IMPLICIT_KEY: configFileMessages.badIndentOrUnquotedValue,
+  MULTILINE_IMPLICIT_KEY: configFileMessages.missingColon,
+};
+
+/** Parses a configuration. JSON is a subset of YAML, so one parser handles both. */
+export function parseConfigText(text: string): AggregatorConfig {
+  try {
+    return parseYaml(text);
+  } catch (error) {
+    const artifacts = findPasteArtifacts(text).map(({ line, column, message }) =>
+      configFileMessages.pasteArtifact({ line, column, problem: message }),
+    );
+    // The errors that follow from such characters would be misleading.
+    throw artifacts.length > 0 ? new ConfigError(artifacts) : error;
+  }
+}
+
+function parseYaml(text: string): AggregatorConfig {
+  const lineCounter = new LineCounter();
+  // Pretty errors quote the line, which may contain a secret.
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: true });
+  const problems = document.errors.map((error) => {
+    const { line, col } = lineCounter.linePos(error.pos[0]);
+    const problem = configFileMessages.syntaxError({ line, column: col, code: error.code });
+    const hint = syntaxHints[error.code]?.();
+    return hint === undefined ? problem : `${problem} ${hint}`;
+  });
+  if (problems.length > 0) throw new ConfigError(problems);
+  let value: unknown;
+  try {
+    value = document.toJS({ maxAliasCount: 100 });
+  } catch {
+    throw new ConfigError([configFileMessages.unresolvedAliases()]);
+  }
+  const invalid = findInvalidCharacters(value, []);
+  if (invalid.length > 0) throw new ConfigError(invalid);
+  return parseConfig(withoutEmptySections(value));
+}
+
+/** Finds values with undecodable characters. Such characters are harmless in comments, but would corrupt a value. */
+function findInvalidCharacters(value: unknown, path: readonly PropertyKey[]): string[] {
+  if (typeof value === 'string')
+    return value.includes('\ufffd') ? [configFileMessages.notUtf8({ path: formatPath(path) })] : [];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, child]) =>
+    findInvalidCharacters(child, [...path, Array.isArray(value) ? Number(key) : key]),
+  );
+}
+
+/** A section that contains only comments parses as `null`. It is treated as omitted. */
+function withoutEmptySections(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).filter(([, child]) => child !== null));
+}
+
+/** Validates an already parsed configuration. Unknown keys are rejected. */
+export function parseConfig(value: unknown): AggregatorConfig {
+  const parsed = aggregatorConfigSchema.safeParse(value ?? {}, {
+    error: explainConfigIssue,
+    reportInput: true,
+  });
+  if (parsed.success) return parsed.data;
+  throw new ConfigError(
+    parsed.error.issues.flatMap((issue) =>
+      issue.code === 'unrecognized_keys'
+        ? issue.keys.map((key) => configFileMessages.unknownKey({ path: formatPath([...issue.path, key]) }))
+        : [describeIssue(issue)],
+    ),
+  );
+}
+
+function describeIssue({ code, path, message, input }: core.$ZodIssue): string {
+  const isClusterListMissing =
+    code === 'invalid_type' && formatPath(path) === 'clusters' && input === undefined;
+  return isClusterListMissing ? configFileMessages.missingClusters() : `${formatPath(path)}: ${message}`;
+}
+
+/** Formats the path of a field, such as `clusters[0].endpoints[1].verifyTls`. */
+export function formatPath(path: readonly PropertyKey[]): string {
+  const text = path
+    .map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`))
+    .join('')
+    .replace(/^\./, '');
+  return text === '' ? 'configuration' : text;
+}
+
+/**
+ * Substitutes the values of the environment variables that the configuration names, and reads its certificate.
+ *
+ * @throws ConfigError that lists every missing or invalid variable.
+ */
+export function resolveConfig(
+  config: AggregatorConfig,
+  environment: Readonly<Record<string, string | undefined>>,
+): ResolvedConfig {
+  const problems: string[] = [];
+  const readVariable = (name: string, path: string): string => {
+    const value = environment[name];
+    if (value === undefined || value === '') {
+      problems.push(
+        value === undefined
+          ? describeUnsetVariable(name, path)
+          : configFileMessages.variableEmpty({ path, name }),
+      );
+      return '';
+    }
+    return value;
+  };
+  const resolveCredential = (endpoint: EndpointConfig, path: string): EndpointCredential => {
+    if (endpoint.noCredential === true) return { kind: 'missing' };
+    if (endpoint.username !== undefined) {
+      const password = endpoint.password ?? readVariable(endpoint.passwordEnv ?? '', `${path}.passwordEnv`);
+      return { kind: 'password', username: endpoint.username, password };
+    }
+    if (endpoint.token !== undefined) return { kind: 'token', token: endpoint.token };
+    const name = endpoint.tokenEnv ?? '';
+    const text = readVariable(name, `${path}.tokenEnv`);
+    const token = parsePveToken(text);
+    if (token !== null) return { kind: 'token', token: formatPveToken(token) };
+    if (text !== '') problems.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
+    return { kind: 'missing' };
+  };
+
+  const clusters = config.clusters.map((cluster, clusterIndex) => ({
+    name: cluster.name,
+    ...(cluster.intentionallyOff === undefined ? {} : { intentionallyOff: cluster.intentionallyOff }),
+    endpoints: cluster.endpoints.map((endpoint, index) => ({
+      url: endpoint.url,
+      credential: resolveCredential(endpoint, `clusters[${clusterIndex}].endpoints[${index}]`),
+      verifyTls: endpoint.verifyTls ?? true,
+      fingerprint: endpoint.fingerprint ?? null,
+      caFile: endpoint.caFile ?? null,
+      clusterCa: cluster.ca ?? null,
+    })),
+  }));
+  const apiKeys = config.apiKeys.map((entry, index) => {
+    const path = `apiKeys[${index}].keyEnv`;
+    const key = entry.key ?? readVariable(entry.keyEnv ?? '', path);
+    if (key !== '' && !apiKeyConfigSchema.safeParse({ key }).success) {
+      problems.push(configFileMessages.variableTooShort({ path, name: entry.keyEnv ?? '' }));
+    }
+    const label = entry.label ?? null;
+    return {
+      key,
+      label,
+      // The default actor name is stored in approval requests and the journal, so it must not change.
+      actor: entry.actor ?? label ?? `key ${index + 1} of the configuration`,
+      permissions: expandRoles({ ...entry, permissions: entry.permissions ?? ['view'] }),
+      ...(entry.clusters === undefined ? {} : { clusters: entry.clusters }),
+    };
+  });
+  const store = resolveStore(config, readVariable);
+  const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, readVariable);
+  const notifications = resolveNotifications(config.notifications, {
+    readVariable,
+    report: (problem) => problems.push(problem),
+  });
+  const oidc = resolveOidc(config, readVariable);
+  const tls =
+    config.tls === undefined ? null : readServerCertificate(config.tls, (problem) => problems.push(problem));
+  const pluginEncryptionKey = resolvePluginKey(config, readVariable);
+  if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
+    problems.push(
+      configFileMessages.variableTooShort({
+        path: 'netboxPlugin.encryptionKeyEnv',
+        name: config.netboxPlugin?.encryptionKeyEnv ?? '',
+      }),
+    );
+  if (problems.length > 0) throw new ConfigError(problems);
+  return {
+    clusters,
+    apiKeys,
+    store,
+    publicUrl: config.publicUrl ?? null,
+    allowedHosts: config.allowedHosts,
+    servesTls: tls !== null,
+    tls,
+    oidc,
+    sessions: config.sessions,
+    history: config.history,
+    approvals: config.approvals,
+    enforceNodeSafety: config.enforceNodeSafety,
+    notifications: withPublicUrl(notifications, config.publicUrl),
+    thresholds: resolveThresholds(config),
+    netbox,
+    pluginEncryptionKey,
+    pollIntervalMs: config.pollIntervalMs,
+    callDeadlineMs: config.callDeadlineMs,
+    rateLimitPerMinute: config.rateLimitPerMinute,
+  };
+}
+
+/**
+ * Quotes the name only if it looks like that of a variable. Otherwise it may be the secret itself, entered in the `…Env`
+ * setting by mistake.
+ */
+function describeUnsetVariable(name: string, path: string): string {
+  const isConventional = /^(?:[A-Z_][A-Z0-9_]*|[a-z_]+)$/.test(name);
+  const hasLongWord = /[^_]{24}/.test(name);
+  return isConventional && !hasLongWord
+    ? configFileMessages.variableNotSet({ path, name })
+    : configFileMessages.notVariableName({ path });
+}
+
+function resolvePluginKey(
+  { netboxPlugin: plugin }: AggregatorConfig,
+  readVariable: (name: string, path: string) => string,
+): string | null {
+  if (plugin === undefined) return null;
+  return (
+    plugin.encryptionKey ?? readVariable(plugin.encryptionKeyEnv ?? '', 'netboxPlugin.encryptionKeyEnv')
+  ).trim();
+}
+
+function resolveOidc(
+  { oidc }: AggregatorConfig,
+  readVariable: (name: string, path: string) => string,
+): OidcConfig | null {
+  if (oidc?.clientSecretEnv === undefined) return oidc ?? null;
+  return { ...oidc, clientSecret: readVariable(oidc.clientSecretEnv, 'oidc.clientSecretEnv') };
+}
+
+function resolveStore(
+  { store }: AggregatorConfig,
+  readVariable: (name: string, path: string) => string,
+): ResolvedStore | null {
+  if (store === undefined) return null;
+  const mustExistOption = store.mustExist === true ? { mustExist: true } : {};
+  if (store.sqlite !== undefined) return { kind: 'sqlite', file: store.sqlite, ...mustExistOption };
+  return {
+    kind: 'postgres',
+    url: store.postgres ?? readVariable(store.postgresEnv ?? '', 'store.postgresEnv'),
+    ...mustExistOption,
+  };
+}
+
+/** Returns all secrets of a configuration, so that they can be redacted from logs. */
+export function secretsOf(config: ResolvedConfig): string[] {
+  return [
+    ...config.apiKeys.map(({ key }) => key),
+    ...(config.oidc?.clientSecret === undefined ? [] : [config.oidc.clientSecret]),
+    ...notificationSecrets(config.notifications),
+    ...(config.netbox === null ? [] : [config.netbox.token]),
+    ...(config.pluginEncryptionKey === null ? [] : [config.pluginEncryptionKey]),
+    ...(config.store?.kind === 'postgres' ? urlSecrets(config.store.url) : []),
+    ...config.clusters.flatMap((cluster) =>
+      cluster.endpoints.flatMap(({ credential }) => credentialSecrets(credential)),
+    ),
+  ];
+}
+
+function credentialSecrets(credential: EndpointCredential): string[] {
+  switch (credential.kind) {
+    case 'password':
+      return [credential.password];
+    case 'token':
+      return [credential.token, parsePveToken(credential.token)?.secret ?? credential.token];
+    case 'missing':
+      return [];
+  }
+}
+
+function urlSecrets(url: string): string[] {
+  try {
+    const { password } = new URL(url);
+    return password === '' ? [url] : [...new Set([url, password, decodeURIComponent(password)])];
+  } catch {
+    return [url];
+  }
+}

@@ -1,0 +1,59 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
+import { SyncLease } from './syncLease.ts';
+import { tryAcquireLockFile } from './syncLockFile.ts';
+
+/** The exclusive right to sync a NetBox. */
+export interface SyncLock {
+  /** Rejects if the lock was lost. Call it before every write. */
+  confirm(): Promise<void>;
+  /** Never rejects, and may be called repeatedly. */
+  release(): Promise<void>;
+}
+
+/**
+ * Lets one sync at a time write to NetBox, through a lease in the store or, without a store, a lock file. NetBox does
+ * not enforce unique MAC addresses, so concurrent syncs would create duplicates.
+ */
+export class SyncLocks {
+  readonly #leases: LeaseRepository | null;
+  readonly #clock: Clock;
+  readonly #held = new Set<SyncLock>();
+  #isDisposed = false;
+
+  constructor(leases: LeaseRepository | null, clock: Clock) {
+    this.#leases = leases;
+    this.#clock = clock;
+  }
+
+  /** Returns `null` if another sync is running, or after disposal. Rejects if the store fails. */
+  async tryAcquire(netboxUrl: string): Promise<SyncLock | null> {
+    const acquired = this.#isDisposed ? null : await this.#acquire(netboxUrl);
+    if (acquired === null || this.#isDisposed) {
+      await acquired?.release();
+      return null;
+    }
+    let released: Promise<void> | undefined;
+    const lock: SyncLock = {
+      confirm: () => acquired.confirm(),
+      release: () => {
+        released ??= acquired.release().finally(() => this.#held.delete(lock));
+        return released;
+      },
+    };
+    this.#held.add(lock);
+    return lock;
+  }
+
+  /** Releases all locks. Wait for it before closing the store, or the next sync must wait for the lease to expire. */
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    await Promise.all([...this.#held].map((lock) => lock.release()));
+  }
+
+  async #acquire(netboxUrl: string): Promise<SyncLock | null> {
+    if (this.#leases !== null) return SyncLease.tryAcquire(this.#leases, this.#clock);
+    const file = tryAcquireLockFile(netboxUrl, this.#clock);
+    return file && { confirm: () => Promise.resolve(), release: async () => file.dispose() };
+  }
+}

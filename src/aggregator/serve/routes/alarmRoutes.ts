@@ -1,0 +1,79 @@
+import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
+import { canAccessCluster } from '../../../contract/clusterLimit.ts';
+import {
+  type AlarmSeverity,
+  alarmSeverities,
+  isAtLeast,
+} from '../../../contract/model/alarms/alarmSeverity.ts';
+import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { AlarmRecorder } from '../../alarms/engine/alarmRecorder.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import { unknownCluster } from '../replyError.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
+
+export interface AlarmRoutesOptions {
+  readonly alarms: AlarmEngine;
+  readonly recorder: AlarmRecorder | undefined;
+  readonly collector: Pick<FleetCollector, 'readers'>;
+}
+
+const defaultLimit = 200;
+
+/** Registers the routes for reading the current alarms and their history. */
+export function registerAlarmRoutes(
+  registrar: RouteRegistrar,
+  { alarms, recorder, collector }: AlarmRoutesOptions,
+): void {
+  const requireCluster = (cluster: string | undefined): void => {
+    if (cluster !== undefined && !collector.readers.some(({ key }) => key === cluster))
+      throw unknownCluster();
+  };
+
+  registrar.route(alarmRoutes.alarms, async ({ query }, request) => {
+    requireCluster(query.cluster);
+    const severities = selectedSeverities(query);
+    const identity = identityOf(request);
+    const current = await alarms.read(query.cluster);
+    return {
+      alarms: current.filter(
+        ({ cluster, severity }) => canAccessCluster(identity, cluster) && severities.includes(severity),
+      ),
+    };
+  });
+
+  if (recorder === undefined) return;
+  registrar.route(alarmRoutes.alarmHistory, async ({ query }, request) => {
+    const { cluster, since, until, before, limit = defaultLimit } = query;
+    requireCluster(cluster);
+    await recorder.flush();
+    const filter = {
+      clusters: cluster === undefined ? identityOf(request).clusters : [cluster],
+      severities: selectedSeverities(query),
+      sinceMs: since,
+      untilMs: until,
+      beforeRow: before === undefined ? undefined : Number(before),
+    };
+    const occurrences = await recorder.store.page(filter, limit + 1);
+    const page = occurrences.slice(0, limit);
+    return {
+      persistence: recorder.store.backend,
+      retentionDays: recorder.config.retentionDays,
+      alarms: page.map(({ alarm: { acknowledgement: _omitted, ...alarm }, endedMs }) => ({
+        ...alarm,
+        endedMs,
+      })),
+      next: occurrences.length > limit ? String(page.at(-1)?.row) : null,
+    };
+  });
+}
+
+function selectedSeverities(query: {
+  readonly severity?: AlarmSeverity | undefined;
+  readonly minSeverity?: AlarmSeverity | undefined;
+}): AlarmSeverity[] {
+  const { severity: exact, minSeverity = 'info' } = query;
+  return alarmSeverities.filter(
+    (severity) => (exact ?? severity) === severity && isAtLeast(severity, minSeverity),
+  );
+}

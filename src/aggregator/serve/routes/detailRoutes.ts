@@ -1,0 +1,169 @@
+import type { FastifyRequest } from 'fastify';
+import type { Clock } from '../../../base/clock.ts';
+import type { FailedTasks } from '../../../contract/model/failedTasks.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { routes } from '../../../contract/routes.ts';
+import type { ClusterApiClient } from '../../collect/clusterApiClient.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
+import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import { contradictsCoverage, readGuestBackups } from '../../collect/details/guestBackups.ts';
+import { readGuestFacts } from '../../collect/details/guestFacts.ts';
+import { readNodeDetail } from '../../collect/details/nodeDetail.ts';
+import { readNodeTasks, type TaskFilter } from '../../collect/details/nodeTasks.ts';
+import { readGuestSnapshot } from '../../collect/details/snapshotConfig.ts';
+import { readStorageDetail } from '../../collect/details/storageDetail.ts';
+import type { UpdateStatusReader } from '../../collect/updates/updateStatusReader.ts';
+import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
+import { apiErrorMessages } from '../apiErrorMessages.ts';
+import { ReplyError, unknownCluster } from '../replyError.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
+import type { AddTaskActors } from './taskActors.ts';
+
+/** Registers the routes for guest, node, storage and task details, which are read on demand. */
+
+export interface DetailRoutesOptions {
+  readonly collector: FleetCollector;
+  readonly addressIndex: FleetAddressIndex;
+  readonly backups: FleetBackupReader;
+  readonly updates: UpdateStatusReader;
+  readonly addTaskActors: AddTaskActors;
+  readonly clock: Clock;
+  /** The maximum age of the fleet data, and how long to wait for newer data. */
+  readonly maxAgeMs: number;
+  readonly waitMs: number;
+}
+
+export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
+  const { collector, addressIndex, backups, updates, addTaskActors, clock, maxAgeMs, waitMs } = options;
+
+  const loadCluster = async (
+    key: string,
+  ): Promise<{ readonly client: ClusterApiClient; readonly records: FleetRecords }> => {
+    const client = collector.apiClient(key);
+    if (client === null) throw unknownCluster();
+    await collector.ensureFresh(maxAgeMs, waitMs, key);
+    const records = collector.records(key);
+    if (records === null) throw unknownCluster();
+    return { client, records };
+  };
+
+  /** Returns the key of the given cluster, or of all clusters that the caller can access. Refreshes stale data. */
+  const loadClusterKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
+    if (cluster !== undefined) return [(await loadCluster(cluster)).client.key];
+    await ensureVisibleClustersFresh(collector, identityOf(request), options);
+    return visibleClusters(collector, identityOf(request));
+  };
+
+  registrar.route(routes.guestFacts, async ({ params }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    return readGuestFacts(client, records, params.vmid, clock);
+  });
+
+  registrar.route(routes.guestBackups, async ({ params }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    const [backupList, cached] = await Promise.all([
+      readGuestBackups(client, records, params.vmid, clock),
+      backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
+    ]);
+    // If this list contradicts the cached ones, read them again so that the guest's record follows.
+    const { guests } = contradictsCoverage(backupList, cached.guests[0])
+      ? await backups.read([params.cluster], { vmid: params.vmid })
+      : cached;
+    // Leave `coverage.storages` empty, because `backups` already has that information.
+    return { ...backupList, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
+  });
+
+  registrar.route(routes.fleetBackups, async ({ query }, request) =>
+    backups.read(await loadClusterKeys(request, query.cluster), { vmid: query.vmid }),
+  );
+
+  registrar.route(routes.fleetUpdates, async ({ query: { cluster, maxAgeSeconds = 300 } }, request) =>
+    updates.read(await loadClusterKeys(request, cluster), maxAgeSeconds * 1000),
+  );
+
+  registrar.route(routes.guestSnapshot, async ({ params }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    return readGuestSnapshot(client, records, params, clock);
+  });
+
+  registrar.route(routes.nodeDetail, async ({ params, query }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    const node = records.nodes.find(({ name }) => name === params.node);
+    if (node === undefined)
+      throw ReplyError.application(
+        404,
+        apiErrorMessages.nodeNotFound(params),
+        apiErrorMessages.nodeNotFoundHint(),
+      );
+    const { parts = 'status,load', timeframe = 'hour', lines = 500 } = query;
+    return readNodeDetail(client, node, { parts: parts.split(','), timeframe, lines }, clock);
+  });
+
+  registrar.route(routes.storageDetail, async ({ params, query }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    const storage = records.storages.find(
+      ({ name, node }) => name === params.storage && (node === null || node === query.node),
+    );
+    const index = addressIndex.open(params.cluster);
+    if (storage === undefined || index === null)
+      throw ReplyError.application(
+        404,
+        query.node === undefined
+          ? apiErrorMessages.storageNotFound(params)
+          : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
+        apiErrorMessages.storageNotFoundHint(),
+      );
+    return readStorageDetail(
+      client,
+      records,
+      index,
+      { storage, timeframe: query.timeframe ?? 'week' },
+      clock,
+    );
+  });
+
+  const readTasks = async (keys: readonly string[], filter: TaskFilter): Promise<FailedTasks> => {
+    const results = await Promise.all(
+      keys.flatMap((key) => {
+        const client = collector.apiClient(key);
+        const records = collector.records(key);
+        return client === null || records === null
+          ? []
+          : [
+              readNodeTasks(client, records, filter, clock).then(async (result) => ({
+                ...result,
+                tasks: await addTaskActors(key, result.tasks),
+              })),
+            ];
+      }),
+    );
+    return {
+      serverTimeMs: clock.now(),
+      tasks: results
+        .flatMap(({ tasks }) => tasks)
+        .sort((a, b) => (b.startSeconds ?? 0) - (a.startSeconds ?? 0)),
+      unreadableNodes: results.flatMap(({ unreadableNodes }) => unreadableNodes),
+      truncatedNodes: results.flatMap(({ truncatedNodes }) => truncatedNodes),
+    };
+  };
+
+  registrar.route(routes.failedTasks, async ({ query: { cluster, node, since } }, request) =>
+    readTasks(await loadClusterKeys(request, cluster), { failedSinceSeconds: since, node }),
+  );
+
+  registrar.route(routes.tasks, async ({ query: { cluster, node } }, request) =>
+    readTasks(await loadClusterKeys(request, cluster), { node }),
+  );
+
+  registrar.route(routes.guestAddresses, async ({ params }) => {
+    await loadCluster(params.cluster);
+    return addressIndex.list(params.cluster);
+  });
+
+  registrar.route(routes.guestSearch, async ({ query }, request) => {
+    const keys = await loadClusterKeys(request, query.cluster);
+    return addressIndex.search(query.address, keys);
+  });
+}

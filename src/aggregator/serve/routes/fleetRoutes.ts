@@ -1,0 +1,147 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { OutageCheck } from '../../../contract/model/nodeOutage.ts';
+import { routes } from '../../../contract/routes.ts';
+import { snapshotHeader, snapshotInParts } from '../../../contract/stream.ts';
+import { downVmids, predictFailure } from '../../../domain/prediction/predictFailure.ts';
+import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
+import { type ClusterSnapshot, offlineNodeNames } from '../../../ha/prediction/clusterSnapshot.ts';
+import { explainPlacement } from '../../../ha/prediction/explainPlacement.ts';
+import { maintenanceReadiness } from '../../../ha/prediction/maintenance.ts';
+import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
+import { apiErrorMessages } from '../apiErrorMessages.ts';
+import { ReplyError, unknownCluster } from '../replyError.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { sendJsonChunks } from '../sendJson.ts';
+import { serializeSnapshot } from '../serializeSnapshot.ts';
+import type { FleetViews } from '../stream/fleetViews.ts';
+import { identityOf } from './identityRoutes.ts';
+import { readPredictionSnapshot } from './readPredictionSnapshot.ts';
+import type { AddTaskActors } from './taskActors.ts';
+
+/** Registers the `/fleet` routes for the snapshot, its stream and predictions. */
+
+export interface FleetRoutesOptions {
+  readonly collector: FleetCollector;
+  readonly views: FleetViews;
+  /** Used to determine which guests went down with an offline node. */
+  readonly alarms: AlarmEngine | undefined;
+  readonly addTaskActors: AddTaskActors;
+  /** Reads the live inputs of the outage check. Returns `null` for an unknown cluster. */
+  readonly readOutageInputs: (cluster: string) => Promise<OutageInputs | null>;
+  /** The maximum data age for `GET /fleet`. */
+  readonly maxAgeMs: number;
+  /** How long `GET /fleet` waits for a cluster. A late cluster is reported with the age of its data. */
+  readonly waitMs: number;
+}
+
+/** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
+export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
+  const { collector, views, alarms, maxAgeMs, waitMs } = options;
+
+  const loadSnapshot = async (
+    key: string,
+    offlineNodes: readonly string[],
+    isAffected?: (guest: Guest) => boolean,
+  ): Promise<ClusterSnapshot> => {
+    requireCluster(collector, key);
+    const snapshot = await readPredictionSnapshot(options, key, offlineNodes, isAffected);
+    if (snapshot === null)
+      throw ReplyError.application(
+        503,
+        apiErrorMessages.clusterNotPolled(),
+        apiErrorMessages.tryAgainShortly(),
+      );
+    return snapshot;
+  };
+
+  registrar.route(routes.fleet, async (_input, request, reply) => {
+    const identity = identityOf(request);
+    await ensureVisibleClustersFresh(collector, identity, options);
+    return sendJsonChunks(request, reply, serializeSnapshot(views.viewFor(identity).collector.snapshot()));
+  });
+
+  registrar.route(routes.fleetStream, (_input, request, reply) => {
+    if (views.isFull) {
+      throw ReplyError.application(
+        503,
+        apiErrorMessages.tooManyStreams(),
+        apiErrorMessages.tooManyFleetStreamsHint(),
+      );
+    }
+    reply.hijack();
+    const lastEventId = request.headers['last-event-id'];
+    const identity = identityOf(request);
+    views.viewFor(identity).hub.open(reply.raw, {
+      keyId: identity.id,
+      lastEventId: typeof lastEventId === 'string' ? lastEventId : undefined,
+      acceptsParts: request.headers[snapshotHeader] === snapshotInParts,
+    });
+  });
+
+  registrar.route(routes.fleetRefresh, async ({ query }, request) => {
+    if (query.cluster !== undefined) requireCluster(collector, query.cluster);
+    const identity = identityOf(request);
+    const shouldRefreshAllVisible = query.cluster === undefined && identity.clusters !== null;
+    const keys = shouldRefreshAllVisible ? visibleClusters(collector, identity) : [query.cluster];
+    return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key, true)))).flat() };
+  });
+
+  registrar.route(routes.whatIf, async ({ body }) => {
+    const snapshot = await loadSnapshot(body.cluster, body.nodes);
+    return predictFailure(snapshot, body.nodes, await readDownVmids(alarms, snapshot));
+  });
+
+  const checkLiveOutage = async (cluster: string, node: string): Promise<OutageCheck> => {
+    const inputs = await options.readOutageInputs(cluster);
+    if (inputs === null) throw unknownCluster();
+    return checkOutage(inputs, node);
+  };
+
+  registrar.route(routes.outageCheck, ({ params }) => checkLiveOutage(params.cluster, params.node));
+
+  registrar.route(routes.maintenanceReadiness, async ({ body: { cluster, node } }) => {
+    const [snapshot, check] = await Promise.all([
+      loadSnapshot(cluster, [node]),
+      checkLiveOutage(cluster, node),
+    ]);
+    return maintenanceReadiness(snapshot, node, check);
+  });
+
+  registrar.route(routes.explainPlacement, async ({ body }) =>
+    explainPlacement(
+      await loadSnapshot(body.cluster, [], ({ vmid }) => body.sid.endsWith(`:${vmid}`)),
+      body.sid,
+    ),
+  );
+
+  registrar.route(routes.guestDetail, async ({ params, query }) => {
+    requireCluster(collector, params.cluster);
+    // The guest may have migrated since the last poll.
+    await collector.ensureFresh(maxAgeMs, waitMs, params.cluster);
+    const detail = await collector.guestDetail(params.cluster, params.vmid, query.timeframe ?? 'hour');
+    if (detail === null) throw unknownCluster();
+    return { ...detail, tasks: await options.addTaskActors(params.cluster, detail.tasks) };
+  });
+
+  registrar.route(routes.clusterAddresses, async ({ params }) => {
+    const addresses = await collector.addresses(params.cluster);
+    if (addresses === null) throw unknownCluster();
+    return addresses;
+  });
+}
+
+async function readDownVmids(
+  alarms: AlarmEngine | undefined,
+  snapshot: ClusterSnapshot,
+): Promise<ReadonlySet<number>> {
+  if (alarms === undefined || offlineNodeNames(snapshot).length === 0) return new Set();
+  const { key } = snapshot.cluster;
+  await alarms.ensureCurrent(key);
+  return downVmids(alarms.model, alarms.clusterId(key));
+}
+
+function requireCluster(collector: FleetCollector, key: string): void {
+  if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();
+}

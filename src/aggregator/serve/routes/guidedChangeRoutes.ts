@@ -1,0 +1,62 @@
+import type { FastifyRequest } from 'fastify';
+import { guidedChangeRoutes } from '../../../contract/intent/guidedChanges.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
+import type { ClusterApi } from '../../changes/clusterAccess.ts';
+import { checkToken } from '../../changes/guided/checkToken.ts';
+import { listCreationSources } from '../../changes/guided/creationSources.ts';
+import { readNodeResources, readTemplateCatalog } from '../../changes/guided/nodeResources.ts';
+import { readGuestSettings } from '../../changes/guided/readGuestSettings.ts';
+import { suggestPlacement } from '../../changes/guided/suggestPlacement.ts';
+import type { IntentService } from '../../changes/intentService.ts';
+import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+import { ReplyError } from '../replyError.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
+import { toReplyError } from './intentRoutes.ts';
+
+/** Registers the read-only routes for the wizards that create and edit guests. */
+export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: IntentService): void {
+  const readCluster = async <T>(
+    cluster: string,
+    request: FastifyRequest,
+    read: (api: ClusterApi) => Promise<T>,
+  ): Promise<T> => {
+    try {
+      return await read(intent.resolveCluster({ cluster }, identityOf(request)).api);
+    } catch (error) {
+      if (error instanceof ChangeRejectedError) throw toReplyError(error);
+      if (!(error instanceof HttpFailure)) throw error;
+      const problem = changeServiceMessages.clusterUnreadable({ cluster, error: error.message });
+      throw ReplyError.rejection(
+        502,
+        'cluster_unreachable',
+        `${problem} ${changeServiceMessages.retryWhenReachable()}`,
+      );
+    }
+  };
+
+  registrar.route(guidedChangeRoutes.creationSources, ({ params, query }, request) =>
+    readCluster(params.cluster, request, (api) => listCreationSources(new ClusterProbe(api), query.kind)),
+  );
+  registrar.route(guidedChangeRoutes.suggestPlacement, ({ params, body }, request) =>
+    readCluster(params.cluster, request, async (api) =>
+      suggestPlacement(api, body, (await intent.readSnapshot?.(params.cluster, new Set())) ?? null),
+    ),
+  );
+  registrar.route(guidedChangeRoutes.nodeResources, ({ params }, request) =>
+    readCluster(params.cluster, request, (api) => readNodeResources(new ClusterProbe(api), params.node)),
+  );
+  registrar.route(guidedChangeRoutes.templateCatalog, ({ params }, request) =>
+    readCluster(params.cluster, request, (api) => readTemplateCatalog(api, params.node)),
+  );
+  registrar.route(guidedChangeRoutes.tokenCheck, ({ params }, request) =>
+    readCluster(params.cluster, request, () =>
+      checkToken(intent.resolveCluster(params, identityOf(request))),
+    ),
+  );
+  registrar.route(guidedChangeRoutes.guestSettings, ({ params }, request) =>
+    readCluster(params.cluster, request, (api) => readGuestSettings(api, params.vmid)),
+  );
+}

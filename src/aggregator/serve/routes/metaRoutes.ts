@@ -1,0 +1,39 @@
+import { productVersion } from '../../../base/productVersion.ts';
+import { routes, type StoreState } from '../../../contract/routes.ts';
+import type { StoreHealth } from '../../store/storeHealth.ts';
+import { type OpenApiDocument, openApiDocument } from '../openApi.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { describeSingleSignOn, type SignInRoutesOptions } from './signInRoutes.ts';
+
+/** Registers the routes for the server's identity, health, readiness, version and OpenAPI document. */
+export function registerMetaRoutes(
+  registrar: RouteRegistrar,
+  storeHealth: StoreHealth | null,
+  signIn: SignInRoutesOptions,
+): void {
+  registrar.route(routes.root, () => ({
+    // The NetBox plugin recognizes its backend by the first two words.
+    message: 'Proxbox Backend: quorum and high-availability state of Proxmox VE clusters.',
+    signIn: describeSingleSignOn(signIn),
+  }));
+  const checkStore = async (): Promise<{ readonly store: StoreState; readonly isReady: boolean }> => {
+    const store = (await storeHealth?.check()) ?? 'none';
+    return { store, isReady: store === 'ok' || store === 'none' };
+  };
+  registrar.route(routes.ready, async (_input, _request, reply) => {
+    const { store, isReady } = await checkStore();
+    if (!isReady) reply.code(503);
+    return { ready: isReady, store };
+  });
+  registrar.route(routes.health, async () => {
+    const { store, isReady } = await checkStore();
+    // The status is still 200, as in proxbox-api, because clusters can be read without the store.
+    return { status: isReady ? 'ready' : 'degraded', init_ok: isReady, store };
+  });
+  registrar.route(routes.version, () => ({ version: productVersion }));
+  let document: OpenApiDocument | undefined;
+  registrar.route(routes.openapi, () => {
+    document ??= openApiDocument(registrar.registered);
+    return document;
+  });
+}

@@ -1,0 +1,79 @@
+import type { FastifyRequest } from 'fastify';
+import { rollingRoutes } from '../../../contract/rolling/rollingRoutes.ts';
+import type { IntentService } from '../../changes/intentService.ts';
+import type { RollingControl } from '../../changes/rolling/rollingControl.ts';
+import type { RollingService } from '../../changes/rolling/rollingService.ts';
+import { toWireRollingUpdate } from '../../changes/rolling/rollingView.ts';
+import type { RollingStore } from '../../store/repositories/rollingRepository.ts';
+import type { ActorOf } from '../access/requestActor.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
+import { translateErrors } from './intentRoutes.ts';
+
+/** The HTTP handlers that preview, start and control rolling updates. */
+
+export interface RollingRoutesOptions {
+  readonly rolling: RollingService;
+  readonly store: Pick<RollingStore, 'list'>;
+  readonly intent: Pick<IntentService, 'resolveCluster'>;
+  readonly actorOf: ActorOf;
+}
+
+const defaultLimit = 20;
+
+/** Registers the routes for rolling updates. The service checks the permissions for writes. */
+export function registerRollingRoutes(
+  registrar: RouteRegistrar,
+  { rolling, store, intent, actorOf }: RollingRoutesOptions,
+): void {
+  const control = async (uuid: string, request: FastifyRequest, change: RollingControl) => {
+    const record = await rolling.find(uuid, identityOf(request));
+    return toWireRollingUpdate(await rolling.control(record, actorOf(request, record.cluster), change));
+  };
+
+  registrar.route(
+    rollingRoutes.preview,
+    translateErrors(async ({ body }, request) => {
+      intent.resolveCluster(body, identityOf(request));
+      return rolling.preview(actorOf(request, body.cluster), body);
+    }),
+  );
+
+  registrar.route(rollingRoutes.start, ({ body }, request, reply) =>
+    translateErrors(async () => {
+      intent.resolveCluster(body, identityOf(request));
+      const record = await rolling.start(actorOf(request, body.cluster), body);
+      if (record.ended_at_ms === null) reply.code(202);
+      return toWireRollingUpdate(record);
+    })(body, request),
+  );
+
+  registrar.route(rollingRoutes.list, async ({ query }, request) => {
+    const records = await store.list({
+      clusters: identityOf(request).clusters,
+      cluster: query.cluster,
+      isActive: query.active === 'true',
+      limit: query.limit ?? (query.active === 'true' ? 1_000 : defaultLimit),
+    });
+    return { rolling_updates: records.map(toWireRollingUpdate) };
+  });
+
+  registrar.route(
+    rollingRoutes.get,
+    translateErrors(async ({ params }, request) =>
+      toWireRollingUpdate(await rolling.find(params.run_uuid, identityOf(request))),
+    ),
+  );
+
+  for (const action of ['pause', 'resume', 'cancel'] as const)
+    registrar.route(
+      rollingRoutes[action],
+      translateErrors(({ params }, request) => control(params.run_uuid, request, { action })),
+    );
+
+  for (const action of ['confirm', 'skip'] as const)
+    registrar.route(
+      rollingRoutes[action],
+      translateErrors(({ params, body }, request) => control(params.run_uuid, request, { action, ...body })),
+    );
+}

@@ -1,0 +1,12 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Errors from managing API keys. */
+export const apiKeyMessages = defineMessages('apiKey', {
+  alreadyBootstrapped: 'The first API key has already been created. Use an admin key to create more.',
+  lastAdminKey:
+    'This is the last active key with the admin permission for all clusters. Create another one first.',
+  unknownKey: 'No API key with this ID was found.',
+  alreadyRevoked: 'This API key is already revoked.',
+  bootstrapSecretRequired:
+    'Only the aggregator administrator can create the first API key. Run "proxbox-aggregator keys bootstrap --config FILE --actor NAME", or send bootstrap_secret from the file named in the startup log.',
+});

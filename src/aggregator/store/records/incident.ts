@@ -1,0 +1,87 @@
+import * as z from 'zod';
+import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
+import { type FleetAlarm, fleetAlarmSchema } from '../../../contract/model/alarms/fleetAlarm.ts';
+
+/** Schemas of the incidents and unsent events that a notification channel keeps in the store. */
+
+/** An alarm that a channel has announced and not yet resolved. */
+export const incidentSchema = z.object({
+  /** See {@link incidentKey}. */
+  key: z.string(),
+  /** Distinguishes this incident from earlier ones with the same key. */
+  id: z.string(),
+  /** The alarm as it was last announced. */
+  alarm: fleetAlarmSchema,
+  startedAtMs: z.number(),
+  /** The incident has worsened if its alarm exceeds this severity or affects additional guests. */
+  baseline: z.object({ severity: z.enum(alarmSeverities), vmids: z.array(z.number()) }),
+  wasAcknowledged: z.boolean(),
+  /** Set if the alarm had no message of its own, but another message listed it as still active. */
+  isOnlyMentioned: z.boolean().optional(),
+});
+export type Incident = z.infer<typeof incidentSchema>;
+
+/** A change of an incident that must be sent. */
+export const incidentEventSchema = z.object({
+  /** `reminder`: the acknowledgement has expired or was removed, and the alarm is still active. */
+  change: z.enum(['started', 'worsened', 'reminder', 'resolved']),
+  atMs: z.number(),
+  incident: incidentSchema,
+  /** The alarm of the previous message about this incident, if the event replaces it. */
+  replaces: fleetAlarmSchema.nullable(),
+  /** For the end of an outage: the serious alarms that remain in its cluster. */
+  remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
+  /** Set if the incident is closed because the channel no longer covers its cluster. The problem may persist. */
+  isUnmonitored: z.boolean().optional(),
+  /** Set if further messages about the alarm will be delayed. */
+  isRateLimited: z.boolean().optional(),
+  /** The totals of the cluster, if the alarm is about one of several offline nodes. */
+  offline: z.object({ nodes: z.array(z.string()), guestCount: z.number() }).optional(),
+});
+export type IncidentEvent = z.infer<typeof incidentEventSchema>;
+
+/** An event that the receiver has not confirmed yet. */
+export const outboxEntrySchema = z.object({
+  /** The position in the channel's outbox. */
+  seq: z.number(),
+  event: incidentEventSchema,
+  /** Assigned and stored before the first attempt, so that every retry has the same ID and content. */
+  messageId: z.string().nullable(),
+});
+export type OutboxEntry = z.infer<typeof outboxEntrySchema>;
+
+/** Why a receiver is not getting its messages. */
+export const channelFailureSchema = z.object({ sinceMs: z.number(), reason: z.string() });
+export type ChannelFailure = z.infer<typeof channelFailureSchema>;
+
+/** One message. All of its events have the same status, and the most severe is first. */
+export interface Notification {
+  readonly id: string;
+  readonly status: 'firing' | 'resolved';
+  readonly events: readonly [IncidentEvent, ...IncidentEvent[]];
+  /** The base of its links. The channel adds it. */
+  readonly publicUrl?: string;
+}
+
+/** Returns the status of a message about an event. */
+export function notificationStatus({ change }: IncidentEvent): Notification['status'] {
+  return change === 'resolved' ? 'resolved' : 'firing';
+}
+
+/** Returns what determines the priority or color of a message. */
+export function notificationLevel({ status, events }: Notification): FleetAlarm['severity'] | 'resolved' {
+  if (events.some(({ isUnmonitored }) => isUnmonitored)) return 'info';
+  return status === 'resolved' ? status : events[0].incident.alarm.severity;
+}
+
+/** Identifies an alarm across severities. Some alarms get a new ID when they become critical. */
+export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
+  return id.replace(/ critical$/, '');
+}
+
+/** Returns the totals of the alarms about offline nodes, or `undefined` if there are fewer than two. */
+export function offlineTotals(alarms: readonly FleetAlarm[]): IncidentEvent['offline'] {
+  const lost = alarms.filter(({ kind }) => kind === 'nodeLost');
+  const vmids = new Set(lost.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
+  return lost.length < 2 ? undefined : { nodes: lost.map(({ subject }) => subject), guestCount: vmids.size };
+}

@@ -1,0 +1,203 @@
+import type { Insertable, Kysely, Updateable } from 'kysely';
+import { parseJson } from '../../../base/parseJson.ts';
+import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import {
+  type GuestSnapshot,
+  guestSnapshotSchema,
+  type RequestTarget,
+  requestTargetSchema,
+} from '../../../contract/intent/approvalRequest.ts';
+import type {
+  ApprovalRequestRow,
+  ApprovalRequestsTable,
+  RequestHistoryRow,
+  StoreSchema,
+} from '../database/schema.ts';
+import { storeMessages } from '../storeMessages.ts';
+import { isLeaseExpired } from './leaseExpiry.ts';
+
+/** Stores approval requests and their history. */
+
+const openStates = ['pending', 'approved', 'executing'] as const;
+
+/** The fields of a request that are stored as JSON. */
+interface JsonFields {
+  /** The state of the guest when the request was created. */
+  readonly snapshot: GuestSnapshot;
+  readonly target: RequestTarget | null;
+}
+
+/** A stored request with its JSON columns parsed. */
+export type ApprovalRequestRecord = Omit<ApprovalRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
+
+/** A new request. Omitted fields are `null`. */
+export type NewRequestRecord = Omit<Insertable<ApprovalRequestsTable>, 'snapshot_json' | 'target_json'> &
+  JsonFields;
+
+/** The fields that can be updated. */
+export type ApprovalRequestPatch = Updateable<ApprovalRequestsTable>;
+
+/** The actor, journal entry and note of a step in a request's history. */
+export type RequestHistoryEntry = Pick<
+  RequestHistoryRow,
+  'actor' | 'key_made_by' | 'audit_entry_id' | 'note'
+>;
+
+interface ApprovalRequestFilter extends Partial<ClusterLimit> {
+  readonly action?: ApprovalRequestRecord['action'];
+  readonly states?: readonly ApprovalRequestRecord['state'][];
+  readonly cluster?: string;
+  readonly vmid?: number;
+  readonly beforeId?: number;
+  readonly limit: number;
+}
+
+export type ApprovalRequestStore = ReturnType<typeof approvalRequestRepository>;
+
+/**
+ * Creates the repository for a database.
+ *
+ * @param scrub removes secrets from user-entered reasons, which anyone with `view` can read.
+ */
+export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text: string) => string) {
+  const scrubOptional = <Text extends string | null | undefined>(text: Text) =>
+    typeof text === 'string' ? scrub(text) : text;
+  const select = () => db.selectFrom('deletion_requests').selectAll();
+  const records = async (query: ReturnType<typeof select>): Promise<ApprovalRequestRecord[]> =>
+    (await query.execute()).map(toRecord);
+  const addStep = async (
+    tx: Kysely<StoreSchema>,
+    { id, state, updated_at_ms }: ApprovalRequestRow,
+    from: ApprovalRequestRecord['state'] | null,
+    step: RequestHistoryEntry,
+  ): Promise<void> => {
+    const steps = tx.selectFrom('deletion_history').where('request_id', '=', id);
+    await tx
+      .insertInto('deletion_history')
+      .values({
+        ...{ ...step, note: scrubOptional(step.note) },
+        ...{ request_id: id, at_ms: updated_at_ms, from_state: from, to_state: state },
+        seq: steps.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq')),
+      })
+      .execute();
+  };
+  const list = async (filter: ApprovalRequestFilter): Promise<ApprovalRequestRecord[]> => {
+    const { action, states, clusters = null, cluster, vmid, beforeId, limit } = filter;
+    let query = select().orderBy('id', 'desc').limit(limit);
+    if (action !== undefined) query = query.where('action', '=', action);
+    if (states !== undefined) query = query.where('state', 'in', states);
+    if (cluster !== undefined) query = query.where('cluster', '=', cluster);
+    if (clusters !== null) query = query.where('cluster', 'in', clusters);
+    if (vmid !== undefined) query = query.where('vmid', '=', vmid);
+    if (beforeId !== undefined) query = query.where('id', '<', beforeId);
+    return records(query);
+  };
+  return {
+    /** Creates a request. Returns `null` if the guest already has a pending, approved or executing one. */
+    async create(
+      { snapshot, target, ...fields }: NewRequestRecord,
+      step: RequestHistoryEntry,
+    ): Promise<ApprovalRequestRecord | null> {
+      const target_json = target === null ? null : JSON.stringify(target);
+      const columns = {
+        ...fields,
+        reason: scrubOptional(fields.reason),
+        snapshot_json: JSON.stringify(snapshot),
+      };
+      return db.transaction().execute(async (tx) => {
+        const row = await tx
+          .insertInto('deletion_requests')
+          .values({ ...columns, target_json })
+          // A unique index on open requests resolves concurrent attempts.
+          .onConflict((conflict) => conflict.doNothing())
+          .returningAll()
+          .executeTakeFirst();
+        if (row === undefined) return null;
+        await addStep(tx, row, null, step);
+        return toRecord(row);
+      });
+    },
+
+    find: async (id: number): Promise<ApprovalRequestRecord | null> =>
+      (await records(select().where('id', '=', id)))[0] ?? null,
+
+    /** Returns the pending, approved or executing request of a guest. */
+    findOpen: async (cluster: string, vmid: number): Promise<ApprovalRequestRecord | null> =>
+      (await list({ cluster, vmid, states: openStates, limit: 1 }))[0] ?? null,
+
+    /** Returns requests newest first. */
+    list,
+
+    /** Returns the steps of a request in order. */
+    history: (id: number): Promise<RequestHistoryRow[]> =>
+      db.selectFrom('deletion_history').selectAll().where('request_id', '=', id).orderBy('seq').execute(),
+
+    /** Returns the step that belongs to a journal entry, if it was stored. */
+    findStep: (entry: string): Promise<RequestHistoryRow | undefined> =>
+      db.selectFrom('deletion_history').selectAll().where('audit_entry_id', '=', entry).executeTakeFirst(),
+
+    /**
+     * Updates a request if its version is unchanged, and adds the step to its history if one is given. Returns `null`
+     * and writes nothing after a concurrent update.
+     */
+    async change(
+      expected: Pick<ApprovalRequestRecord, 'id' | 'version' | 'state'>,
+      patch: ApprovalRequestPatch,
+      step: RequestHistoryEntry | null = null,
+    ): Promise<ApprovalRequestRecord | null> {
+      return db.transaction().execute(async (tx) => {
+        const row = await tx
+          .updateTable('deletion_requests')
+          .set({ ...patch, reject_reason: scrubOptional(patch.reject_reason), version: expected.version + 1 })
+          .where('id', '=', expected.id)
+          .where('version', '=', expected.version)
+          .returningAll()
+          .executeTakeFirst();
+        if (row === undefined) return null;
+        if (step !== null) await addStep(tx, row, expected.state, step);
+        return toRecord(row);
+      });
+    },
+
+    /** Returns the pending and approved requests that have expired. */
+    expired: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
+      records(select().where('state', 'in', ['pending', 'approved']).where('expires_at_ms', '<=', nowMs)),
+
+    /** Returns the rejected and failed requests whose guest may still have the pending-deletion tag. */
+    listTagged: (): Promise<ApprovalRequestRecord[]> =>
+      records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
+
+    /** Returns the approved requests whose execution started but had not reached Proxmox when an aggregator stopped. */
+    listUnsent: (): Promise<ApprovalRequestRecord[]> =>
+      records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
+
+    /** Returns the executing requests whose lease has expired. */
+    abandoned: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
+      records(select().where('state', '=', 'executing').where(isLeaseExpired(nowMs))),
+  };
+}
+
+function toRecord({ snapshot_json, target_json, ...row }: ApprovalRequestRow): ApprovalRequestRecord {
+  return {
+    ...row,
+    snapshot: guestSnapshotSchema.safeParse(parseJson(snapshot_json)).data ?? placeholderSnapshot(row),
+    target: requestTargetSchema.safeParse(parseJson(target_json)).data ?? null,
+  };
+}
+
+/**
+ * Returns a placeholder for an unreadable guest state, so that the request can still be listed. It never matches the
+ * live guest.
+ */
+function placeholderSnapshot({
+  vmid,
+  kind,
+  node,
+  name,
+  created_at_ms,
+}: Omit<ApprovalRequestRecord, keyof JsonFields>) {
+  const message = storeMessages.unreadableGuestRecord();
+  const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
+  const ha = [{ subject: 'resource', id, effect: 'unknown', message }];
+  return guestSnapshotSchema.parse({ vmid, kind, node, name, ha, taken_at: created_at_ms / 1000 });
+}

@@ -1,0 +1,410 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
+import type { Clock } from '../../../base/clock.ts';
+import type { FleetEvent, FleetEventKind } from '../../../contract/model/fleetEvent.ts';
+import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
+import type {
+  StoreSchema,
+  TimelineEventRow,
+  TimelineEventsTable,
+  TimelineLaneRow,
+} from '../database/schema.ts';
+import {
+  type ClusterTask,
+  classifyChange,
+  clockSkewMs,
+  eventId,
+  type HistoryFilter,
+  type HistoryStore,
+  type LastState,
+  type StateChange,
+} from '../records/historyStore.ts';
+import { taskEvent } from '../records/taskEvents.ts';
+
+/** Stores the timeline in the database. */
+
+/** The maximum rows per insert. SQLite keeps one prepared statement per row count, and their memory grows with it. */
+const rowsPerStatement = 100;
+/** The maximum rows per delete. SQLite is synchronous, so a large delete would block everything else. */
+const rowsPerDelete = 500;
+/** How often to retry when another aggregator changes a subject concurrently. */
+const maxAttempts = 10;
+
+/** The primary key of the marker row that stores the cutoff time of the last pruning. */
+const prunedMarker = { cluster: '', lane: 'pruned' } as const;
+
+type NewEvent = Omit<TimelineEventsTable, 'id'>;
+
+/** Creates the repository for a database. */
+export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'now'>): HistoryStore {
+  return {
+    backend: 'store',
+
+    async lastStates(cluster) {
+      const rows = await db.selectFrom('timeline_lanes').selectAll().where('cluster', '=', cluster).execute();
+      return rows.map(toLastState);
+    },
+
+    async apply(cluster, changes) {
+      // Every aggregator locks rows in the same order, which prevents deadlocks.
+      const ordered = [...changes].sort((a, b) =>
+        a.subject < b.subject ? -1 : a.subject > b.subject ? 1 : 0,
+      );
+      return db.transaction().execute(async (tx) => {
+        const known = await readStates(tx, cluster, ordered);
+        await insertNewStates(tx, cluster, ordered, known);
+        const events: NewEvent[] = [];
+        for (const change of ordered) {
+          const event = await applyChange(tx, cluster, change, known, clock.now());
+          if (event !== null) events.push(event);
+        }
+        await writeEvents(tx, events);
+        return [...known.values()].map(toLastState);
+      });
+    },
+
+    async recordPoll(cluster, atMs) {
+      const primaryKey = { cluster, lane: pollingEventName };
+      await db
+        .updateTable('timeline_lanes')
+        .set({ seen_at_ms: atMs })
+        .where((where) => where.and(primaryKey))
+        .where('state', '=', 'read')
+        .where((where) =>
+          where.or([
+            where('seen_at_ms', 'is', null),
+            where('seen_at_ms', '<', atMs),
+            // A timestamp in the future came from a wrong clock.
+            where('seen_at_ms', '>', atMs + clockSkewMs),
+          ]),
+        )
+        .execute();
+      const row = await db
+        .selectFrom('timeline_lanes')
+        .selectAll()
+        .where((where) => where.and(primaryKey))
+        .executeTakeFirst();
+      return row === undefined ? null : toLastState(row);
+    },
+
+    async saveTasks(cluster, tasks) {
+      const beforeMs = await readPruneCutoff(db);
+      await db.transaction().execute(async (tx) => {
+        const rows = tasks.map((task) => taskRow(cluster, task)).filter(({ at_ms }) => at_ms >= beforeMs);
+        rows.sort((a, b) => (a.lane < b.lane ? -1 : 1));
+        for (const chunk of chunks(rows, rowsPerStatement)) {
+          await tx
+            .insertInto('timeline_events')
+            .values(chunk)
+            .onConflict((conflict) =>
+              conflict
+                .columns(['cluster', 'lane', 'seq'])
+                .doUpdateSet((row) => ({
+                  end_ms: row.ref('excluded.end_ms'),
+                  to_state: row.ref('excluded.to_state'),
+                }))
+                .where('timeline_events.end_ms', 'is', null),
+            )
+            .execute();
+        }
+      });
+    },
+
+    async page(filter, before, limit) {
+      let select = db
+        .selectFrom('timeline_events')
+        .selectAll()
+        .where((where) => where.and(conditions(where, filter)));
+      if (before !== null) {
+        select = select.where((where) =>
+          where.or([
+            where('at_ms', '<', before.atMs),
+            where.and([where('at_ms', '=', before.atMs), where('id', '<', before.row)]),
+          ]),
+        );
+      }
+      const rows = await select
+        .orderBy('at_ms', 'desc')
+        .orderBy('id', 'desc')
+        .limit(limit + 1)
+        .execute();
+      const page = rows.slice(0, limit);
+      const last = page.at(-1);
+      return {
+        events: page.map(toEvent),
+        next: rows.length > limit && last !== undefined ? { atMs: last.at_ms, row: last.id } : null,
+      };
+    },
+
+    async listRecordedSince() {
+      const rows = await db
+        .selectFrom('timeline_lanes')
+        .select(['cluster', 'at_ms'])
+        .where('lane', '=', recordingStartSubject)
+        .orderBy('cluster')
+        .execute();
+      const beforeMs = await readPruneCutoff(db);
+      return rows.map(({ cluster, at_ms }) => ({ cluster, sinceMs: Math.max(at_ms, beforeMs) }));
+    },
+
+    async prune(beforeMs, maxRows) {
+      const overflow = await db
+        .selectFrom('timeline_events')
+        .select('at_ms')
+        .orderBy('at_ms', 'desc')
+        .orderBy('id', 'desc')
+        .offset(maxRows)
+        .limit(1)
+        .executeTakeFirst();
+      // Events with the same timestamp are deleted together, so that no event is missing after the cutoff.
+      const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
+      await savePruneCutoff(db, untilMs);
+      for (;;) {
+        const removed = await db
+          .deleteFrom('timeline_events')
+          .where('id', 'in', (eb) =>
+            eb.selectFrom('timeline_events').select('id').where('at_ms', '<', untilMs).limit(rowsPerDelete),
+          )
+          .executeTakeFirst();
+        if (removed.numDeletedRows === 0n) break;
+        await yieldToEventLoop();
+      }
+      // Also delete the last state of subjects that were removed before the cutoff.
+      await db
+        .deleteFrom('timeline_lanes')
+        .where('state', '=', 'removed')
+        .where('at_ms', '<', untilMs)
+        .execute();
+    },
+  };
+}
+
+/** The stored states by subject. The map is updated as changes are applied. */
+type StoredStates = Map<string, TimelineLaneRow>;
+
+async function readStates(
+  db: Transaction<StoreSchema>,
+  cluster: string,
+  changes: readonly StateChange[],
+): Promise<StoredStates> {
+  const names = [...new Set(changes.map(({ subject }) => subject))];
+  const known: StoredStates = new Map();
+  for (const chunk of chunks(names, rowsPerStatement)) {
+    const rows = await db
+      .selectFrom('timeline_lanes')
+      .selectAll()
+      .where('cluster', '=', cluster)
+      .where('lane', 'in', chunk)
+      .execute();
+    for (const row of rows) known.set(row.lane, row);
+  }
+  return known;
+}
+
+/** Inserts new subjects in bulk, because the first snapshot of a cluster has thousands. */
+async function insertNewStates(
+  db: Transaction<StoreSchema>,
+  cluster: string,
+  changes: readonly StateChange[],
+  known: StoredStates,
+): Promise<void> {
+  const first = new Map<string, StateChange>();
+  for (const change of changes)
+    if (change.isSilent && !known.has(change.subject) && !first.has(change.subject))
+      first.set(change.subject, change);
+  for (const chunk of chunks([...first.values()], rowsPerStatement)) {
+    const rows = chunk.map((change) => stateRow(cluster, change, null));
+    const { numInsertedOrUpdatedRows } = await db
+      .insertInto('timeline_lanes')
+      .values(rows)
+      .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
+      .executeTakeFirst();
+    const stored =
+      numInsertedOrUpdatedRows === BigInt(rows.length)
+        ? rows
+        : (await readStates(db, cluster, chunk)).values();
+    for (const row of stored) known.set(row.lane, row);
+  }
+}
+
+/** Applies a change with compare-and-set on its sequence number. Returns the event to write, or `null`. */
+async function applyChange(
+  db: Transaction<StoreSchema>,
+  cluster: string,
+  change: StateChange,
+  known: StoredStates,
+  nowMs: number,
+): Promise<NewEvent | null> {
+  for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
+    const before = known.get(change.subject);
+    const action = classifyChange(change, before === undefined ? undefined : toLastState(before), nowMs);
+    if (action === 'skip') return null;
+    const row = stateRow(cluster, change, before ?? null);
+    if (await compareAndSet(db, row, before)) {
+      known.set(change.subject, row);
+      return action === 'event' ? eventRow(change, row, before) : null;
+    }
+    const fresh = (await readStates(db, cluster, [change])).get(change.subject);
+    if (fresh !== undefined) known.set(change.subject, fresh);
+  }
+  throw new Error(
+    `could not update timeline subject ${change.subject} of ${cluster} because of repeated concurrent changes`,
+  );
+}
+
+async function compareAndSet(
+  db: Transaction<StoreSchema>,
+  row: TimelineLaneRow,
+  before: TimelineLaneRow | undefined,
+): Promise<boolean> {
+  if (before === undefined) {
+    const { numInsertedOrUpdatedRows } = await db
+      .insertInto('timeline_lanes')
+      .values(row)
+      .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
+      .executeTakeFirst();
+    return numInsertedOrUpdatedRows === 1n;
+  }
+  const { numUpdatedRows } = await db
+    .updateTable('timeline_lanes')
+    .set(row)
+    .where('cluster', '=', row.cluster)
+    .where('lane', '=', row.lane)
+    .where('seq', '=', before.seq)
+    .executeTakeFirst();
+  return numUpdatedRows === 1n;
+}
+
+async function writeEvents(db: Transaction<StoreSchema>, events: readonly NewEvent[]): Promise<void> {
+  for (const chunk of chunks(events, rowsPerStatement))
+    await db.insertInto('timeline_events').values(chunk).execute();
+}
+
+async function readPruneCutoff(db: Kysely<StoreSchema>): Promise<number> {
+  const row = await db
+    .selectFrom('timeline_lanes')
+    .select('at_ms')
+    .where((where) => where.and(prunedMarker))
+    .executeTakeFirst();
+  return row?.at_ms ?? 0;
+}
+
+async function savePruneCutoff(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
+  await db
+    .insertInto('timeline_lanes')
+    .values({ ...prunedMarker, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })
+    .onConflict((conflict) =>
+      conflict
+        .columns(['cluster', 'lane'])
+        .doUpdateSet({ at_ms: untilMs })
+        .where('timeline_lanes.at_ms', '<', untilMs),
+    )
+    .execute();
+}
+
+function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, filter: HistoryFilter) {
+  const { clusters = null, cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
+  return [
+    ...(clusters === null ? [] : [where('cluster', 'in', clusters)]),
+    ...(cluster === undefined ? [] : [where('cluster', '=', cluster)]),
+    ...(vmid === undefined ? [] : [where('vmid', '=', vmid)]),
+    ...(node === undefined ? [] : [where.or([where('to_node', '=', node), where('from_node', '=', node)])]),
+    ...(kinds === undefined || kinds.length === 0 ? [] : [where('kind', 'in', kinds)]),
+    ...(sinceMs === undefined ? [] : [where('at_ms', '>=', sinceMs)]),
+    ...(untilMs === undefined ? [] : [where('at_ms', '<=', untilMs)]),
+  ];
+}
+
+function stateRow(cluster: string, change: StateChange, before: TimelineLaneRow | null): TimelineLaneRow {
+  const { subject, state, atMs } = change;
+  return {
+    cluster,
+    lane: subject,
+    seq: (before?.seq ?? 0) + 1,
+    state,
+    node: change.node ?? before?.node ?? null,
+    at_ms: atMs,
+    seen_at_ms: subject === pollingEventName && state === 'read' ? atMs : (before?.seen_at_ms ?? null),
+  };
+}
+
+function eventRow(
+  change: StateChange,
+  stored: TimelineLaneRow,
+  before: TimelineLaneRow | undefined,
+): NewEvent {
+  return {
+    cluster: stored.cluster,
+    lane: stored.lane,
+    seq: stored.seq,
+    kind: change.kind,
+    vmid: change.vmid,
+    name: change.name,
+    at_ms: change.atMs,
+    after_ms: change.afterMs,
+    end_ms: null,
+    from_state: before?.state ?? null,
+    from_node: before?.node ?? null,
+    to_state: change.state,
+    to_node: change.node,
+    detail: change.detail,
+    actor: null,
+  };
+}
+
+function taskRow(cluster: string, task: ClusterTask): NewEvent {
+  const event = taskEvent(cluster, task);
+  return {
+    cluster,
+    lane: event.subject,
+    seq: 1,
+    kind: event.kind as FleetEventKind,
+    vmid: event.vmid,
+    name: event.name,
+    at_ms: event.atMs,
+    after_ms: event.afterMs,
+    end_ms: event.endMs,
+    from_state: event.from,
+    from_node: event.fromNode,
+    to_state: event.to,
+    to_node: event.node,
+    detail: event.detail,
+    actor: event.user,
+  };
+}
+
+function toLastState(row: TimelineLaneRow): LastState {
+  return {
+    subject: row.lane,
+    state: row.state,
+    node: row.node,
+    atMs: row.at_ms,
+    seenAtMs: row.seen_at_ms,
+  };
+}
+
+function toEvent(row: TimelineEventRow): FleetEvent {
+  return {
+    id: eventId(row.cluster, row.lane, row.seq),
+    cluster: row.cluster,
+    kind: row.kind,
+    subject: row.lane,
+    vmid: row.vmid,
+    name: row.name,
+    atMs: row.at_ms,
+    afterMs: row.after_ms,
+    endMs: row.end_ms,
+    from: row.from_state,
+    fromNode: row.from_node,
+    to: row.to_state,
+    node: row.to_node,
+    detail: row.detail,
+    user: row.actor,
+  };
+}
+
+function chunks<T>(list: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(list.length / size) }, (_, index) =>
+    list.slice(index * size, (index + 1) * size),
+  );
+}

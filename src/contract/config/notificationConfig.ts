@@ -1,0 +1,195 @@
+import * as z from 'zod';
+import { alarmSeverities } from '../model/alarms/alarmSeverity.ts';
+import { configSchemaMessages } from './configSchemaMessages.ts';
+
+/** The `notifications` section of the aggregator's configuration file. */
+
+/** Whether a text is an HTTP or HTTPS URL. */
+export function isHttpUrl(text: string): boolean {
+  return z.url({ protocol: /^https?$/ }).safeParse(text).success && /^https?:\/\/[^/]/i.test(text);
+}
+
+const tlsFields = {
+  /** Verifies the receiver's certificate against the system's CAs or `caFile`. Default true. */
+  verifyTls: z.boolean().optional(),
+  /** A PEM file with the CAs to trust for this receiver. */
+  caFile: z.string().min(1).optional(),
+};
+
+const urlFields = {
+  /** A user name and password in the URL are sent as basic authentication. */
+  url: z.string().refine(isHttpUrl, { error: configSchemaMessages.invalidHttpUrl() }).optional(),
+  /** Environment variable that holds the URL. */
+  urlEnv: z.string().min(1).optional(),
+  ...tlsFields,
+};
+
+function hasOneUrl({ url, urlEnv }: { url?: string | undefined; urlEnv?: string | undefined }): boolean {
+  return (url === undefined) !== (urlEnv === undefined);
+}
+
+const channelFields = {
+  /** Identifies the channel in alarms, logs and the store. */
+  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}$/, configSchemaMessages.invalidChannelName()),
+  /** Less severe alarms are not sent. */
+  minSeverity: z.enum(alarmSeverities).default('warning'),
+  /** Limits the channel to these clusters. Default: all clusters, and alarms about the aggregator itself. */
+  clusters: z.array(z.string().min(1)).min(1).optional(),
+};
+
+const httpFields = {
+  ...channelFields,
+  ...urlFields,
+  /** The service's bot token, application token or integration key. Other types send it as a bearer token. */
+  token: z.string().min(1).optional(),
+  /** Environment variable that holds the token. */
+  tokenEnv: z.string().min(1).optional(),
+};
+
+const httpChannelSchema = z
+  .strictObject({
+    ...httpFields,
+    type: z.enum(['webhook', 'alertmanager', 'ntfy', 'discord', 'teams', 'googlechat', 'gotify']),
+  })
+  .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() })
+  .refine(({ token, tokenEnv }) => token === undefined || tokenEnv === undefined, {
+    error: configSchemaMessages.atMostOneToken(),
+  });
+
+/** The services that have a public address. `url` replaces it, for example with that of another region. */
+export const defaultChannelUrls = {
+  telegram: 'https://api.telegram.org',
+  pushover: 'https://api.pushover.net',
+  pagerduty: 'https://events.pagerduty.com',
+} as const;
+
+/** Whether a channel type needs no `url`. */
+export function hasDefaultUrl(type: string): type is keyof typeof defaultChannelUrls {
+  return Object.hasOwn(defaultChannelUrls, type);
+}
+
+const hostedChannelSchema = z
+  .strictObject(httpFields)
+  .refine(({ url, urlEnv }) => url === undefined || urlEnv === undefined, {
+    error: configSchemaMessages.oneUrl(),
+  })
+  .refine(({ token, tokenEnv }) => (token === undefined) !== (tokenEnv === undefined), {
+    error: configSchemaMessages.oneChannelToken(),
+  });
+
+/** The number of a Telegram chat, or the `@name` of a public one. */
+export const chatIdSchema = z.union(
+  [z.number().int(), z.string().regex(/^(-?\d+|@\w+)$/, configSchemaMessages.invalidChatId())],
+  {
+    error: configSchemaMessages.invalidChatId(),
+  },
+);
+
+const telegramChannelSchema = hostedChannelSchema.safeExtend({
+  type: z.literal('telegram'),
+  chatId: chatIdSchema,
+});
+
+const pagerDutyChannelSchema = hostedChannelSchema.safeExtend({ type: z.literal('pagerduty') });
+
+const pushoverChannelSchema = hostedChannelSchema
+  .safeExtend({
+    type: z.literal('pushover'),
+    /** The key of the user or group that gets the messages. */
+    user: z.string().min(1).optional(),
+    userEnv: z.string().min(1).optional(),
+  })
+  .refine(({ user, userEnv }) => (user === undefined) !== (userEnv === undefined), {
+    error: configSchemaMessages.oneUserKey(),
+  });
+
+const hostSchema = z
+  .string()
+  .regex(
+    /^(?:[A-Za-z0-9_.-]{1,253}|(?:[0-9a-fA-F]*:){2,7}[0-9a-fA-F.]+)$/,
+    configSchemaMessages.invalidHost(),
+  );
+
+const smtpSchema = z
+  .strictObject({
+    host: hostSchema,
+    /** The name in the `EHLO` greeting. Default: this host's name if it is fully qualified, or else the domain of `from`. */
+    clientName: hostSchema.optional(),
+    /** Default: 465 with `security: tls`, 25 with `security: none`, otherwise 587. */
+    port: z.number().int().min(1).max(65_535).optional(),
+    /**
+     * `tls` encrypts from the start, `starttls` requires an upgrade, and `none` never encrypts. Default: `tls` on port
+     * 465, `starttls` with a user name, and otherwise an upgrade if the server offers it.
+     */
+    security: z.enum(['tls', 'starttls', 'none']).optional(),
+    username: z.string().min(1).optional(),
+    password: z.string().min(1).optional(),
+    passwordEnv: z.string().min(1).optional(),
+    ...tlsFields,
+  })
+  .refine(
+    ({ username, password, passwordEnv }) =>
+      [password, passwordEnv].filter((value) => value !== undefined).length ===
+      (username === undefined ? 0 : 1),
+    { error: configSchemaMessages.onePassword() },
+  );
+
+/** `ops@example.net` or `Operations <ops@example.net>`. */
+const mailboxSchema = z
+  .string()
+  .regex(
+    /^(?:[^\s<>@,;]+@[^\s<>@,;]+|[^\r\n<>@,;]*<[^\s<>@,;]+@[^\s<>@,;]+>)$/,
+    configSchemaMessages.invalidMailbox(),
+  );
+
+const emailChannelSchema = z.strictObject({
+  ...channelFields,
+  type: z.literal('email'),
+  smtp: smtpSchema,
+  from: mailboxSchema,
+  /** One recipient or a list of them. */
+  to: z.union([mailboxSchema, z.array(mailboxSchema).min(1)], {
+    error: configSchemaMessages.invalidRecipients(),
+  }),
+});
+
+export const channelSchema = z.discriminatedUnion('type', [
+  httpChannelSchema,
+  telegramChannelSchema,
+  pushoverChannelSchema,
+  pagerDutyChannelSchema,
+  emailChannelSchema,
+]);
+export type ChannelConfig = z.infer<typeof channelSchema>;
+export type ChannelType = ChannelConfig['type'];
+
+export const channelTypes: readonly ChannelType[] = channelSchema.options.flatMap(
+  ({ shape: { type } }): ChannelType[] => ('options' in type ? type.options : [type.value]),
+);
+
+/** A URL that the aggregator requests regularly, so that a dead man's switch notices when it stops. */
+const heartbeatSchema = z
+  .strictObject({
+    ...urlFields,
+    intervalMs: z.number().int().min(1_000).max(86_400_000).default(60_000),
+  })
+  .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() });
+
+/** Where the aggregator sends notifications about alarms. */
+export const notificationsConfigSchema = z.strictObject({
+  channels: z
+    .array(channelSchema)
+    .superRefine((channels, context) => {
+      const names = channels.map(({ name }) => name);
+      for (const [index, name] of names.entries())
+        if (names.indexOf(name) !== index)
+          context.addIssue({
+            code: 'custom',
+            path: [index, 'name'],
+            message: configSchemaMessages.duplicateChannel({ index: names.indexOf(name) }),
+          });
+    })
+    .default([]),
+  heartbeat: heartbeatSchema.optional(),
+});
+export type NotificationsConfig = z.infer<typeof notificationsConfigSchema>;

@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
+import { alarmSeverities } from './alarmSeverity.ts';
+import { silenceScheduleSchema } from './silenceSchedule.ts';
+
+/**
+ * Schemas of alarm acknowledgments, silences and "intentionally off" marks, which the server shares with all clients.
+ */
+
+/** An acknowledgment of one alarm. It stops notifications until the alarm ends or gets worse. */
+export const sharedAcknowledgementSchema = z.object({
+  alarm: z.string().describe("The alarm's ID, which contains this server's record IDs."),
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('Epoch milliseconds.'),
+  guests: z.array(z.number()).describe('VMIDs of the guests that were affected at that time.'),
+  severity: z
+    .enum(alarmSeverities)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe("The alarm's severity at that time. `null` if the server did not know the alarm."),
+  comment: lenientText,
+  expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
+});
+export type SharedAcknowledgement = z.infer<typeof sharedAcknowledgementSchema>;
+
+/** A silence stops the notifications of all current and future alarms that match every criterion that is not `null`. */
+export const silenceSchema = z.object({
+  id: z.string().describe('The ID of the silence.'),
+  node: lenientText,
+  vmid: lenientNumber,
+  storage: lenientText.describe('The silenced storage, if any.'),
+  kind: lenientText.describe('An alarm kind.'),
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('When it was created, in epoch milliseconds.'),
+  comment: lenientText,
+  startsAtMs: z.number().describe('When it starts, in epoch milliseconds.'),
+  expiresAtMs: lenientNumber.describe('`null` if it lasts until it is removed.'),
+  repeat: silenceScheduleSchema
+    .extend({ untilMs: lenientNumber.describe('When it stops repeating, in epoch milliseconds.') })
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set if the silence repeats, until `untilMs` or until it is removed. `startsAtMs` and `expiresAtMs` ' +
+        'are then those of the current or next window, so a client needs no knowledge of schedules.',
+    ),
+});
+export type Silence = z.infer<typeof silenceSchema>;
+
+/** The name of a node or a storage. */
+export const objectNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/);
+
+export const intentionallyOffTypes = ['node', 'storage'] as const;
+
+/** Marks a node or a storage as intentionally off, so that being off is not a failure. */
+export const intentionallyOffMarkSchema = z.object({
+  type: z.enum(intentionallyOffTypes).describe('The type of the marked object.'),
+  name: z.string(),
+  by: lenientText.describe('The actor of the API key. `null` for a mark in the configuration file.'),
+  atMs: lenientNumber.describe('When it was marked, in epoch milliseconds.'),
+  comment: lenientText,
+  expiresAtMs: lenientNumber.describe('`null` if it lasts until it is removed.'),
+});
+export type IntentionallyOffMark = z.infer<typeof intentionallyOffMarkSchema>;
+
+/** The acknowledgments, silences and marks of one cluster. */
+export const suppressionsSchema = z.object({
+  acknowledgements: lenientRows(sharedAcknowledgementSchema).describe('The acknowledged alarms.'),
+  silences: lenientRows(silenceSchema).describe('The active and scheduled silences.'),
+  intentionallyOff: lenientRows(intentionallyOffMarkSchema).describe(
+    'The nodes and storages that are marked as intentionally off.',
+  ),
+});
+export type Suppressions = z.infer<typeof suppressionsSchema>;

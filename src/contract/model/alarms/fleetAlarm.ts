@@ -1,0 +1,50 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
+import { alarmSeverities } from './alarmSeverity.ts';
+
+/** An alarm as the aggregator reports it. */
+
+/** The acknowledgment or silence that suppresses an alarm's notifications. It never affects the severity. */
+export const alarmAcknowledgementSchema = z.object({
+  by: z.string().describe('The actor of the API key.'),
+  atMs: z.number().describe('When it was made, in epoch milliseconds.'),
+  comment: lenientText,
+  expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
+  silenceId: z.string().optional().catch(undefined).describe('Set if a silence covers the alarm.'),
+});
+export type AlarmAcknowledgement = z.infer<typeof alarmAcknowledgementSchema>;
+
+/** A current condition that needs attention. */
+export const fleetAlarmSchema = z.object({
+  id: z.string().describe('Stable for as long as the alarm lasts, and the same on all aggregators.'),
+  kind: z.string().describe('A stable code for the condition, such as `nodeLost`.'),
+  severity: z
+    .enum(alarmSeverities)
+    .catch('warning')
+    .describe('How urgent it is. An acknowledgment does not change it.'),
+  cluster: lenientText.describe(
+    'The key of the cluster, or `null` for an alarm about the aggregator itself.',
+  ),
+  subject: z.string().describe('The name of the affected node, guest, storage, cluster or channel.'),
+  summary: z.string().describe('One line that contains no elapsed time.'),
+  explanation: z.string().catch('').describe('The consequences, including what HA will do.'),
+  nextStep: z.string().catch('').describe('What to do about it.'),
+  guests: lenientRows(
+    z.object({
+      vmid: z.number(),
+      name: z.string(),
+      isStatusUnknown: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('Set in an alarm about guests that are down if this one only may be.'),
+    }),
+  ).describe('The affected guests.'),
+  sinceMs: z.number().describe('When the condition started or was first observed, in epoch milliseconds.'),
+  acknowledgement: alarmAcknowledgementSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The acknowledgment or silence that covers the alarm.'),
+});
+export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;

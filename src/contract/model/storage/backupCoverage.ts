@@ -1,0 +1,103 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { backupAvailabilitySchema } from './backupAvailability.ts';
+import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
+
+/** The backups and snapshots of each guest. Times are epoch milliseconds. */
+
+/** A backup job from the point of view of one guest. */
+export const guestBackupJobSchema = z.object({
+  id: z.string(),
+  schedule: lenientText,
+  storage: lenientText,
+  state: backupJobStateSchema,
+  /** The error if the state is `failed`, or why it is `unknown`. */
+  reason: lenientText,
+  /** When the job last started for this guest. */
+  lastRunMs: lenientNumber,
+  /** When the last run that backed up this guest started. `null` if the task history has none. */
+  lastSuccessMs: lenientNumber,
+});
+export type GuestBackupJob = z.infer<typeof guestBackupJobSchema>;
+
+/** A guest's backups on one storage. */
+export const guestBackupStorageSchema = z.object({
+  storage: z.string(),
+  /** The time of the last successful backup, from the task history or the storage's content. */
+  lastSuccessMs: lenientNumber,
+  /** Whether the storage's content is known. `notVisible`: the credential lacks the privileges to list backups. */
+  content: openEnum(['listed', 'notVisible']),
+  /** Why the content is not listed. */
+  reason: lenientText,
+  /** The number of backups. `null` unless the content is listed. */
+  count: lenientNumber,
+  /** How many backups have not failed verification, on the nodes that could be listed. Omitted by older servers. */
+  usableCount: z.number().optional().catch(undefined),
+  /** Proxmox Backup Server's verification of the newest backup. `null` unless such a backup is listed. */
+  verification: openEnum(['ok', 'failed', 'notVerified']).nullable().default(null),
+});
+export type GuestBackupStorage = z.infer<typeof guestBackupStorageSchema>;
+
+export const guestCoverageSchema = z.object({
+  cluster: z.string(),
+  vmid: z.number(),
+  name: lenientText,
+  node: lenientText,
+  /** Whether the guest has a usable backup, as in its record. Omitted by older servers. */
+  backup: backupAvailabilitySchema.optional().catch(undefined),
+  /**
+   * The worst state of the guest's enabled jobs, or `noJob`. If the jobs work, it is `corrupt` after a failed
+   * verification, and `tooOld` if `backupAgeHours` is exceeded.
+   */
+  state: openEnum([
+    'failed',
+    'stalled',
+    'missed',
+    'missing',
+    'corrupt',
+    'tooOld',
+    'notRun',
+    'running',
+    'ok',
+    'noJob',
+  ]),
+  /** The error if the state is `failed`, or why it is `unknown`. */
+  reason: lenientText,
+  /** The time of the last successful backup on any storage. `null` if none is known. */
+  lastSuccessMs: lenientNumber,
+  /** The jobs that select the guest, including disabled ones. */
+  jobs: lenientRows(guestBackupJobSchema),
+  /** The target storages of the guest's jobs, and any other storages that have or may have a backup of it. */
+  storages: lenientRows(guestBackupStorageSchema),
+  /** The disks and mount points that backups omit. `null` until the configuration has been read. */
+  excludedDisks: z
+    .array(z.object({ key: z.string(), volume: z.string() }))
+    .nullable()
+    .catch(null)
+    .default(null),
+  /** The snapshots, oldest first. `null` until they have been read. */
+  snapshots: z
+    .array(z.object({ name: z.string(), takenAtMs: lenientNumber, ageSeconds: lenientNumber }))
+    .nullable()
+    .catch(null)
+    .default(null),
+  /** Why `excludedDisks` or `snapshots` is `null`. */
+  detailsReason: lenientText,
+});
+export type GuestCoverage = z.infer<typeof guestCoverageSchema>;
+
+/** Body of `GET /fleet/backups`. */
+export const fleetBackupsSchema = z.object({
+  serverTimeMs: z.number(),
+  clusters: lenientRows(
+    z.object({
+      cluster: z.string(),
+      /** `null` if the jobs could not be read. */
+      jobs: z.array(backupJobSchema).nullable().catch(null).default(null),
+      /** What could not be read, as one sentence each. */
+      unknown: z.array(z.string()).catch([]).default([]),
+    }),
+  ),
+  guests: lenientRows(guestCoverageSchema),
+});
+export type FleetBackups = z.infer<typeof fleetBackupsSchema>;

@@ -1,0 +1,123 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+
+/** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */
+
+/**
+ * The states of a job, from worst to best. `missed`: a scheduled run did not start. `missing`: the job's storage has no
+ * backup of a guest that was backed up to it. `notRun`: no run is on record, and none was due since the aggregator
+ * first saw the job.
+ */
+export const backupJobStates = [
+  'failed',
+  'stalled',
+  'missed',
+  'missing',
+  'unknown',
+  'notRun',
+  'running',
+  'ok',
+  'disabled',
+] as const;
+export type BackupJobState = (typeof backupJobStates)[number];
+export const backupJobStateSchema = openEnum([
+  'failed',
+  'stalled',
+  'missed',
+  'missing',
+  'notRun',
+  'running',
+  'ok',
+  'disabled',
+]);
+
+const vmids = z.array(z.number()).catch([]).default([]);
+
+export const backupJobSchema = z.object({
+  id: z.string().describe('The ID of the job in Proxmox.'),
+  comment: lenientText,
+  schedule: lenientText.describe('Its calendar event.'),
+  storage: lenientText.describe('The target storage.'),
+  state: backupJobStateSchema.describe('The worst state that the job has for any of its guests.'),
+  reason: lenientText.describe('Why the state is unknown for some of its guests.'),
+  guestCount: z.number().catch(0).describe('The number of guests that it covers.'),
+  lastRunMs: lenientNumber.describe('When the latest run started on any node.'),
+  missedVmids: vmids.describe('The guests for which a scheduled run did not start.'),
+  missedAtMs: lenientNumber.describe('When the first of the missed runs was due.'),
+  isOverrunning: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if the run was missed because the previous one had not ended.'),
+  missingVmids: vmids.describe(
+    'The guests that this job has backed up, but whose backups are no longer on its storage.',
+  ),
+  isStorageChecked: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe("Whether the storage's content has been listed, so that `missingVmids` is complete."),
+});
+export type BackupJob = z.infer<typeof backupJobSchema>;
+
+/** A stalled backup task, which has been running for too long. It blocks all other backups on its node. */
+export const stalledBackupSchema = z.object({
+  upid: z.string(),
+  node: z.string(),
+  startMs: z.number().describe('When the task started, in epoch milliseconds.'),
+  vmids: vmids.describe('The guests on the node that are in the task or in an enabled job.'),
+});
+export type StalledBackup = z.infer<typeof stalledBackupSchema>;
+
+export const backupStatusSchema = z.object({
+  jobs: z
+    .array(backupJobSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('`null` if the jobs could not be read.'),
+  stalled: lenientRows(stalledBackupSchema).describe('The backup tasks that have been running for too long.'),
+  tooOldVmids: vmids.describe(
+    'The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold.',
+  ),
+  tooOldHours: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The lowest of the limits that those guests exceed. Absent if there are none.'),
+  corruptVmids: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The guests whose newest backup failed verification. Omitted by older servers, like the next two fields.',
+    ),
+  withoutBackupCount: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The number of guests that have no usable backup, without templates.'),
+  uncheckedCount: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The number of guests whose backups could not be listed, without templates.'),
+  oldestSuccessMs: lenientNumber.describe(
+    'The earliest of the last successful backup times, across all guests in an enabled job that have a backup.',
+  ),
+  uncoveredCount: lenientNumber.describe(
+    'The number of guests in no enabled job, without templates. `null` if it is unknown.',
+  ),
+  uncoveredVmids: vmids.describe('The first 100 of those guests. `GET /fleet/backups` lists all of them.'),
+  isComplete: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Whether the jobs, and the tasks of every online node, have been read.'),
+  unknown: z
+    .array(z.string())
+    .catch([])
+    .default([])
+    .describe('What could not be read, as one sentence each.'),
+});
+export type BackupStatus = z.infer<typeof backupStatusSchema>;

@@ -1,0 +1,84 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+
+/** The health of a node's ZFS pools and physical disks. */
+
+export const zfsPoolSchema = z.object({
+  name: z.string(),
+  health: lenientText.describe('The state that ZFS reports: `ONLINE`, `DEGRADED`, `FAULTED`, `SUSPENDED`, …'),
+  storages: z.array(z.string()).catch([]).describe('The names of the storages in this pool.'),
+  dataErrors: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe("ZFS's report of permanent data errors, such as `7 data errors`. Omitted if none is known."),
+  errorDevices: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The devices with read, write or checksum errors. Omitted if none is known.'),
+  detailsError: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe("Why the pool's errors could not be read. The previous ones are kept."),
+  failedMembers: z
+    .array(z.object({ name: z.string(), state: z.string().describe('The state that ZFS reports.') }))
+    .optional()
+    .catch(undefined)
+    .describe('The devices that are not working, with their state in ZFS. Omitted if none is known.'),
+});
+export type ZfsPool = z.infer<typeof zfsPoolSchema>;
+
+/** A disk that failed its SMART check or is worn out. */
+export const flaggedDiskSchema = z.object({
+  path: z.string().describe('`/dev/sda`.'),
+  model: lenientText.describe('The disk model.'),
+  serial: lenientText.describe('Its serial number.'),
+  smartFailure: lenientText.describe(
+    "SMART's verdict if the disk failed the check, such as `FAILED!`. Otherwise `null`.",
+  ),
+  lifeLeftPercent: lenientNumber.describe('The remaining write endurance of an SSD, from 0 to 100.'),
+});
+export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
+
+export const diskHealthSchema = z.object({
+  zfsPools: z
+    .array(zfsPoolSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('`null` until the pools have been read.'),
+  disks: z
+    .object({
+      count: z.number().describe('The number of disks.'),
+      unknownCount: z
+        .number()
+        .describe('The number of disks without a SMART result, such as those behind a RAID controller.'),
+      minLifeLeftPercent: lenientNumber.describe(
+        'The lowest remaining write endurance of any SSD, from 0 to 100.',
+      ),
+      flagged: lenientRows(flaggedDiskSchema).describe('The disks that need attention.'),
+    })
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The physical disks. `null` until they have been read.'),
+  isSmartOff: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if SMART reads are turned off for the node.'),
+  readErrors: lenientRows(
+    z.object({
+      part: openEnum(['zfsPools', 'disks', 'thinPools', 'zfsCache']).describe(
+        'The data that could not be read.',
+      ),
+      reason: z.string().describe('Why it could not be read.'),
+    }),
+  ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
+});
+export type DiskHealth = z.infer<typeof diskHealthSchema>;
+
+/** An SSD counts as worn out when this much of its write endurance is left, or less. */
+export const wornOutPercent = 10;

@@ -1,0 +1,14 @@
+import * as z from 'zod';
+import { lenientNumber, lenientText } from '../../lenient.ts';
+
+/** A replication job whose latest attempts failed. */
+export const failedReplicationSchema = z.object({
+  id: z.string().describe('`105-0`.'),
+  vmid: z.number(),
+  target: z.string().describe('The target node.'),
+  error: lenientText.describe('The error of the latest attempt.'),
+  lastSyncMs: lenientNumber.describe(
+    'The time of the last successful sync, in epoch milliseconds. `null` if there was none.',
+  ),
+});
+export type FailedReplication = z.infer<typeof failedReplicationSchema>;

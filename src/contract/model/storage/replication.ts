@@ -1,0 +1,56 @@
+import * as z from 'zod';
+import { lenientNumber, openEnum } from '../../lenient.ts';
+
+/** Schemas of storage replication jobs and their state. */
+
+/** A guest's replication job and the copy that it maintains. */
+export const replicaSchema = z.object({
+  jobId: z.string().describe('`105-0`.'),
+  target: z.string().describe('The node that holds the copy.'),
+  isEnabled: z.boolean().catch(true).describe('A disabled job keeps its copy, but no longer updates it.'),
+  isReported: z
+    .boolean()
+    .catch(false)
+    .describe(
+      "False if the source node has never reported the job's state, so it is unknown whether a copy exists.",
+    ),
+  lastSyncMs: lenientNumber.describe(
+    'When the last completed sync started, in epoch milliseconds. It is kept while the source node is ' +
+      'offline. `null` if no sync has completed, or if the state is not reported.',
+  ),
+  failCount: lenientNumber.describe('The number of consecutive failures.'),
+});
+export type Replica = z.infer<typeof replicaSchema>;
+
+/** The enabled replication jobs to one node. */
+export const replicationTargetSchema = z.object({
+  target: z.string().describe('The node that receives the replica.'),
+  oldestSyncMs: lenientNumber.describe(
+    "The earliest of the jobs' last sync times, in epoch milliseconds. Zero if a job has never completed," +
+      ' and `null` if the state of a job is unknown.',
+  ),
+});
+export type ReplicationTarget = z.infer<typeof replicationTargetSchema>;
+
+/** A disabled replication job. Its copy remains, and HA may restart the guest from it. */
+export const disabledReplicationSchema = z.object({
+  vmid: z.number(),
+  target: z.string().describe('The node that receives the replica.'),
+});
+export type DisabledReplication = z.infer<typeof disabledReplicationSchema>;
+
+/** An enabled replication job that has not failed, but does not keep its copy current. */
+export const delayedReplicationSchema = z.object({
+  id: z.string().describe('The ID of the job.'),
+  vmid: z.number(),
+  target: z.string().describe('The node that receives the replica.'),
+  problem: openEnum(['stale', 'stalled', 'neverCompleted']).describe(
+    '`stale`: a sync is overdue. `stalled`: a sync has been running for too long. `neverCompleted`: there' +
+      ' is no copy yet. `unknown`: neither Proxmox nor the schedule gives a time for the next sync.',
+  ),
+  lastSyncMs: lenientNumber.describe('When the last completed sync started, in epoch milliseconds.'),
+  runningSinceMs: lenientNumber.describe(
+    'When the running sync started, in epoch milliseconds. `null` if none is running.',
+  ),
+});
+export type DelayedReplication = z.infer<typeof delayedReplicationSchema>;

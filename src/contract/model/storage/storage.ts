@@ -1,0 +1,46 @@
+import * as z from 'zod';
+import { lenientNumber, lenientText } from '../../lenient.ts';
+import { wireName } from '../../wireNames.ts';
+import { effectiveLevelsSchema } from '../thresholds.ts';
+
+/**
+ * A storage of a cluster (`storage` rows of `/cluster/resources`). A shared storage has one record, and a local
+ * storage has one per node.
+ */
+export const clusterStorageSchema = z.object({
+  id: z
+    .string()
+    .describe('`storage:<cluster>/<name>` if shared, otherwise `storage:<cluster>/<name>@<node>`.'),
+  cluster: z.string(),
+  name: z.string(),
+  node: lenientText.describe('The node of a local storage. `null` if shared.'),
+  nodes: z.array(z.string()).catch([]).describe('The names of the nodes that have it.'),
+  unresponsiveNodes: wireName('silentNodes', z.array(z.string()).catch([])).describe(
+    'The nodes that report no status for it, because it is disabled or unreachable there, or the node is not responding.',
+  ),
+  type: lenientText.describe('The Proxmox storage type: `dir`, `lvmthin`, `zfspool`, `nfs`, `rbd`, `pbs`, …'),
+  content: z
+    .array(z.string())
+    .catch([])
+    .describe('The allowed content types: `images`, `rootdir`, `backup`, `iso`, …'),
+  usedRatio: lenientNumber.describe('Usage from 0 to 1, rounded to whole percent. `null` if not reported.'),
+  maxBytes: lenientNumber.describe('Rounded to three digits, so that it rarely changes.'),
+  reservedBytes: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe(
+      "Unused space that Proxmox does not count as available, such as ext4's reserve. Absent if none is known.",
+    ),
+  poolHealth: lenientText.describe(
+    "The state of the storage's ZFS pool, such as `DEGRADED`. `null` for other types, and if it is unknown.",
+  ),
+  metadataRatio: lenientNumber.describe(
+    'The metadata usage of an LVM thin pool from 0 to 1. `null` for other types, and if it is unknown.',
+  ),
+  levels: effectiveLevelsSchema
+    .optional()
+    .catch(undefined)
+    .describe("Absent while the cluster's thresholds apply unchanged."),
+});
+export type ClusterStorage = z.infer<typeof clusterStorageSchema>;

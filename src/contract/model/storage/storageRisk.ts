@@ -1,0 +1,54 @@
+import type { Thresholds } from '../thresholds.ts';
+import { levelsOf, usageLevel } from '../usageLevel.ts';
+import type { ClusterStorage } from './storage.ts';
+import { zfsPoolCondition } from './zfsPoolCondition.ts';
+
+/** Determines whether a storage puts guests at risk. */
+
+/** Returns whether a storage is nearly full. Returns `false` if its usage was not reported. */
+export function isNearlyFull({ usedRatio, levels }: ClusterStorage, thresholds: Thresholds): boolean {
+  return usageLevel(usedRatio, levelsOf({ levels }, 'storage', thresholds)) !== null;
+}
+
+/** Returns whether a storage can hold guest disks. That is assumed if its content types were not reported. */
+export function mayHoldDisks({ content }: Pick<ClusterStorage, 'content'>): boolean {
+  return content.length === 0 || content.includes('images') || content.includes('rootdir');
+}
+
+/** Returns whether a storage is thick-provisioned, like LVM, so that existing disks cannot run out of space. */
+export function isPreallocated({ type }: ClusterStorage): boolean {
+  return type === 'lvm';
+}
+
+/** Returns whether the ZFS pool of a storage is unhealthy, or the metadata of its thin pool is nearly full. */
+export function hasPoolProblem(
+  { poolHealth, metadataRatio, levels }: ClusterStorage,
+  thresholds: Thresholds,
+): boolean {
+  const condition = zfsPoolCondition(poolHealth);
+  return (
+    condition === 'degraded' ||
+    condition === 'failed' ||
+    usageLevel(metadataRatio, levelsOf({ levels }, 'metadata', thresholds)) !== null
+  );
+}
+
+/**
+ * Returns the nodes whose guests are at risk: all of the storage's nodes if it may fill up or its pool has a
+ * problem, otherwise those where it is unavailable.
+ */
+export function nodesAtRisk(storage: ClusterStorage, thresholds: Thresholds): readonly string[] {
+  if (!mayHoldDisks(storage)) return [];
+  const mayFillUp = isNearlyFull(storage, thresholds) && !isPreallocated(storage);
+  return mayFillUp || hasPoolProblem(storage, thresholds) ? storage.nodes : storage.unresponsiveNodes;
+}
+
+/** The fields of a storage that determine its free space. */
+export type StorageSpace = Pick<ClusterStorage, 'usedRatio' | 'maxBytes' | 'reservedBytes'>;
+
+/** Returns the space that is available for new data, or `null` if the usage was not reported. */
+export function freeBytesOf({ usedRatio, maxBytes, reservedBytes = 0 }: StorageSpace): number | null {
+  return maxBytes === null || usedRatio === null
+    ? null
+    : Math.max(0, maxBytes * (1 - usedRatio) - reservedBytes);
+}

@@ -1,0 +1,39 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts of backup job alarms. Lowercase entries follow a subject: "Backup job daily missed a scheduled run". */
+export const backupAlarmMessages = defineMessages('backupAlarm', {
+  job: 'Backup job {job}',
+  missed: 'missed a scheduled run',
+  missedRun: 'The run scheduled for {time} did not start (schedule: "{schedule}").',
+  lastRun: 'The job last ran at {time}.',
+  noRun: 'There is no record that this job has ever run.',
+  missedNextStep:
+    'Run "systemctl status pvescheduler" on the nodes that host these guests, then run the job now.',
+
+  overrun: 'takes longer than its interval',
+  overrunNextStep:
+    'Proxmox will start the next run when this one ends. Check the task log, or schedule the job less often.',
+  missing: 'has missing backups',
+  missingExplanation:
+    'The backups succeeded, but {storage} no longer contains any backups of {count:this guest|these guests}.',
+  missingNextStep: 'Back up these guests now, and find out what removed their backups.',
+
+  corrupt: 'failed verification',
+  withoutUsableBackup: '{count} {count:guest|guests} without a usable backup',
+  stalled: 'stalled',
+  stalledExplanation:
+    'The backup started at {time} and is still running. No other backup can run on this node until it ends.',
+  stalledNextStep: 'Check the task log. If the backup is not making progress, stop the task.',
+
+  backups: 'Backups',
+  tooOld: 'older than {hours}h',
+  tooOldExplanation:
+    '{count} {count:guest has|guests have} not had a successful backup in more than {hours} hours.',
+  tooOldNextStep: 'Back up these guests now, and check their backup schedules.',
+
+  uncovered: '{count} {count:guest is|guests are} not in a backup job',
+  uncoveredExplanation:
+    'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',
+  uncoveredNextStep:
+    'If these guests need backups, add them to a backup job in Proxmox (Datacenter > Backup).',
+});

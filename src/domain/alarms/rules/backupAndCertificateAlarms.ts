@@ -1,0 +1,145 @@
+import { formatAge } from '../../../base/format.ts';
+import { formatDayAndTime } from '../../../base/formatTime.ts';
+import type { Message } from '../../../base/messageCatalog.ts';
+import { plainText } from '../../../base/text.ts';
+import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import { nameText } from '../../text/labels.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { namesOf } from '../guestNames.ts';
+import { backupButton } from './backupJobAlarms.ts';
+import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
+
+/** The alarm rules for failed backups and expiring certificates. */
+
+/** A certificate or token raises an alarm 14 days before it expires. */
+export const expiryWarningMs = 14 * 24 * 3_600_000;
+
+/**
+ * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the
+ * backup was still written.
+ */
+export function backupAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const backups = entry.record.failedBackups ?? [];
+  return backups.map((backup) => {
+    const { node, vmid, endMs, status, hasFailed, upid } = backup;
+    const guests = guestsWithoutBackup(input, backup);
+    const [guest] = guests;
+    const subject =
+      vmid === null
+        ? messages.backupOnNode({ node: nameText(node) })
+        : messages.backupOfGuest({ guest: guest?.label ?? vmid });
+    const ended = messages.backupEnded({
+      time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
+      status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 200),
+    });
+    return clusterAlarm(entry, {
+      kind: hasFailed ? 'backupFailed' : 'backupWarning',
+      id: alarmIdOf(hasFailed ? 'backupFailed' : 'backupWarning', entry.id, alarmKey(backup, backups)),
+      tone: 'warn',
+      icon: 'archive',
+      recordId: source.nodeId(entry.id, node),
+      subject,
+      condition: hasFailed ? messages.failed : messages.completedWithWarnings,
+      impact: backupImpact(backup, guests.length),
+      explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
+      nextStep: hasFailed ? messages.backupNextStep() : messages.backupWarningNextStep(),
+      guests: hasFailed ? guests : [],
+      headlineIncludesGuest: vmid !== null,
+      textIncludesAllGuests: vmid !== null,
+      actions: [
+        { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } },
+        { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
+        ...(!hasFailed || (vmid === null && backup.guests === null) || guest === undefined
+          ? []
+          : [backupButton(guests)]),
+      ],
+    });
+  });
+}
+
+/**
+ * Returns the part of an alarm's id that identifies a backup. A job that fails again keeps its alarm, so that the
+ * earlier failure is not reported as resolved.
+ */
+function alarmKey(backup: FailedBackup, all: readonly FailedBackup[]): string {
+  const keyOf = ({ node, storage, vmid }: FailedBackup): string => `${node}/${storage ?? ''}/${vmid ?? ''}`;
+  const first = all.find((other) => other.hasFailed && keyOf(other) === keyOf(backup));
+  // Older servers report no storage, and store acknowledgments by UPID.
+  return first === backup && backup.storage !== undefined ? keyOf(backup) : backup.upid;
+}
+
+/** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */
+function guestsWithoutBackup(
+  input: AlarmContext,
+  { node, vmid, hasFailed, guests }: FailedBackup,
+): AlarmGuest[] {
+  if (vmid === null && !hasFailed) return [];
+  return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(input, { vmid: failed.vmid, node }));
+}
+
+function backupImpact({ vmid, guests, isUpperBound }: FailedBackup, count: number): Message | null {
+  if (vmid !== null || count === 0) return null;
+  return (guests === null || isUpperBound ? messages.maxNotBackedUp : messages.notBackedUp).message({
+    count,
+  });
+}
+
+function describeMissingBackups(
+  { vmid, hasFailed, guests, isUpperBound, storage, warnings = [] }: FailedBackup,
+  count: number,
+): string {
+  if (!hasFailed)
+    return [
+      messages.backupCompleted(),
+      ...warnings.map((text) => messages.backupWarning({ warning: plainText(text, 200) })),
+    ].join(' ');
+  if (vmid === null && guests === null) return messages.someGuestsNotBackedUp();
+  if (count === 0) return messages.unlistedGuest();
+  if (isUpperBound) return messages.guestsPossiblyNotBackedUp({ count });
+  return storage == null
+    ? messages.guestsNotBackedUp({ count })
+    : messages.guestsNotBackedUpToStorage({ count, storage: nameText(storage) });
+}
+
+/** Returns the guest of a job, or all guests on its node if the job covers several. */
+function guestsOf(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  { vmid, node }: Pick<FailedBackup, 'vmid' | 'node'>,
+): AlarmGuest[] {
+  const ids = vmid === null ? [...source.index(entry.id).guestsOn(node)] : [source.guestId(entry.id, vmid)];
+  return ids.flatMap((id) => {
+    const guest = source.guest(id);
+    return guest === undefined || guest.template ? [] : [{ id, ...namesOf(guest) }];
+  });
+}
+
+/** Returns the alarm for a certificate that has expired or is about to. */
+export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
+  const { certificateExpiryMs, certificateNode, quorum } = entry.record;
+  if (certificateExpiryMs === null) return [];
+  const remainingMs = source.toLocalTime(entry.connection.id, certificateExpiryMs) - nowMs;
+  if (remainingMs > expiryWarningMs) return [];
+  const isExpired = remainingMs <= 0;
+  const node = certificateNode ?? quorum.respondingNode;
+  return [
+    clusterAlarm(entry, {
+      kind: 'certificateExpiry',
+      ...(node === null ? {} : { recordId: source.nodeId(entry.id, node) }),
+      tone: isExpired ? 'fail' : 'warn',
+      icon: 'shield',
+      subject: node === null ? messages.certificateUnnamed() : messages.certificate({ node: nameText(node) }),
+      condition: isExpired
+        ? messages.certificateExpired.message({ age: formatAge(-remainingMs) })
+        : messages.certificateExpires.message({ duration: formatAge(remainingMs) }),
+      impact: isExpired ? messages.certificateRejected : null,
+      explanation: isExpired
+        ? messages.certificateExpiredExplanation()
+        : messages.certificateExpiresExplanation(),
+      nextStep: messages.certificateNextStep(),
+    }),
+  ];
+}

@@ -1,0 +1,180 @@
+import { formatNameList } from '../../../base/format.ts';
+import { formatDayAndTime } from '../../../base/formatTime.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { BackupJob, BackupStatus, StalledBackup } from '../../../contract/model/storage/backupStatus.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
+import { backupStateMessages } from '../../states/backupStateMessages.ts';
+import { nameText } from '../../text/labels.ts';
+import { operationButton } from '../../text/operationButtons.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { guestsWithVmids } from '../guestNames.ts';
+import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
+
+/**
+ * Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no
+ * job.
+ */
+export function backupJobAlarms(input: AlarmContext): Alarm[] {
+  const { backups } = input.entry.record;
+  if (backups === null) return [];
+  return [
+    ...backups.stalled.map((task) => stalledAlarm(input, task)),
+    ...(backups.jobs ?? []).flatMap((job) => [
+      ...missedRunAlarms(input, job),
+      ...missingBackupAlarms(input, job),
+    ]),
+    ...corruptBackupAlarms(input, backups),
+    ...backupAgeAlarms(input, backups),
+    ...noBackupJobAlarms(input, backups),
+  ];
+}
+
+function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: StalledBackup): Alarm {
+  const { source, entry } = input;
+  const guests = guestsWithVmids(input, vmids);
+  return clusterAlarm(entry, {
+    kind: 'backupStalled',
+    tone: 'warn',
+    icon: 'archive',
+    recordId: source.nodeId(entry.id, node),
+    subject: dataProtectionAlarmMessages.backupOnNode({ node: nameText(node) }),
+    condition: messages.stalled,
+    impact:
+      guests.length === 0
+        ? null
+        : dataProtectionAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
+    explanation: messages.stalledExplanation({ time: timeText(input, startMs) }),
+    nextStep: messages.stalledNextStep(),
+    guests,
+    actions: [{ label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } }],
+  });
+}
+
+function missedRunAlarms(
+  input: AlarmContext,
+  { id, schedule, lastRunMs, missedAtMs, missedVmids, isOverrunning }: BackupJob,
+): Alarm[] {
+  const { entry } = input;
+  const guests = guestsWithVmids(input, missedVmids);
+  if (missedAtMs === null || guests.length === 0) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'backupMissed',
+      id: alarmIdOf('backupMissed', entry.id, id),
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.job({ job: nameText(id) }),
+      condition: isOverrunning ? messages.overrun : messages.missed,
+      impact: dataProtectionAlarmMessages.notBackedUp.message({ count: guests.length }),
+      explanation: [
+        messages.missedRun({ schedule: plainText(schedule ?? '', 60), time: timeText(input, missedAtMs) }),
+        lastRunMs === null ? messages.noRun() : messages.lastRun({ time: timeText(input, lastRunMs) }),
+      ].join(' '),
+      nextStep: isOverrunning ? messages.overrunNextStep() : messages.missedNextStep(),
+      guests,
+      actions: isOverrunning ? [] : [backupButton(guests)],
+    }),
+  ];
+}
+
+function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }: BackupJob): Alarm[] {
+  const guests = guestsWithVmids(input, missingVmids);
+  const count = guests.length;
+  if (count === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupMissing',
+      id: alarmIdOf('backupMissing', input.entry.id, id),
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.job({ job: nameText(id) }),
+      condition: messages.missing,
+      impact: alarmMessages.guestsAffected.message({ count }),
+      explanation: messages.missingExplanation({ storage: nameText(storage ?? ''), count }),
+      nextStep: messages.missingNextStep(),
+      guests,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function corruptBackupAlarms(input: AlarmContext, { corruptVmids = [] }: BackupStatus): Alarm[] {
+  const guests = guestsWithVmids(input, corruptVmids);
+  if (guests.length === 0) return [];
+  const results = guests.flatMap(({ id }) => input.source.guest(id)?.backup ?? []);
+  const count = results.filter(({ state }) => state === 'corrupt').length;
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupCorrupt',
+      tone: 'warn',
+      icon: 'archive',
+      subject: dataProtectionAlarmMessages.backupOfGuest({
+        guest: formatNameList(
+          guests.map(({ label }) => label),
+          2,
+        ),
+      }),
+      condition: messages.corrupt,
+      impact: count === 0 ? null : messages.withoutUsableBackup.message({ count }),
+      explanation: plainText(joinSentences(...new Set(results.map(({ reason }) => reason))), 500),
+      nextStep: backupStateMessages.corruptNextStep(),
+      guests,
+      headlineIncludesGuest: true,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function backupAgeAlarms(input: AlarmContext, { tooOldVmids, tooOldHours }: BackupStatus): Alarm[] {
+  const hours = tooOldHours ?? input.entry.record.thresholds.backupAgeHours;
+  const guests = guestsWithVmids(input, tooOldVmids);
+  if (hours === null || guests.length === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupTooOld',
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.backups(),
+      condition: messages.tooOld.message({ hours }),
+      impact: alarmMessages.guestsAffected.message({ count: guests.length }),
+      explanation: messages.tooOldExplanation({ count: guests.length, hours }),
+      nextStep: messages.tooOldNextStep(),
+      guests,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function noBackupJobAlarms(
+  input: AlarmContext,
+  { uncoveredCount: count, uncoveredVmids }: BackupStatus,
+): Alarm[] {
+  if (count === null || count === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'noBackupJob',
+      tone: 'warn',
+      icon: 'archive',
+      condition: messages.uncovered.message({ count }),
+      explanation: messages.uncoveredExplanation({ count }),
+      nextStep: messages.uncoveredNextStep(),
+      guests: guestsWithVmids(input, uncoveredVmids),
+    }),
+  ];
+}
+
+/** Returns the button that backs up the first 100 of these guests, which is enough for a picker. */
+export function backupButton(guests: readonly AlarmGuest[]): ActionButton {
+  return operationButton(
+    'backup',
+    guests.slice(0, 100).map(({ id }) => id),
+  );
+}
+
+function timeText({ source, entry }: AlarmContext, atMs: number): string {
+  return formatDayAndTime(source.toLocalTime(entry.connection.id, atMs));
+}

@@ -1,0 +1,34 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about storages and overloaded nodes. A condition in lowercase follows the storage or the node. */
+export const capacityAlarmMessages = defineMessages('capacityAlarm', {
+  storage: 'Storage {storage}',
+  storageFull: '{percent} full',
+  storageUnavailable: 'unavailable',
+  storageUnavailableOnNodes: 'unavailable on {nodes}',
+  backupsAtRisk: 'backups at risk',
+  newDisksAtRisk: 'new disks may not fit',
+  writesAtRisk: 'writes at risk',
+  guestsMayFreeze: '{count} {count:guest|guests} may freeze',
+  maxGuestsMayFreeze: 'up to {count} {count:guest|guests} may freeze',
+  guestsAboutToStop: '{count} {count:guest|guests} about to stop',
+  maxGuestsAboutToStop: 'up to {count} {count:guest|guests} about to stop',
+  maxGuestsAtRisk: 'up to {count} {count:guest|guests} at risk',
+  guestsWithDisks: '{count} running {count:guest has|guests have} disks on this storage.',
+  possibleGuests: '{count} {count:guest|guests} may have disks on this storage.',
+  morePossibleGuests: '{count} more {count:guest|guests} may have disks on it.',
+
+  systemDisk: 'System disk of {node}',
+  nodeAtRisk: 'node at risk',
+  systemDiskExplanation:
+    'The database behind /etc/pve and the task logs are on this disk. When it is full, tasks, logins and configuration changes fail.',
+  storageOnSystemDisk: 'Storage {storage} is on the same disk.',
+  systemDiskNextStep:
+    'Remove old backups, ISO images, kernels or logs. Run "du -xh -d 2 /" on the node to find them.',
+  outOfMemory: 'low on memory',
+  outOfMemoryExplanation: 'The kernel will kill guests when the node runs out of memory.',
+  cpuOverloaded: 'CPU overloaded',
+  cpuOverloadedExplanation:
+    'Guests on this node are running slowly. HA may fence the node if its services are starved of CPU time.',
+  migrateGuests: 'Migrate guests to other nodes.',
+});

@@ -1,0 +1,187 @@
+import { formatPercent } from '../../../base/format.ts';
+import { compareNatural, joinSentences } from '../../../base/text.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import { hasUnknownZfsCache, usedMemoryBytes } from '../../../contract/model/nodeMemory.ts';
+import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
+import { isPreallocated, mayHoldDisks } from '../../../contract/model/storage/storageRisk.ts';
+import { diskUsageRatio, levelsOf, usageLevel } from '../../../contract/model/usageLevel.ts';
+import type { StateView } from '../../../contract/stateView.ts';
+import { isOnSystemDisk, systemDiskLevel } from '../../model/systemDisk.ts';
+import { isNodeOffline } from '../../states/nodeStates.ts';
+import type { StateLabel } from '../../states/states.ts';
+import { nameText, storageLabel } from '../../text/labels.ts';
+import { drainButton, operationButton } from '../../text/operationButtons.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
+import { expectedGuests } from './expectedGuests.ts';
+import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
+
+/** The alarm rules for storage capacity and availability, and for node memory and CPU usage. */
+
+/** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
+export function storageAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
+  return ids.sort(compareNatural).flatMap((id) => {
+    const storage = source.storage(id);
+    const { full = null, unavailable = null } = source.health(id)?.storageProblems ?? {};
+    if (storage === undefined) return [];
+    return [
+      ...(full === null ? [] : [storageAlarm(input, id, storage, 'storageFull', full)]),
+      ...(unavailable === null ? [] : [storageAlarm(input, id, storage, 'storageUnavailable', unavailable)]),
+    ];
+  });
+}
+
+function storageAlarm(
+  input: AlarmContext,
+  id: string,
+  storage: ClusterStorage,
+  kind: 'storageFull' | 'storageUnavailable',
+  state: StateView,
+): Alarm {
+  const isFull = kind === 'storageFull';
+  const nodes = isFull ? storage.nodes : storage.unresponsiveNodes;
+  const affectsGuests = mayHoldDisks(storage) && !(isFull && isPreallocated(storage));
+  const { guests, unknownCount } = runningGuestsOn(input, affectsGuests ? nodes : [], [storage.name]);
+  const node = input.source.node(input.source.nodeId(input.entry.id, storage.node ?? ''));
+  return clusterAlarm(input.entry, {
+    kind,
+    ...fieldsFromState(state),
+    recordId: id,
+    subject: messages.storage({ storage: storageLabel(storage) }),
+    condition: storageCondition(state),
+    impact: storageImpact(storage, isFull, state.tone === 'fail', guests.length, unknownCount),
+    explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+    ...(isFull &&
+      node !== undefined &&
+      isOnSystemDisk(storage, node) &&
+      systemDiskTexts(
+        node,
+        messages.storageOnSystemDisk({ storage: nameText(storage.name) }),
+        ...describeStorageUsers(guests.length, unknownCount),
+      )),
+    guests,
+    actions: [
+      ...(isFull && guests.length > 0
+        ? [{ ...operationButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
+        : []),
+      { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
+    ],
+  });
+}
+
+/** Returns alarms for full system disks, unless the alarm of a storage on the same disk reports them. */
+export function systemDiskAlarms({ source, entry }: AlarmContext): Alarm[] {
+  const { ids } = source.index(entry.id);
+  return [...ids.node].flatMap((id) => {
+    const node = source.node(id);
+    const level = node?.online === true ? systemDiskLevel(node, entry.record.thresholds) : null;
+    if (node === undefined || level === null) return [];
+    const tone = level === 'critical' ? 'fail' : 'warn';
+    const isReported = [...ids.storage].some((storageId) => {
+      const storage = source.storage(storageId);
+      const storageTone = source.health(storageId)?.storageProblems?.full?.tone;
+      return (
+        storage !== undefined &&
+        isOnSystemDisk(storage, node) &&
+        (storageTone === tone || storageTone === 'fail')
+      );
+    });
+    if (isReported) return [];
+    const percent = formatPercent(diskUsageRatio(node.diskBytes, node.maxDiskBytes) ?? 0);
+    return clusterAlarm(entry, {
+      kind: 'systemDiskFull',
+      tone,
+      icon: 'database',
+      recordId: id,
+      condition: messages.storageFull.message({ percent }),
+      ...systemDiskTexts(node),
+    });
+  });
+}
+
+function systemDiskTexts({ name }: ClusterNode, ...details: string[]) {
+  return {
+    subject: messages.systemDisk({ node: nameText(name) }),
+    impact: messages.nodeAtRisk,
+    explanation: joinSentences(messages.systemDiskExplanation(), ...details),
+    nextStep: messages.systemDiskNextStep(),
+  };
+}
+
+/** Returns the first 100 ids, which is enough for a picker. */
+function idsOf(guests: readonly AlarmGuest[]): string[] {
+  return guests.slice(0, 100).map(({ id }) => id);
+}
+
+function storageCondition({ params: { percent, nodes } }: StateView): StateLabel {
+  if (percent !== undefined) return messages.storageFull.message({ percent });
+  return nodes === undefined
+    ? messages.storageUnavailable
+    : messages.storageUnavailableOnNodes.message({ nodes });
+}
+
+/** @param unknownCount the number of running guests whose disk locations are not known yet. */
+function storageImpact(
+  storage: ClusterStorage,
+  isFull: boolean,
+  isImminent: boolean,
+  knownCount: number,
+  unknownCount: number,
+): StateLabel {
+  if (isFull && isPreallocated(storage)) return messages.newDisksAtRisk;
+  const count = knownCount + unknownCount;
+  if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
+  const isExact = unknownCount === 0;
+  if (!isFull) return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
+  if (isImminent)
+    return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });
+  return (isExact ? alarmMessages.guestsAtRisk : messages.maxGuestsAtRisk).message({ count });
+}
+
+/** High load must last this long to raise an alarm. */
+export const minOverloadMs = 2 * 60_000;
+
+/** Returns alarms for nodes that are out of memory or CPU. */
+export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
+  const index = source.index(entry.id);
+  return [...index.ids.node].sort(compareNatural).flatMap((id) => {
+    const node = source.node(id);
+    if (node === undefined || isNodeOffline(node) === true) return [];
+    const { cpuRatio, maxMemoryBytes } = node;
+    const usedBytes = usedMemoryBytes(node);
+    const memory = usedBytes === null || !maxMemoryBytes ? null : usedBytes / maxMemoryBytes;
+    const levels = levelsOf(node, 'memory', entry.record.thresholds);
+    // The usage may consist mostly of a ZFS cache that shrinks on demand.
+    const memoryLevel = usageLevel(memory, hasUnknownZfsCache(node) ? { ...levels, critical: null } : levels);
+    const cpuLevel = usageLevel(cpuRatio, levelsOf(node, 'cpu', entry.record.thresholds));
+    const level = cpuLevel === 'critical' ? cpuLevel : (memoryLevel ?? cpuLevel);
+    if (level === null) return [];
+    const isOutOfMemory = memoryLevel === level;
+    const guests = expectedGuests({ source, entry }, [node.name]);
+    return [
+      clusterAlarm(entry, {
+        kind: 'nodeExhausted',
+        tone: level === 'critical' ? 'fail' : 'warn',
+        icon: 'dashboard',
+        delayMs: minOverloadMs,
+        recordId: id,
+        subject: nameText(node.name),
+        // The usage is omitted, because it would change the headline with every update.
+        condition: isOutOfMemory ? messages.outOfMemory : messages.cpuOverloaded,
+        impact: guests.length === 0 ? null : alarmMessages.guestsAffected.message({ count: guests.length }),
+        guests,
+        explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
+        nextStep: messages.migrateGuests(),
+        // Given a node, the command opens a picker with that node's guests.
+        actions: [
+          { ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() },
+          drainButton(id),
+        ],
+      }),
+    ];
+  });
+}

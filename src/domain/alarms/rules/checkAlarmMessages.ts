@@ -1,0 +1,55 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms from the background checks. A condition in lowercase follows its subject. */
+export const checkAlarmMessages = defineMessages('checkAlarm', {
+  filesystem: 'File system {mountPoint} of {guest}',
+  filesystemExplanation:
+    'Programs in the guest cannot write to a full file system, even if its storage has free space.',
+  filesystemNextStep: 'Delete files in the guest, or resize its disk.',
+  staleLock: 'locked without a running task',
+  nodeClock: 'Clock of {node}',
+  clusterClock: 'Proxmox clock',
+  ahead: '{duration} ahead',
+  behind: '{duration} behind',
+  nodeClockExplanation:
+    'The clock differs from those of the other nodes. Logins, Ceph, replication and scheduled jobs depend on synchronized clocks.',
+  clusterClockExplanation:
+    "Proxmox's clock differs from that of the computer that monitors it. Either one may be wrong.",
+  clockNextStep: 'Run "chronyc tracking", and check that the time servers are reachable.',
+  service: 'Service {service} on {node}',
+  serviceStopped: 'not running',
+  serviceExplanation: 'The service is enabled, but has stopped or failed.',
+  serviceNextStep: 'Run "systemctl status {service}" on the node, fix the cause, and start the service.',
+  restarted: 'restarted without a shutdown',
+  restartedRepeatedly: 'restarted {count} times without a shutdown',
+  bootTime: 'The node booted at {time}.',
+  restartedExplanation: 'The node crashed, was reset or lost power. Its running guests were not shut down.',
+  restartedNextStep: 'Run "journalctl -b -1 -e" on the node, and check its power supply and its guests.',
+  token: 'API token {id}',
+  user: 'User {id}',
+  credentialExplanation: 'The cluster cannot be monitored with an expired token or user.',
+  credentialNextStep:
+    'Change the expiration date in Proxmox (Datacenter > Permissions), or configure a new token.',
+  notChecked: 'Not checked: {checks}',
+  notCheckedEntry: '{check}: {reason}',
+  notCheckedNextStep: 'Fix the cause. Until then, these checks cannot detect new problems.',
+  onNodes: '{check} on {nodes}',
+  ofGuests: '{check} of {count} {count:guest|guests} ({vmids})',
+});
+
+/** The names of the background checks. */
+export const checkNameMessages = defineMessages('checkName', {
+  backups: 'Stored backups',
+  zfsPools: 'ZFS pools',
+  zfsErrors: 'ZFS errors',
+  thinPools: 'Thin pools',
+  smart: 'SMART',
+  systemDisk: 'System disk',
+  guestDisks: 'File systems',
+  locks: 'Locks',
+  clock: 'Clock',
+  services: 'Services',
+  restarts: 'Restarts',
+  credential: 'Token expiry',
+  unknown: 'Other checks',
+});

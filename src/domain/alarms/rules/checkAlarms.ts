@@ -1,0 +1,155 @@
+import { formatAge, formatDuration, formatPercent } from '../../../base/format.ts';
+import { joinSentences } from '../../../base/text.ts';
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { nameText } from '../../text/labels.ts';
+import type { Alarm, AlarmGuest } from '../alarm.ts';
+import { clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { formatDayAndTime } from '../alarmStatus.ts';
+import { guestsWithVmids } from '../guestNames.ts';
+import { expiryWarningMs } from './backupAndCertificateAlarms.ts';
+import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
+import { checkAlarmMessages as messages } from './checkAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
+import { describeLocks } from './guestLocks.ts';
+
+/** The alarm rules for the results of the background checks. */
+
+/** A stopped service is read again every minute, so a restart or an update raises no alarm. */
+const serviceDelayMs = 150_000;
+
+/** Returns alarms for full guest disks, stale locks, wrong clocks, stopped services, crashes and expiring tokens. */
+export function checkAlarms(input: AlarmContext): Alarm[] {
+  const { checks } = input.entry.record;
+  if (checks === undefined) return [];
+  return [filesystemAlarms, lockAlarms, clockAlarms, serviceAlarms, restartAlarms, credentialAlarms].flatMap(
+    (rule) => rule(input, checks),
+  );
+}
+
+function filesystemAlarms(input: AlarmContext, { fullFilesystems }: HealthChecks): Alarm[] {
+  return fullFilesystems.flatMap(({ vmid, mountPoint, usedRatio, isCritical }) =>
+    guestsWithVmids(input, [vmid]).map((guest) =>
+      clusterAlarm(input.entry, {
+        kind: 'guestDiskFull',
+        tone: isCritical ? 'fail' : 'warn',
+        icon: 'database',
+        ...aboutGuest(guest),
+        subject: messages.filesystem({ mountPoint: nameText(mountPoint), guest: guest.label }),
+        condition: capacityAlarmMessages.storageFull.message({ percent: formatPercent(usedRatio) }),
+        explanation: messages.filesystemExplanation(),
+        nextStep: messages.filesystemNextStep(),
+      }),
+    ),
+  );
+}
+
+function lockAlarms(input: AlarmContext, { staleLocks }: HealthChecks): Alarm[] {
+  // The alarm about a missed start already names the lock.
+  const vmids = staleLocks.filter((vmid) => !input.entry.record.missedStarts.includes(vmid));
+  return guestsWithVmids(input, vmids).flatMap((guest) => {
+    const texts = describeLocks(input.source, [guest.id]);
+    return texts === null
+      ? []
+      : clusterAlarm(input.entry, {
+          kind: 'staleLock',
+          tone: 'warn',
+          icon: 'lock',
+          ...aboutGuest(guest),
+          ...texts,
+          subject: guest.label,
+          condition: messages.staleLock,
+        });
+  });
+}
+
+function aboutGuest(guest: AlarmGuest) {
+  return {
+    recordId: guest.id,
+    guests: [guest],
+    headlineIncludesGuest: true,
+    textIncludesAllGuests: true,
+    actions: [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: guest.id } }],
+  } as const;
+}
+
+function clockAlarms({ source, entry }: AlarmContext, { clockOffsets }: HealthChecks): Alarm[] {
+  return clockOffsets.flatMap(({ node, seconds }) => {
+    const recordId = node === null ? entry.id : source.nodeId(entry.id, node);
+    // A drift that HA reports is already a `nodeWarning`.
+    if (source.isOffline(entry.id, node) || source.node(recordId)?.lrm?.state === 'clockDrift') return [];
+    return clusterAlarm(entry, {
+      kind: 'clockDrift',
+      tone: 'warn',
+      icon: 'watch',
+      recordId,
+      subject: node === null ? messages.clusterClock() : messages.nodeClock({ node: nameText(node) }),
+      condition: (seconds > 0 ? messages.ahead : messages.behind).message({
+        duration: formatDuration(Math.abs(seconds) * 1000),
+      }),
+      explanation: node === null ? messages.clusterClockExplanation() : messages.nodeClockExplanation(),
+      nextStep: messages.clockNextStep(),
+    });
+  });
+}
+
+function serviceAlarms({ source, entry }: AlarmContext, { stoppedServices }: HealthChecks): Alarm[] {
+  return stoppedServices.flatMap(({ node, service }) => {
+    const recordId = source.nodeId(entry.id, node);
+    if (source.nodeShutdown(recordId) !== undefined || source.node(recordId)?.shutdownSinceMs != null)
+      return [];
+    return clusterAlarm(entry, {
+      kind: 'serviceStopped',
+      id: alarmIdOf('serviceStopped', recordId, service),
+      tone: 'warn',
+      icon: 'gear',
+      recordId,
+      delayMs: serviceDelayMs,
+      subject: messages.service({ service: nameText(service), node: nameText(node) }),
+      condition: messages.serviceStopped,
+      explanation: messages.serviceExplanation(),
+      nextStep: messages.serviceNextStep({ service: nameText(service) }),
+    });
+  });
+}
+
+function restartAlarms({ source, entry }: AlarmContext, { restarts }: HealthChecks): Alarm[] {
+  return restarts.map(({ node, bootMs, count }) =>
+    clusterAlarm(entry, {
+      kind: 'nodeRestarted',
+      tone: 'warn',
+      icon: 'debug-restart',
+      recordId: source.nodeId(entry.id, node),
+      subject: nameText(node),
+      condition: count === 1 ? messages.restarted : messages.restartedRepeatedly.message({ count }),
+      explanation: joinSentences(
+        messages.restartedExplanation(),
+        messages.bootTime({ time: formatDayAndTime(source.toLocalTime(entry.connection.id, bootMs)) }),
+      ),
+      nextStep: messages.restartedNextStep(),
+      actions: [{ label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } }],
+    }),
+  );
+}
+
+function credentialAlarms({ source, entry, nowMs }: AlarmContext, { credentials }: HealthChecks): Alarm[] {
+  return credentials.flatMap(({ id, expiresMs }) => {
+    const remainingMs = source.toLocalTime(entry.connection.id, expiresMs) - nowMs;
+    if (remainingMs > expiryWarningMs) return [];
+    return clusterAlarm(entry, {
+      kind: 'tokenExpiry',
+      id: alarmIdOf('tokenExpiry', entry.id, id),
+      tone: 'warn',
+      icon: 'key',
+      subject: (id.includes('!') ? messages.token : messages.user)({ id: nameText(id) }),
+      condition:
+        remainingMs > 0
+          ? dataProtectionAlarmMessages.certificateExpires.message({ duration: formatAge(remainingMs) })
+          : dataProtectionAlarmMessages.certificateExpired.message({ age: formatAge(-remainingMs) }),
+      explanation: messages.credentialExplanation(),
+      nextStep: messages.credentialNextStep(),
+    });
+  });
+}

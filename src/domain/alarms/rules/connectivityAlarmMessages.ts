@@ -1,0 +1,42 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about clusters and servers whose data cannot be loaded. */
+export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
+  unreachable: 'Unreachable',
+  aggregatorUnreachable: 'Aggregator unreachable',
+  aggregatorNextStep: 'If the aggregator has stopped, start it, because it is sending no notifications.',
+  allAddressesFail: 'All {count} addresses are unreachable, so the status of the guests is unknown.',
+  hostOff: 'intentionally off',
+  hostOffExplanation:
+    'The host is unreachable and marked as intentionally off. No guests were running on it.',
+  hostOffNextStep: 'Remove the mark if the host should be running.',
+  noData: 'No data',
+  noDataExplanation: 'No new data is being received.',
+  dataTimestamp: 'The data shown is from {time}.',
+  quorumUnknown: 'Quorum unknown',
+  guestsUnknown: 'status of {count} {count:guest|guests} unknown',
+  lastSeenQuorate: 'last seen quorate',
+  lastSeenWithoutQuorum: 'last seen without quorum',
+  lastSeenPartitioned: 'last seen partitioned',
+  haIncomplete: 'HA status incomplete',
+  haResourcesUnknown: '{count} HA {count:resource|resources} in an unknown state',
+  haResourcesUnknownExplanation: 'The state of these HA resources was not reported.',
+  haIncompleteNextStep: 'Try refreshing. If the problem persists, see the Proxbox log.',
+  statusUnavailable: 'Guest and storage status unavailable',
+  statusUnavailableExplanation:
+    'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected.',
+  statusUnavailableNextStep: 'Check pveproxy, pvestatd and pve-cluster on the connected node.',
+  guestStatusIncomplete: 'Guest status incomplete',
+  guestsWithoutStatusExplanation:
+    'Proxmox is not reporting a valid status for these guests, so they may be down.',
+  grantPrivilege: 'Grant the missing privilege to the token.',
+  tasksUnavailable: 'Task list unavailable',
+  tasksUnavailableExplanation:
+    'The task list cannot be read, so crashed guests and failed backups cannot be detected.',
+  readError: 'The request failed: {error}',
+  unexplainedStops: '{count} {count:guest|guests} stopped for an unknown reason',
+  noResponse: 'No response',
+  noResponseExplanation: 'The server has not responded yet, so its clusters cannot be listed.',
+  clustersNotMonitored: 'clusters not monitored',
+  errorHeading: '{source}: {error}',
+});

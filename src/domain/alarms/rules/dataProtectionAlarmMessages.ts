@@ -1,0 +1,62 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about backups, replication and certificates. A condition in lowercase follows its subject. */
+export const dataProtectionAlarmMessages = defineMessages('dataProtectionAlarm', {
+  backupOnNode: 'Backup on {node}',
+  backupOfGuest: 'Backup of {guest}',
+  failed: 'failed',
+  completedWithWarnings: 'completed with warnings',
+  notBackedUp: '{count} {count:guest|guests} not backed up',
+  maxNotBackedUp: 'up to {count} {count:guest|guests} not backed up',
+  backupEnded: 'The backup ended at {time} with status "{status}".',
+  backupCompleted: 'No guest backups failed.',
+  backupWarning: 'The log contains the warning "{warning}".',
+  backupWarningNextStep: 'Check the warnings in the task log.',
+  someGuestsNotBackedUp: 'Some guests on that node might not have been backed up.',
+  unlistedGuest: 'The guest was not found in the cluster.',
+  guestsPossiblyNotBackedUp: '{count} {count:guest|guests} might not have been backed up.',
+  guestsNotBackedUp: '{count} {count:guest was|guests were} not backed up.',
+  guestsNotBackedUpToStorage: '{count} {count:guest was|guests were} not backed up to {storage}.',
+  backupNextStep: 'Check the task log, then run the backup again.',
+
+  replication: 'Replication to {node}',
+  notReplicated: '{count} {count:guest|guests} not replicated',
+  neverReplicated: 'At least one guest has never been replicated.',
+  oldestReplica: 'The oldest replica is {age} old.',
+  replicationRisk: "If a guest's node fails, data written since the last sync will be lost.",
+  noReplicaRisk: 'A guest cannot start on this node until its first sync has completed.',
+  replicationStale: 'stale',
+  syncOverdue: 'A scheduled sync is overdue, but no error was reported.',
+  schedulerNextStep:
+    'Run "pvesr status" and "systemctl status pvescheduler" on the nodes that host these guests.',
+  replicationStalled: 'stalled',
+  syncRunningSince:
+    'A replication job has been running since {time} and is blocking the other jobs on its node.',
+  replicationStalledNextStep:
+    'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
+  replicationNotScheduled: 'has no sync scheduled',
+  noNextSync:
+    "Proxmox has not scheduled another sync. The job's schedule either could not be parsed or has no future runs.",
+  noNextSyncNextStep: 'Check the schedule in Proxmox (Datacenter > Replication).',
+  replicationDisabled: 'disabled',
+  disabledRisk:
+    "If a guest's node fails, HA may restart it from the outdated replica, and all data written since the last sync will be lost.",
+  replicationDisabledNextStep: 'Re-enable the job, or remove the job and its replica.',
+  replicationIncomplete: 'has never completed',
+  firstSyncRunning: 'The first sync is running.',
+  firstSyncNextStep: 'Wait for the first sync to complete before you rely on this replica.',
+  replicationError: 'Proxmox reported: "{error}".',
+  replicationNextStep: 'Fix the cause. Proxmox will retry automatically.',
+
+  certificate: 'Certificate for {node}',
+  certificateUnnamed: 'Node certificate',
+  certificateExpired: 'expired {age} ago',
+  certificateExpires: 'expires in {duration}',
+  certificateRejected: 'rejected by clients',
+  certificateExpiredExplanation:
+    'Guests keep running, but browsers and API clients that verify the certificate cannot connect to this node.',
+  certificateExpiresExplanation:
+    'Guests will keep running, but browsers and API clients that verify the certificate will be unable to connect to this node.',
+  certificateNextStep:
+    'Run "pvecm updatecerts --force" on the node, or order a new certificate if it uses ACME.',
+});

@@ -1,0 +1,29 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about ZFS pools, thin pools and physical disks. A condition in lowercase follows its subject. */
+export const diskAlarmMessages = defineMessages('diskAlarm', {
+  pool: 'ZFS pool {pool} on {node}',
+  poolDegraded: 'degraded',
+  poolFailed: 'not working ({health})',
+  dataErrors: 'has corrupt data',
+  dataErrorsExplanation: 'ZFS reports "{errors}" that it could not repair.',
+  dataErrorsNextStep:
+    'Run "zpool status -v {pool}" on the node, and restore the affected files or guests from a backup.',
+  deviceErrors: 'has device errors',
+  deviceErrorsExplanation: 'Read, write or checksum errors occurred on {devices}.',
+  deviceErrorsNextStep:
+    'Check the disks and cables. Then run "zpool scrub {pool}", and "zpool clear {pool}" if it finds no errors.',
+  member: '{name} ({state})',
+  failedMembers: 'The affected {count:device is|devices are} {members}.',
+  guestsBlocked: '{count} {count:guest|guests} cannot use {count:its|their} disks',
+  metadataFull: 'metadata {percent} full',
+
+  disk: 'Disk {disk} on {node}',
+  identity: 'Model: {model}. Serial number: {serial}.',
+  smartFailed: 'failed its SMART check',
+  smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
+  smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
+  wornOut: 'worn out ({percent} life left)',
+  wornOutExplanation: 'The SSD is at or near its rated write endurance and may fail or become read-only.',
+  wornOutNextStep: 'Plan to replace the SSD.',
+});

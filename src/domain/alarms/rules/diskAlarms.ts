@@ -1,0 +1,166 @@
+import { formatNameList, formatPercent } from '../../../base/format.ts';
+import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { FlaggedDisk, ZfsPool } from '../../../contract/model/storage/diskHealth.ts';
+import { zfsPoolCondition } from '../../../contract/model/storage/zfsPoolCondition.ts';
+import { metadataState, zfsPoolState } from '../../states/poolStates.ts';
+import { nameText, storageLabel } from '../../text/labels.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
+import { diskAlarmMessages as messages } from './diskAlarmMessages.ts';
+import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
+
+/** Returns alarms for the ZFS pools, thin pools and physical disks of the online nodes. */
+export function diskAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const nodeAlarms = [...source.index(entry.id).ids.node].sort(compareNatural).flatMap((id) => {
+    const node = source.node(id);
+    if (node?.diskHealth == null || source.isOffline(entry.id, node.name)) return [];
+    const { zfsPools, disks } = node.diskHealth;
+    return [
+      ...(zfsPools ?? []).flatMap((pool) => [
+        ...poolAlarms(input, id, node, pool),
+        ...poolErrorAlarms(input, id, node, pool),
+      ]),
+      ...(disks?.flagged ?? []).map((disk) => diskAlarm(input, id, node, disk)),
+    ];
+  });
+  return [...nodeAlarms, ...metadataAlarms(input)];
+}
+
+function poolAlarms(
+  input: AlarmContext,
+  nodeId: string,
+  node: ClusterNode,
+  { name, health, storages, failedMembers = [] }: ZfsPool,
+): Alarm[] {
+  const state = zfsPoolState(health);
+  if (state === null) return [];
+  const hasFailed = zfsPoolCondition(health) === 'failed';
+  const members = failedMembers.map((member) =>
+    messages.member({ name: plainText(member.name, 120), state: nameText(member.state) }),
+  );
+  const explanation = joinSentences(
+    members.length === 0
+      ? null
+      : messages.failedMembers({ count: members.length, members: formatNameList(members, 4) }),
+    state.explanation,
+  );
+  const affected = affectedGuestFields(input, node.name, storages, explanation);
+  const count = affected.guests?.length ?? 0;
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'zfsPoolUnhealthy',
+      id: alarmIdOf('zfsPoolUnhealthy', nodeId, hasFailed ? `${name} critical` : name),
+      ...fieldsFromState(state),
+      ...affected,
+      ...(hasFailed && count > 0 ? { impact: messages.guestsBlocked.message({ count }) } : {}),
+      recordId: nodeId,
+      subject: messages.pool({ pool: nameText(name), node: nameText(node.name) }),
+      condition: hasFailed ? messages.poolFailed.message({ health: health ?? '' }) : messages.poolDegraded,
+    }),
+  ];
+}
+
+function poolErrorAlarms(
+  input: AlarmContext,
+  nodeId: string,
+  node: ClusterNode,
+  { name, health, storages, dataErrors, errorDevices = [] }: ZfsPool,
+): Alarm[] {
+  const hasLostData = dataErrors !== undefined;
+  // The alarm about an unhealthy pool already names its devices.
+  if (!hasLostData && (errorDevices.length === 0 || zfsPoolState(health) !== null)) return [];
+  const explanation = joinSentences(
+    hasLostData ? messages.dataErrorsExplanation({ errors: plainText(dataErrors, 80) }) : null,
+    errorDevices.length === 0
+      ? null
+      : messages.deviceErrorsExplanation({
+          devices: formatNameList(
+            errorDevices.map((device) => plainText(device, 120)),
+            4,
+          ),
+        }),
+  );
+  const pool = nameText(name);
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'zfsErrors',
+      id: alarmIdOf('zfsErrors', nodeId, hasLostData ? `${name} critical` : name),
+      tone: hasLostData ? 'fail' : 'warn',
+      icon: 'database',
+      recordId: nodeId,
+      ...affectedGuestFields(input, node.name, storages, explanation),
+      subject: messages.pool({ pool, node: nameText(node.name) }),
+      condition: hasLostData ? messages.dataErrors : messages.deviceErrors,
+      nextStep: (hasLostData ? messages.dataErrorsNextStep : messages.deviceErrorsNextStep)({ pool }),
+    }),
+  ];
+}
+
+function metadataAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
+  return ids.sort(compareNatural).flatMap((id) => {
+    const storage = source.storage(id);
+    if (storage?.node == null || source.isOffline(entry.id, storage.node)) return [];
+    const state = metadataState(storage, entry.record.thresholds);
+    if (state === null) return [];
+    return clusterAlarm(entry, {
+      kind: 'thinMetadataFull',
+      ...fieldsFromState(state),
+      ...affectedGuestFields(input, storage.node, [storage.name], state.explanation),
+      recordId: id,
+      subject: capacityAlarmMessages.storage({ storage: storageLabel(storage) }),
+      condition: messages.metadataFull.message({ percent: formatPercent(storage.metadataRatio ?? 0) }),
+      actions: [{ label: alarmMessages.openStorage(), action: { kind: 'open', id } }],
+    });
+  });
+}
+
+/** Returns the fields of an alarm that describe the running guests with disks on these storages of a node. */
+function affectedGuestFields(
+  input: AlarmContext,
+  node: string,
+  storages: readonly string[],
+  explanation: string,
+): Pick<AlarmDetails, 'guests' | 'impact' | 'explanation'> {
+  const { guests, unknownCount } = runningGuestsOn(input, storages.length === 0 ? [] : [node], storages);
+  const count = guests.length + unknownCount;
+  const impact = unknownCount === 0 ? alarmMessages.guestsAtRisk : capacityAlarmMessages.maxGuestsAtRisk;
+  return {
+    guests,
+    impact: count === 0 ? null : impact.message({ count }),
+    explanation: [explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+  };
+}
+
+function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, disk: FlaggedDisk): Alarm {
+  const { path, model, serial, smartFailure, lifeLeftPercent } = disk;
+  const kind = smartFailure === null ? 'diskWornOut' : 'diskFailing';
+  const identity =
+    model === null || serial === null
+      ? []
+      : [messages.identity({ model: nameText(model), serial: nameText(serial) })];
+  const explanation =
+    smartFailure === null
+      ? messages.wornOutExplanation()
+      : messages.smartFailedExplanation({ result: plainText(smartFailure, 120) });
+  return clusterAlarm(entry, {
+    kind,
+    id: alarmIdOf(kind, nodeId, path),
+    tone: 'warn',
+    icon: 'database',
+    recordId: nodeId,
+    subject: messages.disk({ disk: nameText(path), node: nameText(node.name) }),
+    condition:
+      smartFailure === null
+        ? messages.wornOut.message({ percent: formatPercent((lifeLeftPercent ?? 0) / 100) })
+        : messages.smartFailed,
+    explanation: [explanation, ...identity].join(' '),
+    nextStep: smartFailure === null ? messages.wornOutNextStep() : messages.smartFailedNextStep(),
+  });
+}

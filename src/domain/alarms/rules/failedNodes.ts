@@ -1,0 +1,25 @@
+import { isIntentionallyOffState } from '../../states/intentionallyOffStates.ts';
+import { isOutageStartKnown } from '../../states/nodeStates.ts';
+import type { AlarmSource } from '../alarmSource.ts';
+
+/** Returns the names of the offline nodes, except for those that are intentionally off. */
+export function failedNodes(source: AlarmSource, clusterId: string): string[] {
+  return source
+    .offlineNodes(clusterId)
+    .filter((name) => !isIntentionallyOffState(source.health(source.nodeId(clusterId, name))?.state));
+}
+
+/**
+ * Whether to warn that the cluster cannot tolerate another node failure. The warning is suppressed during an outage,
+ * which has its own alarm. An empty node that was already offline when monitoring started does not count as an outage,
+ * provided that the quorum has a spare vote.
+ */
+export function shouldReportFailureTolerance(source: AlarmSource, clusterId: string): boolean {
+  const index = source.index(clusterId);
+  const hasSpareVote = (source.cluster(clusterId)?.quorum.margin ?? 0) > 0;
+  return failedNodes(source, clusterId).every((name) => {
+    const node = source.node(source.nodeId(clusterId, name));
+    const isEmpty = index.guestsOn(name).size + index.resourcesOn(name).size === 0;
+    return hasSpareVote && isEmpty && node !== undefined && !isOutageStartKnown(node);
+  });
+}

@@ -1,0 +1,24 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about guests. A condition in lowercase follows the names of the guests: "db-01 paused". */
+export const guestAlarmMessages = defineMessages('guestAlarm', {
+  inError: 'in error state',
+  inErrorImpact: 'HA will not retry',
+  noEligibleNode: 'without an eligible node',
+  notRunning: 'not running',
+  notRunningImpact: 'reported as started by HA',
+  notStartedByHa: 'not started by HA',
+  stoppedUnexpectedly: 'stopped unexpectedly',
+  stoppedUnexpectedlyWithAge: 'stopped unexpectedly {age} ago',
+  notStartedAtBoot: 'not started at boot',
+  notStartedAtBootWithAge: 'not started at boot (detected {age} ago)',
+  ioError: 'paused by a storage error',
+  ioErrorCause: 'A disk returned an I/O error.',
+  ioErrorStorages: "The {count:guest's|guests'} disks are on {storages}.",
+  ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
+  internalError: 'paused by an internal error',
+  causeOfGuests: '{names}: {cause}',
+  paused: 'paused',
+  lockBlocks: 'Guest {vmid} is locked ({lock}), so it cannot be started, backed up or migrated.',
+  unlock: 'If no task is using the guest, run "{command}" on {node}.',
+});

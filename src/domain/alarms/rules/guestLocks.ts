@@ -1,0 +1,36 @@
+import { plainText } from '../../../base/text.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { nameText } from '../../text/labels.ts';
+import type { Alarm } from '../alarm.ts';
+import type { AlarmSource } from '../alarmSource.ts';
+import { guestAlarmMessages } from './guestAlarmMessages.ts';
+
+/** Returns the texts that name the locks of some guests and how to remove them; `null` if none is locked. */
+export function describeLocks(
+  source: Pick<AlarmSource, 'guest'>,
+  ids: readonly string[],
+): Pick<Alarm, 'explanation' | 'nextStep'> | null {
+  const locked = ids
+    .flatMap((id) => source.guest(id) ?? [])
+    .filter(isBlockedByLock)
+    .slice(0, 3);
+  if (locked.length === 0) return null;
+  return {
+    explanation: locked
+      .map(({ vmid, lock }) => guestAlarmMessages.lockBlocks({ vmid, lock: plainText(lock ?? '', 40) }))
+      .join(' '),
+    nextStep: locked
+      .map(({ vmid, kind, node, lock }) =>
+        guestAlarmMessages.unlock({
+          command: `${kind === 'lxc' ? 'pct' : 'qm'} ${lock === 'mounted' ? 'unmount' : 'unlock'} ${vmid}`,
+          node: nameText(node ?? ''),
+        }),
+      )
+      .join(' '),
+  };
+}
+
+/** Whether a guest has a lock that prevents its start. A hibernated VM is locked too, but a start resumes it. */
+export function isBlockedByLock({ lock }: Pick<Guest, 'lock'>): boolean {
+  return lock !== null && lock !== '' && lock !== 'suspended';
+}

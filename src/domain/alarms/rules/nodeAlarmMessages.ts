@@ -1,0 +1,70 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about nodes. A condition in lowercase follows the name of the node: "pve3 offline". */
+export const nodeAlarmMessages = defineMessages('nodeAlarm', {
+  offline: 'offline',
+  offlineWithMinimumAge: 'offline for at least {age}',
+  noGuestsDown: 'no guests down',
+  guestStatusUnknown: 'guest status unknown',
+  minimumGuestsDown: 'at least {count} {count:guest|guests} down',
+  guestsUnknown: 'status of {count} {count:guest|guests} unknown',
+  guestsDownAndUnknown: '{count} {count:guest|guests} down, {unknown} unknown',
+  minimumGuestsDownAndUnknown: 'at least {count} {count:guest|guests} down, {unknown} unknown',
+  guestsUnreachable: '{count} {count:guest|guests} unreachable',
+  guestsMayStillBeRunning: 'If only a Corosync link has failed, the guests may still be running.',
+  notReturned: 'still offline after a planned outage',
+  notReturnedWithAge: 'still offline {age} after a planned shutdown',
+  frozenNextStep:
+    'Bring the node back online. If that is not possible, make sure that it stays powered off, and move the configuration files of the frozen guests to another node.',
+  noMarginLeft: 'The cluster will lose quorum if it loses another vote.',
+
+  flapping: 'flapping',
+  flappingExplanation:
+    'The node left the cluster {count} times in {duration}. HA will fence it if it stays offline for 60s. This warning will clear once the node has been stable for {minutes} minutes.',
+  flappingNextStep: "Check the node's Corosync links and its log.",
+
+  shuttingDown: 'shutting down',
+  shutdownStuck: 'stuck shutting down',
+  shutdownStuckNextStep: "Check the node's console for a service or guest that is not stopping.",
+  backOnline: 'back online',
+  backOnlineExplanation:
+    '{count} {count:guest|guests} ({names}) {count:has|have} not started since the node came back online.',
+  notReportedSinceReturn: 'The node has not reported the status of {names} since it came back.',
+  wasReset: 'back online after a restart',
+  wasResetExplanation: 'The node restarted during its last outage, and so did its guests.',
+  backOnlineNextStep: 'Wait for the guests to start. Manually start any that are not set to start at boot.',
+  plannedUnreachable: 'Unreachable (planned)',
+  plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
+  plannedUnreachableExplanation:
+    "{node} was shutting down or in maintenance mode, and none of the cluster's other addresses is responding.",
+  plannedOffline: 'offline (planned)',
+  plannedOfflineWithAge: 'offline for {age} (planned)',
+  shuttingDownFreezeExplanation:
+    'The node stopped its guests ({names}). They will stay down until the node is back.',
+  shuttingDownFailoverExplanation:
+    'The node stopped its guests ({names}). HA will try to restart the HA guests on other nodes about a minute after the node goes offline.',
+  frozenGuests: '{count} {count:guest|guests} ({names}) will stay down until the node is back.',
+  waitForNode: 'Wait for the node to come back online.',
+  waitForHa: 'Wait for HA to recover the guests.',
+
+  rejoining: 'rejoining HA',
+  noStatistics: 'not reporting statistics',
+  noLrmStatus: 'not reporting its LRM status',
+  statusUnknown: 'status unknown',
+  drainBlocked: 'drain blocked ({blocked} of {count} HA {count:resource|resources})',
+  lostLock: 'missing its agent lock',
+  lrmUnresponsive: 'LRM not responding',
+  clockDrift: 'clock out of sync',
+  otherState: '({state})',
+});
+
+/** The alarm for a rolling update that needs the user's attention. */
+export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
+  paused: 'Rolling update paused at {node}',
+  waiting: 'Rolling update waiting at {node}',
+  open: 'Show Rolling Update',
+  pausedNextStep:
+    'Open the rolling update, review the changes that are still in effect, then resume or cancel it.',
+  waitingNextStep:
+    'Open the rolling update for details. It will continue automatically once the issue is resolved.',
+});

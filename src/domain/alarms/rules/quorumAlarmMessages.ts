@@ -1,0 +1,47 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Alarms about quorum, network partitions and missing votes. */
+export const quorumAlarmMessages = defineMessages('quorumAlarm', {
+  noQuorum: 'No quorum',
+  noQuorumWithVotes: 'No quorum ({votes})',
+  noQuorumWithVotesAndAge: 'No quorum for {age} ({votes})',
+  readOnly: 'cluster is read-only',
+  guestsAtRiskAndDown: '{atRisk} ({count} down)',
+  noQuorumExplanation: '{node} has no quorum, so no changes can be made and no guests can be started.',
+  noQuorumUnnamedExplanation:
+    'The connected node has no quorum, so no changes can be made and no guests can be started.',
+  unreachableNodes: '{count:Node|Nodes} {nodes} {count:is|are} unreachable.',
+  cephBlocked: 'Ceph I/O is blocked.',
+  restoreNodes: 'Restore power or network connectivity to {nodes}.',
+  unreachableGuests: '{count} {count:guest|guests} may be down because {nodes} cannot be reached.',
+  othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
+  checkOthersFirst:
+    'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
+  selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
+  watchdogReset: 'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
+  watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
+  restartedWithoutQuorum: '{nodes} restarted and still {count:has|have} no quorum.',
+  guestsDownAfterRestart: '{count} {count:guest is|guests are} down because {nodes} restarted.',
+  certificateRejected:
+    '{nodes} could not be queried because of a certificate error and may still have quorum.',
+  certificateRejectedNextStep:
+    'Review the certificate of {nodes} first. The rest of the cluster may still be running.',
+  tokenRejected: '{nodes} rejected the token and may still have quorum.',
+  tokenRejectedNextStep:
+    'Enter a valid token for {nodes} first. The rest of the cluster may still be running.',
+
+  partitioned: 'Network partitioned',
+  guestsIsolated: '{count} {count:guest|guests} isolated',
+  nodesIsolated: '{nodes} isolated',
+  partitionExplanation:
+    '{minority} {count:is|are} running without quorum. The partition that contains {majority} has quorum.',
+  alsoUnreachable: '{nodes} {count:is|are} also unreachable.',
+
+  deviceVanished: 'Quorum device not reporting',
+  deviceVanishedExplanation:
+    'The quorum device is still configured, but the connected node no longer reports it. Without its vote, a node failure may break quorum.',
+  deviceVanishedNextStep: 'Run "systemctl status corosync-qdevice" and "pvecm status" on each node.',
+  deviceDisconnected: 'Quorum device disconnected',
+  noMargin: 'No spare votes',
+  votesPresent: '{votes} of {expected} present',
+});

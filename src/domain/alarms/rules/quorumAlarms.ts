@@ -1,0 +1,355 @@
+import { formatNameList } from '../../../base/format.ts';
+import { compareNatural } from '../../../base/text.ts';
+import type { Quorum } from '../../../contract/model/cluster.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
+import { timedText } from '../../../contract/timedText.ts';
+import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
+import { votesForQuorum } from '../../../ha/quorumMargin.ts';
+import { blockedState } from '../../states/cephStates.ts';
+import { isRecoverable } from '../../states/haResourceStates.ts';
+import { marginMessage, votesText } from '../../states/quorumStates.ts';
+import { isProblemTone } from '../../states/states.ts';
+import { nameText } from '../../text/labels.ts';
+import { operationButton } from '../../text/operationButtons.ts';
+import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { byVmid, resourceNames, vmidOf } from '../guestNames.ts';
+import { expectedGuests } from './expectedGuests.ts';
+import { offlineNodeGuests } from './offlineNodeGuests.ts';
+import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
+import { describeRecovery } from './recoveryText.ts';
+
+/** The alarm rules for lost quorum, network partitions and missing votes. */
+
+/**
+ * Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale.
+ */
+export function quorumAlarms(input: AlarmContext): Alarm[] {
+  if (!input.context.hasCurrentQuorumFailure) return [];
+  return [input.entry.record.quorum.state === 'split' ? partitionAlarm(input) : noQuorumAlarm(input)];
+}
+
+function partitionAlarm(input: AlarmContext): Alarm {
+  const { source, entry, context } = input;
+  const partition = (isQuorate: boolean): string[] => [
+    ...new Set(
+      entry.record.quorum.views
+        .filter(({ quorate }) => quorate === isQuorate)
+        .map(({ node, endpoint }) => node ?? endpoint),
+    ),
+  ];
+  const [minority, majority] = [partition(false), partition(true)];
+  // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
+  const missing =
+    context.staleReason === null
+      ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node))
+      : [];
+  const isolated = expectedGuests(input, [...minority, ...missing]);
+  // Without data from the quorate partition, the status of every guest is unknown.
+  const guests = context.staleReason === null ? isolated : expectedGuests(input);
+  // The alarm is delayed only while the data is current. Otherwise it is the cluster's only alarm.
+  const isJoining =
+    context.staleReason === null &&
+    minority.length > 0 &&
+    minority.every((node) => isBootingOrShuttingDown(input, node));
+  const common = {
+    ...fieldsFromState(context.quorum),
+    kind: 'partitioned',
+    condition: messages.partitioned,
+    guests,
+    ...(isJoining ? { delayMs: joinGraceMs } : {}),
+  } as const;
+  if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
+  return clusterAlarm(entry, {
+    ...common,
+    impact:
+      isolated.length === 0
+        ? messages.nodesIsolated.message({ nodes: nodesText(minority) })
+        : messages.guestsIsolated.message({ count: isolated.length }),
+    explanation: [
+      messages.partitionExplanation({
+        minority: nodesText(minority),
+        count: minority.length,
+        majority: nodesText(majority),
+      }),
+      ...(missing.length === 0
+        ? []
+        : [messages.alsoUnreachable({ nodes: nodesText(missing), count: missing.length })]),
+      ...describeSelfFencing(input, minority),
+      ...describePartitionRecovery(input, [...selfFencingNodes(input, minority), ...missing]),
+    ].join(' '),
+  });
+}
+
+/** How long a node that has just booted may respond without quorum before it has joined its cluster. */
+const joinGraceMs = 30_000;
+
+/**
+ * Whether a node that responds without quorum is probably booting or shutting down: it has announced a shutdown, or has
+ * been offline for a while.
+ */
+function isBootingOrShuttingDown({ source, entry, nowMs }: AlarmContext, node: string): boolean {
+  const id = source.nodeId(entry.id, node);
+  return (
+    source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinGraceMs
+  );
+}
+
+/** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
+function describePartitionRecovery(input: AlarmContext, nodes: readonly string[]): string[] {
+  if (input.context.staleReason !== null) return [];
+  const offline = offlineNodeGuests(input, nodes);
+  return offline.down.length + offline.moved.all === 0 ? [] : [describeRecovery(offline, input.nowMs)];
+}
+
+function noQuorumAlarm(input: AlarmContext): Alarm {
+  const { source, entry, context } = input;
+  const { quorum, ceph } = entry.record;
+  const offline = source.offlineNodes(entry.id);
+  const online = [...source.index(entry.id).ids.node]
+    .flatMap((id) => source.node(id)?.name ?? [])
+    .filter((name) => !offline.includes(name));
+  // The status of every guest is uncertain, and none can be restarted if it stops.
+  const guests = guestsAtRisk(input);
+  const unreachableGuestCount = offline.length === 0 ? 0 : guestsAtRisk(input, offline).length;
+  const unreachable =
+    unreachableGuestCount === 0
+      ? messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })
+      : messages.unreachableGuests({ nodes: nodesText(offline), count: unreachableGuestCount });
+  const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
+  const node = quorum.respondingNode;
+  const rejected = describeRejectedNodes(quorum);
+  const others = rejected === null ? possibleMajority(input, offline, online) : [];
+  const majority = others.length === 0 ? null : { nodes: nodesText(others), count: others.length };
+  return clusterAlarm(entry, {
+    ...fieldsFromState(context.quorum),
+    ...(offline.length === 0 ? {} : { nextStep: messages.restoreNodes({ nodes: nodesText(offline) }) }),
+    ...(majority === null ? {} : { nextStep: messages.checkOthersFirst(majority) }),
+    ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
+    kind: 'quorumLost',
+    ...noQuorumCondition(quorum),
+    impact: noQuorumImpact(guests.length, stoppedSinceBoot(input, online).length),
+    explanation: [
+      node === null
+        ? messages.noQuorumUnnamedExplanation()
+        : messages.noQuorumExplanation({ node: nameText(node) }),
+      ...describeSelfFencing(input, online),
+      ...(offline.length === 0 ? [] : [unreachable]),
+      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
+      ...(isCephBlocked ? [messages.cephBlocked()] : []),
+      ...(rejected === null ? [] : [rejected.caveat]),
+    ].join(' '),
+    guests,
+    actions: offline.length === 0 ? [] : [wakeButton(offline.map((name) => source.nodeId(entry.id, name)))],
+  });
+}
+
+/**
+ * Returns the unreachable nodes that could form a partition with quorum, or none if they have too few votes. A node that
+ * reports no quorum itself is not part of it.
+ */
+function possibleMajority(
+  { source, entry }: AlarmContext,
+  offline: readonly string[],
+  online: readonly string[],
+): string[] {
+  const { views, device, neededVotes } = entry.record.quorum;
+  const votesOf = (names: readonly string[]): number =>
+    names.reduce((sum, name) => sum + (source.node(source.nodeId(entry.id, name))?.votes ?? 1), 0);
+  const candidates = offline.filter(
+    (name) => !views.some(({ node, quorate }) => node === name && quorate === false),
+  );
+  // A device can be connected to both partitions, and vote for the other one. An unknown device may exist.
+  const deviceVotes = device.votes ?? 1;
+  const needed = neededVotes ?? votesForQuorum(votesOf([...offline, ...online]) + deviceVotes);
+  return votesOf(candidates) + deviceVotes >= needed ? candidates : [];
+}
+
+function noQuorumImpact(count: number, downCount: number): AlarmDetails['impact'] {
+  if (count === 0) return messages.readOnly;
+  return downCount === 0
+    ? alarmMessages.guestsAtRisk.message({ count })
+    : messages.guestsAtRiskAndDown.message({
+        atRisk: alarmMessages.guestsAtRisk({ count }),
+        count: downCount,
+      });
+}
+
+function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
+  if (quorum.votes === null) return { condition: messages.noQuorum };
+  const votes = votesText(quorum);
+  return {
+    condition: messages.noQuorumWithVotes.message({ votes }),
+    timedCondition: timedText((age) => messages.noQuorumWithVotesAndAge({ age, votes })),
+  };
+}
+
+function nodesText(names: readonly string[]): string {
+  return formatNameList(
+    [...names].sort(compareNatural).map((name) => nameText(name)),
+    6,
+  );
+}
+
+/** Returns the nodes that self-fence without quorum: those with an active HA manager or LRM. */
+function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
+  if (entry.record.fencing.state === 'disarmed') return [];
+  const { master } = entry.record;
+  return nodes.filter((node) => {
+    const lrm = source.node(source.nodeId(entry.id, node))?.lrm;
+    if (master.node === node && master.state === 'active') return true;
+    return (
+      lrm?.watchdog === 'active' ||
+      lrm?.state === 'active' ||
+      source.index(entry.id).pendingResourcesOn(node) !== 0
+    );
+  });
+}
+
+/**
+ * Returns how far the self-fencing of a node has progressed. An LRM reports only with quorum, so a node that has booted
+ * since its last report has not armed its watchdog again.
+ */
+function fencingPhase(
+  { source, entry, nowMs }: AlarmContext,
+  name: string,
+): 'pending' | 'overdue' | 'booted' {
+  const node = source.node(source.nodeId(entry.id, name));
+  if (node?.lrm?.timestampSeconds == null) return 'pending';
+  const reportMs = node.lrm.timestampSeconds * 1000;
+  if (
+    node.uptimeSeconds &&
+    (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeSeconds * 1000 > reportMs
+  )
+    return 'booted';
+  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeSeconds * 1000;
+  return isOverdue && node.lrm.state === 'unresponsive' ? 'overdue' : 'pending';
+}
+
+/** Returns the guests that are down because their node has restarted without quorum. */
+function stoppedSinceBoot(input: AlarmContext, nodes: readonly string[]): AlarmGuest[] {
+  const booted = selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === 'booted');
+  return expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
+}
+
+/** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
+function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
+  if (input.entry.record.fencing.state === 'disarmed') return [];
+  const nodesInPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
+    selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === phase);
+  const [booted, overdue, pending] = [
+    nodesInPhase('booted'),
+    nodesInPhase('overdue'),
+    nodesInPhase('pending'),
+  ];
+  const count = expectedGuests(input, pending).length;
+  const down = stoppedSinceBoot(input, nodes);
+  const sentences = [
+    booted.length > 0 &&
+      (down.length === 0
+        ? messages.restartedWithoutQuorum({ nodes: nodesText(booted), count: booted.length })
+        : messages.guestsDownAfterRestart({ nodes: nodesText(booted), count: down.length })),
+    overdue.length > 0 && messages.watchdogOverdue({ nodes: nodesText(overdue) }),
+    count > 0 && messages.watchdogReset({ nodes: nodesText(pending), count }),
+  ].filter((sentence) => sentence !== false);
+  return sentences.length > 0 ? sentences : [messages.selfFencing()];
+}
+
+const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);
+
+/**
+ * Describes the nodes that are reachable but could not be queried because of their certificate or the token; `null`
+ * if there are none. They may hold the majority, in which case the cluster is still running without the connected
+ * node.
+ */
+function describeRejectedNodes({
+  views,
+}: Quorum): { readonly caveat: string; readonly nextStep: string } | null {
+  const nodesWhere = (matches: (code: string) => boolean): string[] =>
+    views.flatMap(({ node, endpoint, quorate, error }) =>
+      quorate === null && error !== null && matches(error.code) ? [nameText(node ?? endpoint)] : [],
+    );
+  const certificateErrors = nodesWhere((code) => certificateErrorCodes.has(code));
+  const tokenErrors = nodesWhere((code) => code === 'unauthorized');
+  if (certificateErrors.length + tokenErrors.length === 0) return null;
+  const nodes = [...certificateErrors, ...tokenErrors].join(', ');
+  return certificateErrors.length > 0
+    ? {
+        caveat: messages.certificateRejected({ nodes }),
+        nextStep: messages.certificateRejectedNextStep({ nodes }),
+      }
+    : { caveat: messages.tokenRejected({ nodes }), nextStep: messages.tokenRejectedNextStep({ nodes }) };
+}
+
+/** Waking nodes that are powered off restores their votes. It has no effect on a node that is running. */
+function wakeButton(ids: readonly string[]): ActionButton {
+  return {
+    ...operationButton('wake_node', ids),
+    label: ids.length === 1 ? alarmMessages.wakeNode() : alarmMessages.wakeNodes({ count: ids.length }),
+  };
+}
+
+/**
+ * Returns the guests and HA resources that should be running, sorted by VMID. Without quorum, none can be restarted.
+ *
+ * @param nodes the names of the nodes to consider. Default: all.
+ */
+function guestsAtRisk(input: AlarmContext, nodes?: readonly string[]): readonly AlarmGuest[] {
+  const { source, entry } = input;
+  const expected = expectedGuests(input, nodes);
+  const expectedVmids = new Set(expected.map(({ id }) => vmidOf(id)));
+  const others = new Map<string, AlarmGuest>();
+  for (const resourceId of source.index(entry.id).ids.ha) {
+    const resource = source.resource(resourceId);
+    if (resource?.vmid == null || expectedVmids.has(resource.vmid) || !isRecoverable(resource)) continue;
+    const id = source.guestId(entry.id, resource.vmid);
+    const node = source.guest(id)?.node ?? resource.node;
+    if (nodes?.includes(node ?? '') !== false) others.set(id, { id, ...resourceNames(resource) });
+  }
+  return others.size === 0 ? expected : [...expected, ...others.values()].sort(byVmid);
+}
+
+/** Returns alarms for votes that are missing while the cluster still has quorum. */
+export function voteAlarms({ entry, context, hasOfflineNodes }: AlarmContext): Alarm[] {
+  const { quorum, device } = context;
+  const { margin, state, votes, expectedVotes } = entry.record.quorum;
+  const alarms: Alarm[] = [];
+  if (isProblemTone(device.tone))
+    alarms.push(
+      clusterAlarm(entry, {
+        ...fieldsFromState(device),
+        kind: 'quorumDeviceLost',
+        condition: messages.deviceDisconnected,
+        impact: marginMessage(margin),
+      }),
+    );
+  const { state: deviceState, host, algorithm } = entry.record.quorum.device;
+  if (deviceState === 'unknown' && (host ?? algorithm) !== null)
+    alarms.push(
+      clusterAlarm(entry, {
+        kind: 'quorumDeviceLost',
+        tone: 'warn',
+        icon: 'debug-disconnect',
+        // The service also stops briefly during an update or a shutdown.
+        delayMs: 30_000,
+        condition: messages.deviceVanished,
+        explanation: messages.deviceVanishedExplanation(),
+        nextStep: messages.deviceVanishedNextStep(),
+      }),
+    );
+  // An offline node or a disconnected device already has its own alarm.
+  if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasOfflineNodes)
+    alarms.push(
+      clusterAlarm(entry, {
+        ...fieldsFromState(quorum),
+        kind: 'noVoteMargin',
+        condition: messages.noMargin,
+        impact:
+          votes === null || expectedVotes === null
+            ? null
+            : messages.votesPresent.message({ votes, expected: expectedVotes }),
+      }),
+    );
+  return alarms;
+}

@@ -1,0 +1,37 @@
+import { diskStorages } from '../../states/guestConditions.ts';
+import { inactiveStatusOf } from '../../states/guestStates.ts';
+import type { AlarmGuest } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { byVmid, namesOf } from '../guestNames.ts';
+import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
+
+/**
+ * Returns the running guests on these nodes that have disks on any of these storages, and the number of guests whose
+ * disks are not known yet.
+ */
+export function runningGuestsOn(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  nodes: readonly string[],
+  storages: readonly string[],
+): { readonly guests: readonly AlarmGuest[]; readonly unknownCount: number } {
+  const guests: AlarmGuest[] = [];
+  let unknownCount = 0;
+  for (const node of nodes.filter((name) => !source.isOffline(entry.id, name)))
+    for (const id of source.index(entry.id).guestsOn(node)) {
+      const guest = source.guest(id);
+      if (guest === undefined || guest.template || inactiveStatusOf(guest) !== null) continue;
+      if (guest.localResources === null) unknownCount += 1;
+      else if (diskStorages(guest).some((name) => storages.includes(name)))
+        guests.push({ id, ...namesOf(guest) });
+    }
+  return { guests: guests.sort(byVmid), unknownCount };
+}
+
+/** Returns the sentences that state how many guests have, or may have, disks on a storage. */
+export function describeStorageUsers(count: number, unknownCount: number): string[] {
+  const possible = count === 0 ? messages.possibleGuests : messages.morePossibleGuests;
+  return [
+    ...(count === 0 ? [] : [messages.guestsWithDisks({ count })]),
+    ...(unknownCount === 0 ? [] : [possible({ count: unknownCount })]),
+  ];
+}
