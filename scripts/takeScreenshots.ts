@@ -19,7 +19,7 @@ import { waitForText } from '../test/e2e/support/pages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';
 
-const folder = fileURLToPath(new URL('../docs/', import.meta.url));
+const folder = fileURLToPath(new URL('../docs/images/', import.meta.url));
 mkdirSync(folder, { recursive: true });
 
 const tempDir = mkdtempSync(path.join(tmpdir(), 'proxbox-pictures-'));

@@ -78,7 +78,7 @@ function alarmsPage(): string[] {
   ];
   return [
     '# Alarm kinds',
-    '"Sent after" is how long an [alarm](../alarms.md) must last before [channels](../notifications.md) receive it.',
+    '"Sent after" is how long an [alarm](../guide/alarms.md) must last before [channels](../admin/notifications.md) receive it.',
     ...Object.entries(areaTitles).flatMap(([area, title]) => [
       `## ${title}`,
       table(
@@ -106,7 +106,7 @@ function metricsPage(): string[] {
     ].join('\n');
   return [
     '# Metrics',
-    'See [Prometheus](../alarms.md#prometheus) for how to scrape them.',
+    'See [Prometheus](../guide/alarms.md#prometheus) for how to scrape them.',
     '## Clusters',
     'Each series has the label `cluster`.',
     table([...clusterMetrics, ...storageMetrics]),

@@ -25,7 +25,7 @@ export const vsixLimitBytes = 4_000_000;
 const sources = [
   'package.json',
   'package-lock.json',
-  'docs/console.md',
+  'docs/marketplace.md',
   'CHANGELOG.md',
   'LICENSE',
   '.vscodeignore',
@@ -176,7 +176,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
     }
   }
   // VS Code shows the README to the extension's users, so use the user guide.
-  const guide = readFileSync(path.join(rootDir, 'docs', 'console.md'), 'utf8');
+  const guide = readFileSync(path.join(rootDir, 'docs', 'marketplace.md'), 'utf8');
   writeFileSync(path.join(stageDir, 'README.md'), marketplacePage(guide, process.env.PROXBOX_DOCS_URL));
   const bundler: { build(options: object): Promise<BundleResult> } = await import(
     new URL('../../esbuild.mjs', import.meta.url).href

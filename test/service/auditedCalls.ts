@@ -1,6 +1,6 @@
 import type { Params } from '../../src/simulator/parameters.ts';
 
-/** The audit of one write route against Proxmox's source. docs/proxmox-calls.md describes the results. */
+/** The audit of one write route against Proxmox's source. docs/reference/proxmox-calls.md describes the results. */
 export interface AuditedCall {
   /** Parameters that the aggregator may send. */
   readonly sends?: readonly string[];

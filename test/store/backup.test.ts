@@ -22,7 +22,7 @@ import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer } from './support/writeServer.ts';
 
 describeOnEngines('the backup command', (stores) => {
-  const manual = readFileSync(path.join(rootDir, 'docs', 'aggregator.md'), 'utf8');
+  const manual = readFileSync(path.join(rootDir, 'docs', 'admin', 'aggregator.md'), 'utf8');
   const scripts = [...manual.matchAll(/```sh\n([^`]*)```/g)].map(([, script]) => script ?? '');
   let folder: string;
   let backups: string;
