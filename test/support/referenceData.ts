@@ -5,6 +5,9 @@ export function referenceData(name: string): URL {
   return new URL(`../../../shared/${name}`, import.meta.url);
 }
 
+if (process.env.PROXBOX_TEST_REQUIRE_REFERENCE_DATA && !existsSync(referenceData('')))
+  throw new Error(`PROXBOX_TEST_REQUIRE_REFERENCE_DATA is set, but ${referenceData('')} does not exist.`);
+
 /** Returns `it`, or `it.skip` where the reference data is absent. */
 export function itWith(data: URL): Mocha.PendingTestFunction {
   return existsSync(data) ? it : it.skip;
