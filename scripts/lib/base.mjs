@@ -29,7 +29,6 @@ const editorHosts = {
     natives: {
       '@vscode/native-watchdog': 'watchdog.node',
       '@vscode/spdlog': 'spdlog.node',
-      kerberos: 'kerberos.node',
     },
     pins: {},
   },
@@ -48,7 +47,13 @@ const editorHosts = {
   },
 };
 
-/** Returns the editor host with this name, `newest` or `oldest`, including its paths. */
+/** @typedef {keyof typeof editorHosts} EditorHostName */
+
+/**
+ * Returns an editor host, including its paths.
+ *
+ * @param {EditorHostName} name
+ */
 export function editorHost(name = 'newest') {
   const host = editorHosts[name];
   if (!host) {
@@ -87,6 +92,8 @@ function fallbackNpmCache() {
  * Returns the environment for a nested npm. It removes the variables set by an outer `npm run`, including the user
  * agent, from which packages detect the Node version. It also removes this project's bin folder from PATH, because
  * its `node` disappears while dependencies are reinstalled.
+ *
+ * @returns {NodeJS.ProcessEnv}
  */
 export function cleanNpmEnv(extra = {}) {
   const env = {};

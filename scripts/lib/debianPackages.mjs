@@ -1,9 +1,9 @@
 // Detects, installs and unpacks the Debian packages that setup needs.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { announce, findBrowser, runStep, SetupError } from './base.mjs';
+import { announce, cacheDir, findBrowser, runStep, SetupError } from './base.mjs';
 import { manualInstallInstructions } from './distributionPackages.mjs';
 import { markerName } from './processMarker.mjs';
 
@@ -13,6 +13,8 @@ export function hasCommand(name) {
 }
 
 function hasFonts() {
+  // Only Linux is ever installed without fonts.
+  if (process.platform !== 'linux') return true;
   try {
     return readdirSync('/usr/share/fonts', { recursive: true }).some((name) =>
       /\.(ttf|otf|ttc)$/i.test(name),
@@ -27,11 +29,12 @@ const checks = {
   chromium: () => findBrowser() !== undefined,
   'chromium-headless-shell': () => findBrowser() !== undefined,
   'fonts-dejavu-core': hasFonts,
-  'libkrb5-dev': () => existsSync('/usr/include/gssapi/gssapi.h'),
   'g++': () => hasCommand('g++'),
   make: () => hasCommand('make'),
   'libpq-dev': () =>
-    ['/usr/include/postgresql', '/usr/include'].some((folder) => existsSync(`${folder}/libpq-fe.h`)),
+    process.platform !== 'linux'
+      ? hasCommand('pg_config')
+      : ['/usr/include/postgresql', '/usr/include'].some((folder) => existsSync(`${folder}/libpq-fe.h`)),
   'redis-tools': () => hasCommand('redis-check-rdb'),
   python3: () => hasCommand('python3'),
 };
@@ -95,13 +98,17 @@ async function runAsRoot(title, command, { prefix, retryDelayMs }) {
   }
 }
 
-/** Updates the package lists, which are empty on a fresh machine. */
-async function updatePackageLists({ retryDelayMs = 5_000 } = {}) {
-  const prefix = rootPrefix('package lists');
-  if (!prefix) {
-    throw new SetupError('Updating the Debian package lists requires root. Run as root: apt-get update');
-  }
-  await runAsRoot('Debian package lists', [...apt, 'update'], { prefix, retryDelayMs });
+/** The options that make apt use our own package lists, once they have been downloaded. */
+let listOptions = [];
+let listDownload;
+
+/** Downloads package lists into the cache, which needs no root. The system's are empty on a fresh machine, or outdated. */
+async function downloadPackageLists() {
+  const dir = path.join(cacheDir, 'apt');
+  mkdirSync(path.join(dir, 'lists', 'partial'), { recursive: true });
+  const options = ['-o', `Dir::State::Lists=${dir}/lists`, '-o', `Dir::Cache=${dir}`];
+  await runStep('Debian package lists', 'apt-get', [...apt.slice(1), ...options, 'update']);
+  listOptions = options;
 }
 
 /** Installs any of these Debian packages that are missing, as root or with sudo. */
@@ -141,17 +148,22 @@ async function withPackageLists(body) {
   try {
     return await body();
   } catch {
-    await updatePackageLists();
+    listDownload ??= downloadPackageLists();
+    await listDownload;
     return body();
   }
 }
 
 /** Returns the packages that apt would install for this one: itself and its missing dependencies. */
 function packagesToInstall(name) {
-  const simulated = spawnSync('apt-get', ['-q', '-s', '--no-install-recommends', 'install', name], {
-    encoding: 'utf8',
-    env: { ...process.env, LC_ALL: 'C' },
-  });
+  const simulated = spawnSync(
+    'apt-get',
+    [...listOptions, '-q', '-s', '--no-install-recommends', 'install', name],
+    {
+      encoding: 'utf8',
+      env: { ...process.env, LC_ALL: 'C' },
+    },
+  );
   if (simulated.status !== 0) {
     throw new SetupError(`apt-get cannot install ${name}.\n${simulated.stderr}`);
   }
@@ -164,10 +176,17 @@ export function findPackagesToInstall(name) {
   return withPackageLists(() => packagesToInstall(name));
 }
 
+/** Whether the distribution has a package. */
+export function isPackageAvailable(name) {
+  return spawnSync('apt-cache', [...listOptions, 'show', name]).stdout?.length > 0;
+}
+
 /** Unpacks Debian packages into `dir` instead of installing them, which would start their services. */
 export async function unpackPackages(names, dir) {
   await withPackageLists(() =>
-    runStep(`Debian packages ${names.join(' ')}`, 'apt-get', ['-q', 'download', ...names], { cwd: dir }),
+    runStep(`Debian packages ${names.join(' ')}`, 'apt-get', [...listOptions, '-q', 'download', ...names], {
+      cwd: dir,
+    }),
   );
   for (const file of readdirSync(dir).filter((name) => name.endsWith('.deb'))) {
     await runStep(`unpack ${file}`, 'dpkg-deb', ['-x', path.join(dir, file), dir]);

@@ -4,7 +4,6 @@ const managers = {
   dnf: {
     install: 'dnf install',
     names: {
-      'libkrb5-dev': 'krb5-devel',
       'g++': 'gcc-c++',
       'fonts-dejavu-core': 'dejavu-sans-fonts',
       'libpq-dev': 'libpq-devel',
@@ -15,7 +14,6 @@ const managers = {
   pacman: {
     install: 'pacman -S --needed',
     names: {
-      'libkrb5-dev': 'krb5',
       'g++': 'gcc',
       python3: 'python',
       'fonts-dejavu-core': 'ttf-dejavu',
@@ -26,7 +24,6 @@ const managers = {
   zypper: {
     install: 'zypper install',
     names: {
-      'libkrb5-dev': 'krb5-devel',
       'g++': 'gcc-c++',
       'fonts-dejavu-core': 'dejavu-fonts',
       'libpq-dev': 'postgresql-devel',
@@ -37,7 +34,6 @@ const managers = {
 };
 
 const descriptions = {
-  'libkrb5-dev': 'the Kerberos headers',
   'g++': 'a C++ compiler',
   'fonts-dejavu-core': 'a TrueType font',
   chromium: 'Chromium or Chrome (or set PROXBOX_CHROMIUM to the executable)',

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
-import { unpackPackages } from './debianPackages.mjs';
+import { hasCommand, unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const proxiesDir = path.join(cacheDir, 'proxies');
@@ -26,7 +26,7 @@ export function findProxy(name) {
 /** Unpacks the missing proxies from Debian packages. Installing them would start a service on port 80. */
 export async function setUpProxies() {
   const missing = proxies.filter((name) => findProxy(name) === undefined);
-  if (missing.length === 0) {
+  if (missing.length === 0 || !hasCommand('apt-get')) {
     return;
   }
   const stagingDir = createStagingDir(proxiesDir);

@@ -1,10 +1,8 @@
-// Installs the programs against which the notification channels and the metrics are tested.
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
-import { unpackPackages } from './debianPackages.mjs';
+import { hasCommand, isPackageAvailable, unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const debianDir = path.join(cacheDir, 'prometheus');
@@ -35,12 +33,13 @@ function relocateAlertmanager(program) {
 
 /** Unpacks Debian's packages, because installing them would start services. conda-forge has neither program. */
 async function setUpPrometheusTools() {
+  if (!hasCommand('apt-get')) return;
   if (['prometheus-alertmanager', 'promtool'].every((name) => findReceiver(name) !== undefined)) return;
   const stagingDir = createStagingDir(debianDir);
   try {
     await unpackPackages(['prometheus-alertmanager'], stagingDir);
     // Before Debian 13, promtool was part of the server's package.
-    const hasOwnPackage = spawnSync('apt-cache', ['show', 'promtool']).stdout?.length > 0;
+    const hasOwnPackage = isPackageAvailable('promtool');
     await unpackPackages([hasOwnPackage ? 'promtool' : 'prometheus'], stagingDir);
   } catch (error) {
     throw new SetupError(

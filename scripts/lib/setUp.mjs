@@ -58,7 +58,7 @@ export const allComponents = [
 ];
 
 /** The packages required to build an editor host's native modules. */
-const buildPackages = ['libkrb5-dev', 'g++', 'make', 'python3'];
+const buildPackages = ['g++', 'make', 'python3'];
 
 /** Debian has a Chromium without a user interface, which is smaller and uses less CPU. */
 const isDebian =
@@ -259,7 +259,7 @@ async function setUpEditorHost(host) {
 /** The editor host for each component name. */
 const hostOf = { 'editor-host': 'newest', 'editor-host-oldest': 'oldest' };
 
-/** The setup step for each component, in addition to its Debian packages. */
+/** The setup step for each component, in addition to its Debian packages. Without apt, the tests of missing servers are skipped. */
 const steps = {
   'editor-host': () => setUpEditorHost(editorHost(hostOf['editor-host'])),
   'editor-host-oldest': () => setUpEditorHost(editorHost(hostOf['editor-host-oldest'])),

@@ -17,7 +17,6 @@ export function findSshd() {
 
 /** Unpacks Debian's packages instead of installing them, because an installed server starts as a service on port 22. */
 export async function setUpSshd() {
-  // Without apt, skip this step, so that only the hardware discovery tests fail instead of the whole suite.
   if (findSshd() !== undefined || !hasCommand('apt-get')) {
     return;
   }

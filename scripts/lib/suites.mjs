@@ -1,4 +1,5 @@
 // The test suites, and the components that each requires.
+/** @type {Readonly<Record<string, readonly string[]>>} */
 export const suiteComponents = {
   unit: [],
   simulator: [],

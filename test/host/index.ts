@@ -9,7 +9,7 @@ export async function run(): Promise<void> {
   const mocha = new Mocha({
     ui: 'bdd',
     timeout: 180_000,
-    reporter: JsonLinesReporter,
+    reporter: JsonLinesReporter as unknown as Mocha.ReporterConstructor,
     forbidOnly: true,
     ...(process.env.PROXBOX_TEST_GREP ? { grep: process.env.PROXBOX_TEST_GREP } : {}),
   });

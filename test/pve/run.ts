@@ -39,7 +39,7 @@ const selected = namedFiles.map((file) => path.resolve(file));
 // Each of the concurrent mocha instances listens for uncaught errors.
 process.setMaxListeners(100);
 const results = new EventEmitter();
-new JsonLinesReporter(results as Mocha.Runner, {});
+new JsonLinesReporter(results);
 const abortController = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => abortController.abort());
 

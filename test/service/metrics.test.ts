@@ -12,6 +12,8 @@ import { configFor, eventually, type Service, serviceKey, startService } from '.
 
 const labKey = 'a-key-that-is-limited-to-the-lab-cluster';
 
+const itWithPromtool = findReceiver('promtool') === undefined ? it.skip : it;
+
 function promtool(args: readonly string[], input = ''): void {
   const { status, stdout, stderr } = spawnSync(findReceiver('promtool') ?? 'promtool', args, {
     input,
@@ -23,7 +25,7 @@ function promtool(args: readonly string[], input = ''): void {
 describe('the example alert rules', () => {
   const file = fileURLToPath(new URL('../../deploy/prometheus-rules.yml', import.meta.url));
 
-  it('are accepted by promtool', () => promtool(['check', 'rules', file]));
+  itWithPromtool('are accepted by promtool', () => promtool(['check', 'rules', file]));
 
   it('use only metrics that exist', () => {
     const known = [...clusterMetrics, ...storageMetrics, ...serverMetrics].map(({ name }) => name);
@@ -67,7 +69,7 @@ describe('GET /metrics', () => {
     assert.equal((await get('/fleet', serviceKey)).status, 401);
   });
 
-  it('is accepted by promtool', async () => {
+  itWithPromtool('is accepted by promtool', async () => {
     await eventually(readSeries, (all) => lab('guests_down') in all);
     promtool(['check', 'metrics'], await scrape());
   });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { freePort } from '../../scripts/lib/processes.ts';
+import { findSshd } from '../../scripts/lib/sshd.mjs';
 import { hardwareDiscoveryMessages } from '../../src/aggregator/plugin/hardware/hardwareDiscoveryMessages.ts';
 import type { MessageFormat } from '../../src/base/messageCatalog.ts';
 import { httpMessages } from '../../src/http/httpMessages.ts';
@@ -13,7 +14,9 @@ import { BranchFixture } from './pluginBranchHarness.ts';
 const devices = '/dcim/devices/';
 const interfaces = '/dcim/interfaces/';
 
-describe('hardware discovery over SSH', () => {
+const describeWithSshd = findSshd() === undefined ? describe.skip : describe;
+
+describeWithSshd('hardware discovery over SSH', () => {
   let sshd: SshServer;
   let world: BranchFixture;
   /** SSH credentials by the name of their node. */

@@ -129,7 +129,8 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
   });
 
   for (const [program, start] of Object.entries(proxies))
-    it(`serves requests, the stream and consoles through ${program}`, async () => {
+    it(`serves requests, the stream and consoles through ${program}`, async function () {
+      if (findProxy(program) === undefined) this.skip();
       const own = path.join(folder, program);
       mkdirSync(own);
       writeFileSync(path.join(own, 'cert.pem'), certificate.cert);

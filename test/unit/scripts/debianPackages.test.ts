@@ -98,6 +98,21 @@ if [ ! -e "${folder}/tried" ]; then : > "${folder}/tried"; echo 'E: Could not ge
     );
   });
 
+  it('looks for no Linux paths on macOS', async () => {
+    const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'darwin' });
+    try {
+      await assert.rejects(
+        setUpPackages(['fonts-dejavu-core', 'libpq-dev']),
+        /packages: the libpq headers\./,
+      );
+      putProgram('pg_config', 'true');
+      await setUpPackages(['fonts-dejavu-core', 'libpq-dev']);
+    } finally {
+      Object.defineProperty(process, 'platform', { value: platform });
+    }
+  });
+
   it("uses the distribution's package names on machines without apt", async () => {
     rmSync(path.join(folder, 'apt-get'));
     await assert.rejects(setUpPackages(['make']), /^Error: Missing packages: make\. Install them/);

@@ -1,2 +1,0 @@
-export function findNode(major?: number): string | undefined;
-export function findNodeHeaders(major?: number): string | undefined;

@@ -1,2 +1,0 @@
-export function findProxy(name: string): string | undefined;
-export function setUpProxies(): Promise<void>;

@@ -1,2 +1,0 @@
-export function findSshd(): string | undefined;
-export function setUpSshd(): Promise<void>;

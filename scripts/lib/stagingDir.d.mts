@@ -1,2 +1,0 @@
-export function createStagingDir(dir: string): string;
-export function commitStagingDir(stagingDir: string, dir: string): void;
