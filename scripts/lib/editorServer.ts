@@ -139,8 +139,7 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
         : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
-    // By default, links to local ports go through code-server's proxy, which is not started.
-    { env: { ...neutralEditorEnv(), VSCODE_PROXY_URI: 'http://127.0.0.1:{{port}}/', ...options.env } },
+    { env: { ...neutralEditorEnv(), ...options.env } },
   );
   let hasExited = false;
   void owned.exited.then(() => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Page } from 'playwright-core';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { connectionSetupMessages as messages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { accessMessages } from '../../src/ui/access/accessMessages.ts';
@@ -24,10 +25,28 @@ describe('single sign-on in the editor', function () {
     await service.stop();
   });
 
-  async function signInThroughBrowser(): Promise<void> {
+  async function openLink(): Promise<Page> {
     const opened = workbench.page.context().waitForEvent('page');
     await workbench.choose(messagePattern(messages.signInWith));
     const tab = await opened;
+    // The editor sends links to local ports through code-server's proxy, which the tests do not start.
+    await tab.waitForURL(/challenge=/);
+    await tab.goto(tab.url().replace(/^.*\/proxy\/\d+/, service.url));
+    return tab;
+  }
+
+  async function copyLink(): Promise<Page> {
+    const { page } = workbench;
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await workbench.choose(messagePattern(messages.copySignInLink));
+    await workbench.quickInput().filter({ hasText: messages.codePrompt() }).waitFor();
+    const url = String(await page.evaluate('navigator.clipboard.readText()'));
+    const tab = await page.context().newPage();
+    await tab.goto(url);
+    return tab;
+  }
+
+  async function signIn(tab: Page): Promise<void> {
     await tab.getByLabel('User name').or(tab.locator('code')).waitFor();
     if (await tab.getByLabel('User name').isVisible()) {
       await tab.getByLabel('User name').fill('mira');
@@ -42,14 +61,14 @@ describe('single sign-on in the editor', function () {
     await workbench.runCommand('Proxbox: Add Connection…');
     await workbench.choose(messagePattern(messages.joinAggregator));
     await workbench.fillInputBox(messagePattern(messages.aggregatorAddressPrompt), service.url);
-    await signInThroughBrowser();
+    await signIn(await openLink());
     await workbench.fillInputBox(messagePattern(messages.namePrompt), 'Team');
     await workbench.runCommand('Proxbox: Manage Access');
     const page = await workbench.webviewFrame(accessMessages.title());
     await page
       .getByRole('row')
       .filter({ hasText: accessMessages.editor() })
-      .getByText('mira (SSO)')
+      .getByRole('rowheader', { name: 'mira (SSO)' })
       .waitFor();
     await workbench.saveForReview('access');
 
@@ -63,7 +82,7 @@ describe('single sign-on in the editor', function () {
     assert.deepEqual((await service.asRoot('GET', '/auth/sessions')).json(), { sessions: [] });
 
     await workbench.runCommand('Proxbox: Sign In…');
-    await signInThroughBrowser();
+    await signIn(await copyLink());
     await signedOut.waitFor({ state: 'hidden' });
     assert.doesNotMatch(workbench.readLogs(), /_session-/);
   });

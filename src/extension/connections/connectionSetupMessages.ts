@@ -45,6 +45,8 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   signInTitle: 'Sign In to {name}',
   selectSignInMethod: 'Select how to sign in',
   signInWith: 'Sign In with {provider}',
+  copySignInLink: 'Copy Sign-In Link',
+  copySignInLinkDescription: 'Use another browser',
   useApiKey: 'Enter an API Key',
   codePrompt: 'Sign in in your browser, then paste the code that it shows.',
   codeInvalid: 'This is not a sign-in code. Copy the whole code from your browser.',

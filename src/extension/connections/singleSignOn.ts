@@ -49,7 +49,16 @@ export async function promptForCredential(
       {
         label: `$(sign-in) ${messages.signInWith({ provider: name })}`,
         description: new URL(provider.url).host,
-        value: () => signInThroughBrowser(position, target, provider),
+        value: () =>
+          signInThroughBrowser(position, target, provider, (url) =>
+            vscode.env.openExternal(vscode.Uri.parse(url)),
+          ),
+      },
+      {
+        label: `$(copy) ${messages.copySignInLink()}`,
+        description: messages.copySignInLinkDescription(),
+        value: () =>
+          signInThroughBrowser(position, target, provider, (url) => vscode.env.clipboard.writeText(url)),
       },
       { label: `$(key) ${messages.useApiKey()}`, value: () => promptForKey(position) },
     ]);
@@ -85,11 +94,12 @@ async function signInThroughBrowser(
   position: StepPosition,
   target: SignInTarget,
   provider: SignInProvider,
+  showLink: (url: string) => Thenable<unknown>,
 ): Promise<StepAnswer<string>> {
   const verifier = randomBytes(32).toString('base64url');
   const challenge = createHash('sha256').update(verifier).digest('base64url');
   // The result is ignored, because the user can also copy the address from the editor's dialog.
-  await vscode.env.openExternal(vscode.Uri.parse(`${provider.url}?challenge=${challenge}`));
+  await showLink(`${provider.url}?challenge=${challenge}`);
   const answer = await showInputStep(position, {
     prompt: messages.codePrompt(),
     password: true,

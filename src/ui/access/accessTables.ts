@@ -75,11 +75,7 @@ function personRow({ id, actor, grants, links, confirmedAtMs }: PersonSummary, m
       describeGrants(grants),
       links.map(({ type, name }) => messages[`${type}Link`]({ name: plainText(name, 80) })).join(', '),
       [{ atMs: confirmedAtMs }],
-      [
-        actionLink('link', id, messages.linkTitle({ user })),
-        '\u2003',
-        actionLink('revokePerson', id, messages.revokePersonQuestion({ user })),
-      ],
+      [actionLink('link', id, user), '\u2003', actionLink('revokePerson', id, user)],
     ],
   };
 }
@@ -94,7 +90,7 @@ function sessionRow(session: SessionSummary, me: Me | null): ListRow {
       describeGrants(session.grants),
       keyId === null ? messages[session.client]() : messages.browserWithKey({ id: plainText(keyId, 20) }),
       ...[session.createdAtMs, session.lastUsedAtMs, session.expiresAtMs].map((atMs) => [{ atMs }]),
-      [actionLink('revokeSession', id, messages.revokeSessionQuestion({ user }))],
+      [actionLink('revokeSession', id, user)],
     ],
   };
 }
@@ -109,7 +105,7 @@ function keyRow(key: KeyRow, me: Me | null): ListRow {
       ...[key.last_used_at, key.expires_at].map((seconds) =>
         seconds === null ? messages.never() : [{ atMs: seconds * 1_000 }],
       ),
-      [actionLink('revokeKey', id, messages.revokeKeyQuestion({ id, user: actorName(key.actor) }))],
+      [actionLink('revokeKey', id, actorName(key.actor))],
     ],
   };
 }
