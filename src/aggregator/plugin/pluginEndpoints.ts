@@ -44,6 +44,7 @@ const waitMs = 2_000;
  * and one to compare them.
  */
 const identificationPolls = 3;
+const identificationWaitMs = 5_000;
 
 /**
  * The Proxmox endpoints that NetBox registered. An endpoint for a configured cluster becomes an alias of it, and its
@@ -231,7 +232,7 @@ export class PluginEndpoints {
       for (let round = 0; round < identificationPolls && this.#findOriginalCluster(key) === null; round += 1)
         await collector.refresh();
     };
-    await waitWithTimeout(compare(), clock, waitMs);
+    await waitWithTimeout(compare(), clock, identificationWaitMs);
     const original = this.#findOriginalCluster(key);
     return original === null ? record : { ...record, cluster: original, isAdded: false, sealed: null };
   }

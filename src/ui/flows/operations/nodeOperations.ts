@@ -1,6 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeOperation } from '../../../contract/operate/nodeOperations.ts';
+import { nameText } from '../../../domain/text/labels.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
@@ -105,7 +106,11 @@ async function confirmPowerOff(
   const { model } = context;
   const { node, clusterId } = chosen;
   const { title } = operationLabels[operation];
-  const [check] = await preflightSteps(chosen, title, [{ operation, node, options: {} }]);
+  // The check can take seconds while a node does not respond.
+  const [check] = await context.host.progress(
+    operationCommandMessages.checkingNode({ node: nameText(node) }),
+    () => preflightSteps(chosen, title, [{ operation, node, options: {} }]),
+  );
   const risks = check?.risks ?? [];
   const areRisksAccepted =
     risks.length === 0 ||
