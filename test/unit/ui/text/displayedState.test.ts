@@ -486,10 +486,10 @@ describe('a view', () => {
     'src/ui/tree/branchRows.ts',
     'src/ui/tree/guestPairs.ts',
     'src/ui/tree/nodeRow.ts',
-    'src/ui/tree/displayedStateGroups.ts',
+    'src/ui/tree/guestGroups.ts',
   ];
 
-  it('reads the state of a record through shownState.ts', () => {
+  it('reads the state of a record through displayedState.ts', () => {
     const direct = globSync('src/{ui,extension}/**/*.ts').filter((file) =>
       /\b(model|index(\(.*\))?)\.(state|health)\(|\btallies\b/.test(readFileSync(file, 'utf8')),
     );
