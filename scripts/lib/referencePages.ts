@@ -13,6 +13,7 @@ import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
 import { noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
+import { configJsonSchema, configSections } from './configReference.ts';
 
 /** Generates the reference pages of the manual from the extension's manifest, the programs' help and the metrics. */
 
@@ -46,6 +47,7 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
     settings: settingsPage(contributes),
     commands: commandsPage(contributes),
     cli: await cliPage(),
+    configuration: configurationPage(),
     metrics: metricsPage(),
     alarms: alarmsPage(),
   };
@@ -54,7 +56,22 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
       new URL(`docs/reference/${name}.md`, root),
       `${[notice, ...blocks].join('\n\n')}\n`,
     ]),
+  ).set(
+    new URL('schemas/proxbox-aggregator.schema.json', root),
+    `${JSON.stringify(configJsonSchema(), null, 2)}\n`,
   );
+}
+
+function configurationPage(): string[] {
+  return [
+    '# Configuration',
+    "The aggregator's configuration file is YAML or JSON. An unknown key is an error. A key that ends in `Env` names a variable in `secretsFile` or in the environment.",
+    'For completion in an editor, use the [JSON Schema](../../schemas/proxbox-aggregator.schema.json), which every package has in `schemas/`. `proxbox-aggregator check` also tests the rules that relate several keys.',
+    ...[...configSections()].flatMap(([path, rows]) => [
+      `## ${path || 'Top level'}`,
+      table(['Key', 'Type', 'Description', 'Default'], rows),
+    ]),
+  ];
 }
 
 const areaTitles: Readonly<Record<AlarmArea, string>> = {

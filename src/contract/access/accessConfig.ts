@@ -11,33 +11,40 @@ export function isSecureUrl(url: string): boolean {
 }
 
 const groupMappingSchema = z.strictObject({
-  /** Exactly as it appears in the groups claim. */
-  group: z.string().min(1),
-  roles: roleListSchema,
-  /** Defaults to all clusters. */
-  clusters: clusterListSchema.optional(),
+  group: z.string().min(1).describe('The group, exactly as it appears in the groups claim.'),
+  roles: roleListSchema.describe("The roles of the group's members."),
+  clusters: clusterListSchema
+    .optional()
+    .describe('Limits the roles to these clusters. Default: all clusters.'),
 });
 
 export const oidcConfigSchema = z
   .strictObject({
-    /** The provider's name on the sign-in button. */
-    name: z.string().min(1).max(40).default('SSO'),
+    name: z.string().min(1).max(40).default('SSO').describe("The provider's name on the sign-in button."),
     issuer: z
       .url()
       .refine(isSecureUrl, { error: configSchemaMessages.httpsRequired() })
       // Given the address of a discovery document, the client library would accept any issuer in it.
-      .refine((url) => !url.includes('/.well-known/'), { error: configSchemaMessages.issuerIsDocument() }),
-    clientId: z.string().min(1),
-    /** Omitted for a public client. */
-    clientSecret: z.string().min(1).optional(),
-    clientSecretEnv: z.string().min(1).optional(),
-    /** A PEM file with the CAs to trust for the provider. */
-    caFile: z.string().min(1).optional(),
-    /** Requested in addition to `openid`. Defaults to the usual ones that the provider supports. */
-    scopes: z.array(z.string().regex(/^\S+$/)).optional(),
-    /** The name of a claim, or a path such as `realm_access.roles`. */
-    groupsClaim: z.string().min(1).default('groups'),
-    groups: z.array(groupMappingSchema).min(1),
+      .refine((url) => !url.includes('/.well-known/'), { error: configSchemaMessages.issuerIsDocument() })
+      .describe("The provider's issuer URL, without `/.well-known/…`."),
+    clientId: z.string().min(1).describe('The client ID at the provider.'),
+    clientSecret: z.string().min(1).optional().describe('The client secret. Omit it for a public client.'),
+    clientSecretEnv: z.string().min(1).optional().describe('Variable that holds the client secret.'),
+    caFile: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("PEM file with the CAs to trust. Default: the system's CAs."),
+    scopes: z
+      .array(z.string().regex(/^\S+$/))
+      .optional()
+      .describe('Requested in addition to `openid`. Default: the usual ones that the provider supports.'),
+    groupsClaim: z
+      .string()
+      .min(1)
+      .default('groups')
+      .describe('The claim that lists the groups, or a path such as `realm_access.roles`.'),
+    groups: z.array(groupMappingSchema).min(1).describe("Maps the provider's groups to roles."),
   })
   .refine((oidc) => oidc.clientSecret === undefined || oidc.clientSecretEnv === undefined, {
     error: configSchemaMessages.oneClientSecret(),
@@ -50,17 +57,19 @@ const hours = z
   .max(24 * 365);
 
 export const sessionsConfigSchema = z.strictObject({
-  /** A session ends after this time without a request, an open stream or an open console. */
-  idleHours: hours.default(72),
-  /** A session ends this long after signing in. */
-  maxHours: hours.default(336),
+  idleHours: hours
+    .default(72)
+    .describe('A session ends after this time without a request, an open stream or an open console.'),
+  maxHours: hours.default(336).describe('A session ends this long after signing in.'),
 });
 export type SessionsConfig = z.infer<typeof sessionsConfigSchema>;
 
 /** PEM files with which the aggregator serves HTTPS. */
 export const tlsConfigSchema = z.strictObject({
-  /** The certificate, followed by any intermediate certificates. */
-  certFile: z.string().min(1),
-  keyFile: z.string().min(1),
+  certFile: z
+    .string()
+    .min(1)
+    .describe('PEM file with the certificate, followed by any intermediate certificates.'),
+  keyFile: z.string().min(1).describe('PEM file with the private key.'),
 });
 export type TlsConfig = z.infer<typeof tlsConfigSchema>;

@@ -37,28 +37,38 @@ function isOrigin(url: string): boolean {
  */
 export const endpointConfigSchema = z
   .strictObject({
-    /** `https://host:port`. The default port is 8006. `http://` is accepted for test listeners. */
     url: z
       .url({ protocol: /^https?$/ })
       .refine(isOrigin, {
         error: configSchemaMessages.urlNotOrigin(),
       })
-      .refine((url) => !/:0+\/?$/.test(url), { error: configSchemaMessages.portZero() }),
-    token: pveTokenSchema.optional(),
-    /** Environment variable that holds the token. */
-    tokenEnv: z.string().min(1).optional(),
-    /** `user@realm`, for ticket authentication. */
-    username: z.string().min(1).optional(),
-    password: z.string().min(1).optional(),
-    passwordEnv: z.string().min(1).optional(),
-    /** Marks an endpoint whose credential is missing. No requests are sent to it, and it is reported as failing. */
-    noCredential: z.literal(true).optional(),
-    /** Verifies the certificate against the system's CAs or `caFile`. Default true. */
-    verifyTls: z.boolean().optional(),
-    /** Accepts exactly this certificate, regardless of its issuer. */
-    fingerprint: fingerprintSchema.optional(),
-    /** A PEM file with the CAs to trust for this endpoint. */
-    caFile: z.string().min(1).optional(),
+      .refine((url) => !/:0+\/?$/.test(url), { error: configSchemaMessages.portZero() })
+      .describe('Address of a node, as `https://host:port`. The port defaults to 8006.'),
+    token: pveTokenSchema
+      .optional()
+      .describe('API token, as `user@realm!tokenid=secret`. Set one of `token`, `tokenEnv` and `username`.'),
+    tokenEnv: z.string().min(1).optional().describe('Variable that holds the token.'),
+    username: z.string().min(1).optional().describe('`user@realm`, for ticket authentication.'),
+    password: z.string().min(1).optional().describe('Password of `username`.'),
+    passwordEnv: z.string().min(1).optional().describe('Variable that holds the password.'),
+    noCredential: z
+      .literal(true)
+      .optional()
+      .describe(
+        'Marks an endpoint whose credential is missing. No requests are sent to it, and it is reported as failing.',
+      ),
+    verifyTls: z
+      .boolean()
+      .optional()
+      .describe("Verifies the certificate against the system's CAs or `caFile`. Default: `true`."),
+    fingerprint: fingerprintSchema
+      .optional()
+      .describe('SHA-256 fingerprint of the only certificate to accept, regardless of its issuer.'),
+    caFile: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("PEM file with the CAs to trust. Default: the system's CAs."),
   })
   .refine(
     (endpoint) =>
@@ -82,38 +92,48 @@ export type EndpointConfig = z.infer<typeof endpointConfigSchema>;
 
 /** The nodes and storages that may be off without raising an alarm. */
 const intentionallyOffConfigSchema = z.strictObject({
-  nodes: z.array(objectNameSchema).max(200).optional(),
-  storages: z.array(objectNameSchema).max(200).optional(),
+  nodes: z.array(objectNameSchema).max(200).optional().describe('Node names.'),
+  storages: z.array(objectNameSchema).max(200).optional().describe('Storage names.'),
 });
 export type IntentionallyOffConfig = z.infer<typeof intentionallyOffConfigSchema>;
 
 export const clusterConfigSchema = z.strictObject({
-  /** Key of the cluster in ids and routes. */
-  name: clusterNameSchema,
-  endpoints: z.array(endpointConfigSchema).min(1),
-  /**
-   * The cluster CA as PEM text (`/etc/pve/pve-root-ca.pem`). Endpoints without their own TLS settings are trusted
-   * under any host name if this CA signed their certificate.
-   */
-  ca: z.string().min(1).optional(),
-  intentionallyOff: intentionallyOffConfigSchema.optional(),
-  /** Overrides the global thresholds for this cluster. */
-  thresholds: thresholdsConfigSchema.optional(),
+  name: clusterNameSchema.describe('Identifies the cluster in IDs and routes.'),
+  endpoints: z.array(endpointConfigSchema).min(1).describe('Addresses of the same cluster, for failover.'),
+  ca: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      'The cluster CA as PEM text (`/etc/pve/pve-root-ca.pem`). Endpoints without their own TLS settings are trusted under any host name if this CA signed their certificate.',
+    ),
+  intentionallyOff: intentionallyOffConfigSchema
+    .optional()
+    .describe('Nodes and storages that may be off without raising an alarm.'),
+  thresholds: thresholdsConfigSchema.optional().describe('Overrides the global thresholds for this cluster.'),
 });
 
 export const apiKeyConfigSchema = z
   .strictObject({
-    /** At least 32 characters, as proxbox-api requires for registered keys. */
-    key: z.string().min(32).optional(),
-    keyEnv: z.string().min(1).optional(),
-    label: z.string().max(80).optional(),
-    /** The user of this key. Two keys of one person have the same actor. Defaults to the label or the key's number. */
-    actor: actorSchema.optional(),
-    roles: roleListSchema.optional(),
-    /** Added to those of the roles. Defaults to `view`. */
-    permissions: permissionListSchema.optional(),
-    /** Limits the key to these clusters. Defaults to all clusters. */
-    clusters: clusterListSchema.optional(),
+    key: z
+      .string()
+      .min(32)
+      .optional()
+      .describe('The key, of at least 32 characters. Set either this or `keyEnv`.'),
+    keyEnv: z.string().min(1).optional().describe('Variable that holds the key.'),
+    label: z.string().max(80).optional().describe('Describes the key in lists.'),
+    actor: actorSchema
+      .optional()
+      .describe(
+        "The user of this key. Two keys of one person have the same actor. Default: the label or the key's number.",
+      ),
+    roles: roleListSchema.optional().describe('Roles, which are named sets of permissions.'),
+    permissions: permissionListSchema
+      .optional()
+      .describe('Permissions in addition to those of the roles. Default: `view`.'),
+    clusters: clusterListSchema
+      .optional()
+      .describe('Limits the key to these clusters. Default: all clusters.'),
   })
   .refine((entry) => (entry.key === undefined) !== (entry.keyEnv === undefined), {
     error: configSchemaMessages.oneKey(),
@@ -125,14 +145,23 @@ export const apiKeyConfigSchema = z
  */
 export const storeConfigSchema = z
   .strictObject({
-    /** Path of a SQLite file, which is created if it does not exist. */
-    sqlite: z.string().min(1).optional(),
-    /** A PostgreSQL connection string. Several aggregators can share this store. */
-    postgres: z.string().min(1).optional(),
-    /** Environment variable that holds the connection string. */
-    postgresEnv: z.string().min(1).optional(),
-    /** Fails at startup if the store does not exist, instead of creating it. */
-    mustExist: z.boolean().optional(),
+    sqlite: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('Path of a SQLite file, which is created if it does not exist.'),
+    postgres: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('A PostgreSQL connection string. Several aggregators can share this store.'),
+    postgresEnv: z.string().min(1).optional().describe('Variable that holds the connection string.'),
+    mustExist: z
+      .boolean()
+      .optional()
+      .describe(
+        'Fails at startup instead of creating a missing store. Use it for a volume that might not be mounted. Default: `false`.',
+      ),
   })
   .refine(
     ({ mustExist: _, ...locations }) =>
@@ -144,22 +173,45 @@ export const storeConfigSchema = z
 
 /** Timeline settings. Events are saved in the store, or only the newest ones in memory if there is none. */
 export const historyConfigSchema = z.strictObject({
-  /** Older events are removed. */
-  retentionDays: z.number().int().min(1).max(3_650).default(30),
-  /** Beyond this number, the oldest events are removed regardless of their age. */
-  maxRows: z.number().int().min(100).max(10_000_000).default(200_000),
-  /** Polls the clusters even when no client is connected, so that the timeline has no gaps. */
-  readAlways: z.boolean().default(false),
+  retentionDays: z
+    .number()
+    .int()
+    .min(1)
+    .max(3_650)
+    .default(30)
+    .describe('Days to keep timeline events and ended alarms.'),
+  maxRows: z
+    .number()
+    .int()
+    .min(100)
+    .max(10_000_000)
+    .default(200_000)
+    .describe('Beyond this number, the oldest events are removed regardless of their age.'),
+  runRetentionDays: z
+    .number()
+    .int()
+    .min(30)
+    .max(3_650)
+    .optional()
+    .describe(
+      'Days to keep finished runs, after which their IDs can be used again. Their journal entries stay. `init` sets 365. Default: forever.',
+    ),
+  readAlways: z
+    .boolean()
+    .default(false)
+    .describe('Polls the clusters even when no client is connected, so that the timeline has no gaps.'),
 });
 export type HistoryConfig = z.infer<typeof historyConfigSchema>;
 
 /** Settings for the NetBox plugin as a client. Exactly one of the two must be set. */
 export const netboxPluginConfigSchema = z
   .strictObject({
-    /** Encrypts the stored credentials that NetBox sends. It must be long and random. */
-    encryptionKey: z.string().min(32).optional(),
-    /** Environment variable that holds the encryption key. */
-    encryptionKeyEnv: z.string().min(1).optional(),
+    encryptionKey: z
+      .string()
+      .min(32)
+      .optional()
+      .describe('Encrypts the stored credentials that NetBox sends. It must be long and random.'),
+    encryptionKeyEnv: z.string().min(1).optional().describe('Variable that holds the encryption key.'),
   })
   .refine((plugin) => (plugin.encryptionKey === undefined) !== (plugin.encryptionKeyEnv === undefined), {
     error: configSchemaMessages.oneEncryptionKey(),
@@ -167,62 +219,99 @@ export const netboxPluginConfigSchema = z
 
 /** Limits on the two-person rule. They are in the configuration file so that no key can change them. */
 export const approvalsConfigSchema = z.strictObject({
-  /**
-   * Disables self-approval permanently, and accepts requests and approvals only from keys that were issued on the
-   * server.
-   */
-  strict: z.boolean().default(false),
-  /**
-   * The actor names of the plugin keys for which an approval in NetBox is sufficient for a deletion. Default: all names
-   * that contain `netbox`.
-   */
-  trustedNetBoxActors: z.array(actorSchema).optional(),
+  strict: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Disables self-approval permanently, and accepts requests and approvals only from keys that were issued on the server.',
+    ),
+  trustedNetBoxActors: z
+    .array(actorSchema)
+    .optional()
+    .describe(
+      'The actor names of the plugin keys for which an approval in NetBox is sufficient for a deletion. Default: all names that contain `netbox`.',
+    ),
 });
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
 /** The host names under which the aggregator is reached. */
 const hostConfigFields = {
-  /** The URL under which people reach the aggregator, such as `https://aggregator.example.net`. */
-  publicUrl: z.url({ protocol: /^https?$/, error: configSchemaMessages.invalidPublicUrl() }).optional(),
-  /** Additional host names to accept, without a scheme or port. */
+  publicUrl: z
+    .url({ protocol: /^https?$/, error: configSchemaMessages.invalidPublicUrl() })
+    .optional()
+    .describe('The URL under which people reach the aggregator, such as `https://aggregator.example.net`.'),
   allowedHosts: z
     .array(
       z.string().regex(/^([A-Za-z0-9_.-]{1,253}|\[[0-9a-fA-F:.]+\])$/, configSchemaMessages.invalidHost()),
     )
-    .default([]),
+    .default([])
+    .describe('Additional host names to accept, without a scheme or port.'),
 };
 export const hostConfigSchema = z.object(hostConfigFields);
 
 /** The aggregator's configuration file (YAML or JSON). Unknown keys are rejected with their path. */
 export const aggregatorConfigSchema = z
   .strictObject({
-    clusters: z.array(clusterConfigSchema),
-    apiKeys: z.array(apiKeyConfigSchema).default([]),
-    store: storeConfigSchema.optional(),
-    /**
-     * A file with `NAME=value` lines for the `…Env` settings, relative to the configuration file. It takes precedence
-     * over the environment, and is read again on reload.
-     */
-    secretsFile: z.string().min(1).optional(),
+    clusters: z.array(clusterConfigSchema).describe('The Proxmox VE clusters to monitor.'),
+    apiKeys: z.array(apiKeyConfigSchema).default([]).describe('API keys in addition to those in the store.'),
+    store: storeConfigSchema
+      .optional()
+      .describe(
+        'The database. Set one of `sqlite`, `postgres` and `postgresEnv`. Without a store, the aggregator is read-only.',
+      ),
+    secretsFile: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
+        'File with `NAME=value` lines for the `…Env` settings, relative to the configuration. Values may be quoted, and comments need their own line. It takes precedence over the environment.',
+      ),
     ...hostConfigFields,
-    tls: tlsConfigSchema.optional(),
-    oidc: oidcConfigSchema.optional(),
-    sessions: sessionsConfigSchema.prefault({}),
-    history: historyConfigSchema.prefault({}),
-    approvals: approvalsConfigSchema.prefault({}),
-    /** Refuses a risky reboot or shutdown of a node even if the request has no `accept_risks`. */
-    enforceNodeSafety: z.boolean().default(false),
-    /** The alarm thresholds of all clusters. */
-    thresholds: thresholdsConfigSchema.optional(),
-    notifications: notificationsConfigSchema.prefault({}),
-    netbox: netboxConfigSchema.optional(),
-    netboxPlugin: netboxPluginConfigSchema.optional(),
-    /** The poll interval while a client is watching, in milliseconds. */
-    pollIntervalMs: z.number().int().min(500).max(600_000).default(5_000),
-    /** Timeout of one Proxmox call, in milliseconds. */
-    callDeadlineMs: z.number().int().min(100).max(120_000).default(5_000),
-    /** Requests per client address in a sliding minute. proxbox-api also allows 300. */
-    rateLimitPerMinute: z.number().int().min(1).default(300),
+    tls: tlsConfigSchema.optional().describe('Serves HTTPS instead of HTTP.'),
+    oidc: oidcConfigSchema
+      .optional()
+      .describe('Single sign-on through OpenID Connect. Requires `store` and `publicUrl`.'),
+    sessions: sessionsConfigSchema.prefault({}).describe('How long a sign-in lasts.'),
+    history: historyConfigSchema.prefault({}).describe('How much history is recorded and kept.'),
+    approvals: approvalsConfigSchema.prefault({}).describe('Approval rules that no API key can change.'),
+    enforceNodeSafety: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Refuses a risky reboot or shutdown of a node for all callers, unless they accept the risks. `init` turns it on.',
+      ),
+    thresholds: thresholdsConfigSchema.optional().describe('The alarm thresholds of all clusters.'),
+    notifications: notificationsConfigSchema.prefault({}).describe('Where alarms are sent.'),
+    netbox: netboxConfigSchema.optional().describe('The NetBox instance to sync.'),
+    netboxPlugin: netboxPluginConfigSchema
+      .optional()
+      .describe(
+        'Lets the NetBox plugin register clusters. Without it, the credentials that the plugin sends are rejected.',
+      ),
+    pollIntervalMs: z
+      .number()
+      .int()
+      .min(500)
+      .max(600_000)
+      .default(5_000)
+      .describe('Delay between polls of a cluster. It grows under load.'),
+    callDeadlineMs: z
+      .number()
+      .int()
+      .min(100)
+      .max(120_000)
+      .default(5_000)
+      .describe(
+        'Timeout of one Proxmox call. For consistently slow lists, it grows up to sixfold, to at most 30s. Below 3000, an invalid token is reported as a timeout.',
+      ),
+    rateLimitPerMinute: z
+      .number()
+      .int()
+      .min(1)
+      .default(300)
+      .describe(
+        'Requests per minute for each combination of key and client address. Further requests get 429.',
+      ),
   })
   .superRefine(({ clusters, netbox }, context) => {
     const names = clusters.map(({ name }) => name);

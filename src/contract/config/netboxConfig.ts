@@ -9,33 +9,28 @@ import { netboxContractMessages } from '../netboxContractMessages.ts';
  * settings.
  */
 const overwriteSchema = z.strictObject({
-  device_role: z.boolean().default(true),
-  device_type: z.boolean().default(true),
-  device_tags: z.boolean().default(true),
-  device_status: z.boolean().default(true),
-  device_description: z.boolean().default(true),
-  vm_role: z.boolean().default(true),
-  vm_type: z.boolean().default(true),
-  vm_platform: z.boolean().default(false),
-  vm_tags: z.boolean().default(true),
-  /** If off, Proxmox tags are not synced at all. */
-  vm_proxmox_tags: z.boolean().default(true),
-  /** Description and comments. */
-  vm_description: z.boolean().default(true),
-  /** The plugin's cloud-init record. */
-  vm_cloudinit: z.boolean().default(true),
-  /** The descriptive fields of a VM's sync state. */
-  vm_custom_fields: z.boolean().default(true),
-  cluster_tags: z.boolean().default(true),
-  cluster_description: z.boolean().default(true),
-  node_interface_tags: z.boolean().default(true),
-  storage_tags: z.boolean().default(true),
-  vm_interface_tags: z.boolean().default(true),
-  /** The plugin's record of a NIC's bridge. */
-  vm_interface_custom_fields: z.boolean().default(true),
-  ip_status: z.boolean().default(true),
-  ip_tags: z.boolean().default(true),
-  ip_address_dns_name: z.boolean().default(true),
+  device_role: z.boolean().default(true).describe('Role of devices.'),
+  device_type: z.boolean().default(true).describe('Type of devices.'),
+  device_tags: z.boolean().default(true).describe('Tags of devices.'),
+  device_status: z.boolean().default(true).describe('Status of devices.'),
+  device_description: z.boolean().default(true).describe('Description of devices.'),
+  vm_role: z.boolean().default(true).describe('Role of virtual machines.'),
+  vm_type: z.boolean().default(true).describe('Type of virtual machines.'),
+  vm_platform: z.boolean().default(false).describe('Platform of virtual machines.'),
+  vm_tags: z.boolean().default(true).describe('Tags of virtual machines.'),
+  vm_proxmox_tags: z.boolean().default(true).describe('If off, Proxmox tags are not synced at all.'),
+  vm_description: z.boolean().default(true).describe('Description and comments of virtual machines.'),
+  vm_cloudinit: z.boolean().default(true).describe("The plugin's cloud-init record."),
+  vm_custom_fields: z.boolean().default(true).describe("The descriptive fields of a VM's sync state."),
+  cluster_tags: z.boolean().default(true).describe('Tags of clusters.'),
+  cluster_description: z.boolean().default(true).describe('Description of clusters.'),
+  node_interface_tags: z.boolean().default(true).describe('Tags of node interfaces.'),
+  storage_tags: z.boolean().default(true).describe('Tags of storages.'),
+  vm_interface_tags: z.boolean().default(true).describe('Tags of VM interfaces.'),
+  vm_interface_custom_fields: z.boolean().default(true).describe("The plugin's record of a NIC's bridge."),
+  ip_status: z.boolean().default(true).describe('Status of IP addresses.'),
+  ip_tags: z.boolean().default(true).describe('Tags of IP addresses.'),
+  ip_address_dns_name: z.boolean().default(true).describe('DNS name of IP addresses.'),
 });
 /** These flags apply to existing objects. A new object always gets all fields. */
 export type OverwriteFlags = z.infer<typeof overwriteSchema>;
@@ -43,42 +38,51 @@ export type OverwriteFlags = z.infer<typeof overwriteSchema>;
 /** The NetBox connection and sync settings. Exactly one of `token` and `tokenEnv` is required. */
 export const netboxConfigSchema = z
   .strictObject({
-    /** The scheme selects HTTPS, independently of `verifyTls`. A path is NetBox's base path. */
     url: z
       .url({ protocol: /^https?$/ })
-      .refine((url) => !/[?#@]/.test(url), { error: netboxContractMessages.invalidUrl() }),
-    token: z.string().min(1).optional(),
-    /** Environment variable that holds the token. */
-    tokenEnv: z.string().min(1).optional(),
-    /** Verify the certificate against the system's CAs or `caFile`. Default: true. */
-    verifyTls: z.boolean().default(true),
-    /** Accept exactly this certificate, regardless of its issuer. */
-    fingerprint: fingerprintSchema.optional(),
-    /** PEM file with the trusted CAs. */
-    caFile: z.string().min(1).optional(),
-    /** Site slug by cluster name. A cluster without an entry gets a default site. */
-    sites: z.record(z.string(), z.string().min(1)).default({}),
-    /**
-     * Tenant slug for new objects, by cluster name. Defaults to the tenant of the cluster's plugin endpoint, then to
-     * that of the NetBox cluster.
-     */
-    tenants: z.record(z.string(), z.string().min(1).max(100)).default({}),
-    /**
-     * Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`). `null` selects the
-     * global table.
-     */
-    vrfs: z.record(z.string(), z.string().min(1).max(100).nullable()).default({}),
-    /**
-     * ID or name of the existing NetBox object for a cluster (`prod`) or node (`prod/pve1`). `new` creates a new object
-     * even if there is a possible match.
-     */
+      .refine((url) => !/[?#@]/.test(url), { error: netboxContractMessages.invalidUrl() })
+      .describe("NetBox's URL, with its base path if it has one."),
+    token: z.string().min(1).optional().describe('API token (v1 or v2). Set either this or `tokenEnv`.'),
+    tokenEnv: z.string().min(1).optional().describe('Variable that holds the token.'),
+    verifyTls: z
+      .boolean()
+      .default(true)
+      .describe("Verifies the certificate against the system's CAs or `caFile`."),
+    fingerprint: fingerprintSchema
+      .optional()
+      .describe('SHA-256 fingerprint of the only certificate to accept, regardless of its issuer.'),
+    caFile: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("PEM file with the CAs to trust. Default: the system's CAs."),
+    sites: z
+      .record(z.string(), z.string().min(1))
+      .default({})
+      .describe(
+        "Site slug by cluster name. Default: the site of the cluster's plugin endpoint, then that of its devices, then a new site.",
+      ),
+    tenants: z
+      .record(z.string(), z.string().min(1).max(100))
+      .default({})
+      .describe(
+        "Tenant slug for new objects, by cluster name. Default: the tenant of the cluster's plugin endpoint, then that of the NetBox cluster.",
+      ),
+    vrfs: z
+      .record(z.string(), z.string().min(1).max(100).nullable())
+      .default({})
+      .describe(
+        'Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`). `null` selects the global table.',
+      ),
     mappings: z
       .record(z.string(), z.union([z.number().int().positive(), z.string().min(1).max(100)]))
       .refine((mappings) => !Object.keys(mappings).some((name) => /\/\d+$/.test(name)), {
         error: netboxContractMessages.guestMapping(),
       })
-      .default({}),
-    /** Addresses and prefixes that are neither written nor removed. */
+      .default({})
+      .describe(
+        'ID or name of the existing NetBox object for a cluster (`prod`) or node (`prod/pve1`). `new` creates a new object even if there is a possible match.',
+      ),
     excludePrefixes: z
       .array(
         z.union([z.ipv4(), z.cidrv4(), z.ipv6(), z.cidrv6()], {
@@ -86,22 +90,52 @@ export const netboxConfigSchema = z
         }),
       )
       .max(1_000)
-      .default([]),
-    /** Whether templates become virtual machines. */
-    includeTemplates: z.boolean().default(true),
-    overwrite: overwriteSchema.prefault({}),
-    /** The netbox-branching branch to write to. It is created if it does not exist. */
-    branch: z.string().trim().min(1).max(100).optional(),
-    /** Sync interval while the aggregator runs. If omitted, the sync runs only on request. */
-    everyMinutes: z.number().int().min(1).max(10_080).optional(),
-    /** Sync shortly after each change in Proxmox. This polls the clusters continuously. */
-    followChanges: z.boolean().default(false),
-    /** Sync the guests that an intent document changed, after its run has finished. */
-    followOwnChanges: z.boolean().default(false),
-    /** Maximum number of concurrent requests to NetBox. */
-    maxRequestsAtOnce: z.number().int().min(1).max(16).default(4),
-    /** Timeout of one request. A batch of 100 objects can take NetBox 30 seconds. */
-    callDeadlineMs: z.number().int().min(1_000).max(600_000).default(120_000),
+      .default([])
+      .describe('Addresses and prefixes that are neither written nor removed.'),
+    includeTemplates: z.boolean().default(true).describe('Whether templates become virtual machines.'),
+    overwrite: overwriteSchema
+      .prefault({})
+      .describe('The fields of existing objects that the sync overwrites. A new object gets all fields.'),
+    branch: z
+      .string()
+      .trim()
+      .min(1)
+      .max(100)
+      .optional()
+      .describe(
+        'The netbox-branching branch to write to. It is created if missing. After a merge, delete it or use another name.',
+      ),
+    everyMinutes: z
+      .number()
+      .int()
+      .min(1)
+      .max(10_080)
+      .optional()
+      .describe('Sync interval while the aggregator runs. If omitted, the sync runs only on request.'),
+    followChanges: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Syncs each Proxmox change within seconds, and everything five minutes later. The clusters are then polled continuously.',
+      ),
+    followOwnChanges: z
+      .boolean()
+      .default(false)
+      .describe('Syncs the guests that an intent document changed, after its run has finished.'),
+    maxRequestsAtOnce: z
+      .number()
+      .int()
+      .min(1)
+      .max(16)
+      .default(4)
+      .describe('Maximum number of concurrent requests to NetBox.'),
+    callDeadlineMs: z
+      .number()
+      .int()
+      .min(1_000)
+      .max(600_000)
+      .default(120_000)
+      .describe('Timeout of one request. A batch of 100 objects can take NetBox 30 seconds.'),
   })
   .refine((netbox) => (netbox.token === undefined) !== (netbox.tokenEnv === undefined), {
     error: netboxContractMessages.tokenRequired(),

@@ -10,17 +10,22 @@ export function isHttpUrl(text: string): boolean {
 }
 
 const tlsFields = {
-  /** Verifies the receiver's certificate against the system's CAs or `caFile`. Default true. */
-  verifyTls: z.boolean().optional(),
-  /** A PEM file with the CAs to trust for this receiver. */
-  caFile: z.string().min(1).optional(),
+  verifyTls: z
+    .boolean()
+    .optional()
+    .describe("Verifies the receiver's certificate against the system's CAs or `caFile`. Default: `true`."),
+  caFile: z.string().min(1).optional().describe("PEM file with the CAs to trust. Default: the system's CAs."),
 };
 
 const urlFields = {
-  /** A user name and password in the URL are sent as basic authentication. */
-  url: z.string().refine(isHttpUrl, { error: configSchemaMessages.invalidHttpUrl() }).optional(),
-  /** Environment variable that holds the URL. */
-  urlEnv: z.string().min(1).optional(),
+  url: z
+    .string()
+    .refine(isHttpUrl, { error: configSchemaMessages.invalidHttpUrl() })
+    .optional()
+    .describe(
+      'The receiver. `https://user:password@host/…` uses basic authentication. This or `urlEnv` is required, except for Telegram, Pushover and PagerDuty.',
+    ),
+  urlEnv: z.string().min(1).optional().describe('Variable that holds the URL.'),
   ...tlsFields,
 };
 
@@ -29,27 +34,39 @@ function hasOneUrl({ url, urlEnv }: { url?: string | undefined; urlEnv?: string 
 }
 
 const channelFields = {
-  /** Identifies the channel in alarms, logs and the store. */
-  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}$/, configSchemaMessages.invalidChannelName()),
-  /** Less severe alarms are not sent. */
-  minSeverity: z.enum(alarmSeverities).default('warning'),
-  /** Limits the channel to these clusters. Default: all clusters, and alarms about the aggregator itself. */
-  clusters: z.array(z.string().min(1)).min(1).optional(),
+  name: z
+    .string()
+    .regex(/^[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}$/, configSchemaMessages.invalidChannelName())
+    .describe('Identifies the channel. A renamed channel receives all active alarms again.'),
+  minSeverity: z.enum(alarmSeverities).default('warning').describe('Less severe alarms are not sent.'),
+  clusters: z
+    .array(z.string().min(1))
+    .min(1)
+    .optional()
+    .describe(
+      'Limits the channel to these clusters. Default: all clusters, and alarms about the aggregator itself.',
+    ),
 };
 
 const httpFields = {
   ...channelFields,
   ...urlFields,
-  /** The service's bot token, application token or integration key. Other types send it as a bearer token. */
-  token: z.string().min(1).optional(),
-  /** Environment variable that holds the token. */
-  tokenEnv: z.string().min(1).optional(),
+  token: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "The service's bot token, application token or integration key. Other types send it as a bearer token.",
+    ),
+  tokenEnv: z.string().min(1).optional().describe('Variable that holds the token.'),
 };
 
 const httpChannelSchema = z
   .strictObject({
     ...httpFields,
-    type: z.enum(['webhook', 'alertmanager', 'ntfy', 'discord', 'teams', 'googlechat', 'gotify']),
+    type: z
+      .enum(['webhook', 'alertmanager', 'ntfy', 'discord', 'teams', 'googlechat', 'gotify'])
+      .describe('The kind of receiver.'),
   })
   .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() })
   .refine(({ token, tokenEnv }) => token === undefined || tokenEnv === undefined, {
@@ -86,18 +103,19 @@ export const chatIdSchema = z.union(
 );
 
 const telegramChannelSchema = hostedChannelSchema.safeExtend({
-  type: z.literal('telegram'),
-  chatId: chatIdSchema,
+  type: z.literal('telegram').describe('The kind of receiver.'),
+  chatId: chatIdSchema.describe('The number of the chat, or the `@name` of a public one.'),
 });
 
-const pagerDutyChannelSchema = hostedChannelSchema.safeExtend({ type: z.literal('pagerduty') });
+const pagerDutyChannelSchema = hostedChannelSchema.safeExtend({
+  type: z.literal('pagerduty').describe('The kind of receiver.'),
+});
 
 const pushoverChannelSchema = hostedChannelSchema
   .safeExtend({
-    type: z.literal('pushover'),
-    /** The key of the user or group that gets the messages. */
-    user: z.string().min(1).optional(),
-    userEnv: z.string().min(1).optional(),
+    type: z.literal('pushover').describe('The kind of receiver.'),
+    user: z.string().min(1).optional().describe('The key of the user or group that gets the messages.'),
+    userEnv: z.string().min(1).optional().describe('Variable that holds the user key.'),
   })
   .refine(({ user, userEnv }) => (user === undefined) !== (userEnv === undefined), {
     error: configSchemaMessages.oneUserKey(),
@@ -112,19 +130,28 @@ const hostSchema = z
 
 const smtpSchema = z
   .strictObject({
-    host: hostSchema,
-    /** The name in the `EHLO` greeting. Default: this host's name if it is fully qualified, or else the domain of `from`. */
-    clientName: hostSchema.optional(),
-    /** Default: 465 with `security: tls`, 25 with `security: none`, otherwise 587. */
-    port: z.number().int().min(1).max(65_535).optional(),
-    /**
-     * `tls` encrypts from the start, `starttls` requires an upgrade, and `none` never encrypts. Default: `tls` on port
-     * 465, `starttls` with a user name, and otherwise an upgrade if the server offers it.
-     */
-    security: z.enum(['tls', 'starttls', 'none']).optional(),
-    username: z.string().min(1).optional(),
-    password: z.string().min(1).optional(),
-    passwordEnv: z.string().min(1).optional(),
+    host: hostSchema.describe('Host name or address.'),
+    clientName: hostSchema
+      .optional()
+      .describe(
+        "The name in the `EHLO` greeting. Default: this host's name if it is fully qualified, or else the domain of `from`.",
+      ),
+    port: z
+      .number()
+      .int()
+      .min(1)
+      .max(65_535)
+      .optional()
+      .describe('TCP port. Default: 587; 465 with `security: tls`; 25 with `security: none`.'),
+    security: z
+      .enum(['tls', 'starttls', 'none'])
+      .optional()
+      .describe(
+        '`tls` encrypts from the start, `starttls` requires an upgrade, and `none` never encrypts. Default: `tls` on port 465, `starttls` with a user name, and otherwise an upgrade if the server offers it.',
+      ),
+    username: z.string().min(1).optional().describe('User name for the login.'),
+    password: z.string().min(1).optional().describe('Password of `username`.'),
+    passwordEnv: z.string().min(1).optional().describe('Variable that holds the password.'),
     ...tlsFields,
   })
   .refine(
@@ -144,13 +171,14 @@ const mailboxSchema = z
 
 const emailChannelSchema = z.strictObject({
   ...channelFields,
-  type: z.literal('email'),
-  smtp: smtpSchema,
-  from: mailboxSchema,
-  /** One recipient or a list of them. */
-  to: z.union([mailboxSchema, z.array(mailboxSchema).min(1)], {
-    error: configSchemaMessages.invalidRecipients(),
-  }),
+  type: z.literal('email').describe('The kind of receiver.'),
+  smtp: smtpSchema.describe('The mail server.'),
+  from: mailboxSchema.describe('The sender.'),
+  to: z
+    .union([mailboxSchema, z.array(mailboxSchema).min(1)], {
+      error: configSchemaMessages.invalidRecipients(),
+    })
+    .describe('One recipient or a list of them.'),
 });
 
 export const channelSchema = z.discriminatedUnion('type', [
@@ -171,7 +199,14 @@ export const channelTypes: readonly ChannelType[] = channelSchema.options.flatMa
 const heartbeatSchema = z
   .strictObject({
     ...urlFields,
-    intervalMs: z.number().int().min(1_000).max(86_400_000).default(60_000),
+    url: urlFields.url.describe('The URL to request. Set either this or `urlEnv`.'),
+    intervalMs: z
+      .number()
+      .int()
+      .min(1_000)
+      .max(86_400_000)
+      .default(60_000)
+      .describe('Delay between requests.'),
   })
   .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() });
 
@@ -189,7 +224,12 @@ export const notificationsConfigSchema = z.strictObject({
             message: configSchemaMessages.duplicateChannel({ index: names.indexOf(name) }),
           });
     })
-    .default([]),
-  heartbeat: heartbeatSchema.optional(),
+    .default([])
+    .describe('The receivers of notifications.'),
+  heartbeat: heartbeatSchema
+    .optional()
+    .describe(
+      "A URL that the aggregator requests regularly, so that a dead man's switch notices when it stops.",
+    ),
 });
 export type NotificationsConfig = z.infer<typeof notificationsConfigSchema>;

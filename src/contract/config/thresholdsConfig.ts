@@ -9,10 +9,8 @@ const percentSchema = z.number(invalidPercent).min(1, invalidPercent).max(100, i
 
 const usageLevelsConfigSchema = z
   .strictObject({
-    /** The usage in percent at which a warning starts. */
-    warning: percentSchema.optional(),
-    /** The usage in percent at which the alarm turns critical. */
-    critical: percentSchema.optional(),
+    warning: percentSchema.optional().describe('The usage in percent at which a warning starts.'),
+    critical: percentSchema.optional().describe('The usage in percent at which the alarm turns critical.'),
   })
   .refine(({ warning, critical }) => warning === undefined || critical === undefined || warning <= critical, {
     path: ['warning'],
@@ -26,36 +24,60 @@ const invalidInterval = { error: configSchemaMessages.invalidCheckInterval() };
 const intervalSchema = z.int(invalidInterval).min(0, invalidInterval).max(10_000, invalidInterval);
 
 const nodeThresholdsSchema = z.strictObject({
-  /** For one node, it applies to the local storages. */
-  storage: usageLevelsConfigSchema.optional(),
-  memory: usageLevelsConfigSchema.optional(),
-  cpu: usageLevelsConfigSchema.optional(),
-  /** The node's root file system. Default: the levels of `storage`. */
-  systemDisk: usageLevelsConfigSchema.optional(),
-  /** How often SMART data is read, which wakes sleeping disks. 0 turns it off. */
-  smartIntervalHours: intervalSchema.optional(),
+  storage: usageLevelsConfigSchema
+    .optional()
+    .describe(
+      'Usage of a storage. For one node, it applies to the local storages. Default: warning 90, critical 95.',
+    ),
+  memory: usageLevelsConfigSchema
+    .optional()
+    .describe('Memory usage of a node, for two minutes. Default: critical 95.'),
+  cpu: usageLevelsConfigSchema
+    .optional()
+    .describe('CPU usage of a node, for two minutes. Default: warning 95, never critical.'),
+  systemDisk: usageLevelsConfigSchema
+    .optional()
+    .describe("Usage of a node's root file system. Default: the levels of `storage`."),
+  smartIntervalHours: intervalSchema
+    .optional()
+    .describe('Hours between SMART reads, which wake sleeping disks. 0 turns them off. Default: `1`.'),
 });
 
 const guestThresholdsSchema = z.strictObject({
-  /** The root disk of a container, and the file systems of a VM. */
-  guestDisk: usageLevelsConfigSchema.optional(),
-  /** How often a VM's file systems are read through its guest agent. 0 turns it off. */
-  guestAgentIntervalMinutes: intervalSchema.optional(),
-  /** The maximum age of the last backup of a guest that is in a backup job. `null` removes an inherited limit. */
-  backupAgeHours: z.number(invalidHours).positive(invalidHours).nullable().optional(),
+  guestDisk: usageLevelsConfigSchema
+    .optional()
+    .describe("Usage of a guest's fullest file system. Default: warning 90, critical 95."),
+  guestAgentIntervalMinutes: intervalSchema
+    .optional()
+    .describe(
+      "Minutes between reads of a VM's file systems through its guest agent. 0 turns them off. Default: `15`.",
+    ),
+  backupAgeHours: z
+    .number(invalidHours)
+    .positive(invalidHours)
+    .nullable()
+    .optional()
+    .describe(
+      "Maximum age of the last backup of a guest that is in a backup job. `null` removes an inherited limit. Default: only the job's schedule counts.",
+    ),
 });
 
 /** Alarm thresholds in the configuration file. Omitted values are inherited from the global ones, then the defaults. */
 export const thresholdsConfigSchema = z.strictObject({
   ...nodeThresholdsSchema.shape,
   ...guestThresholdsSchema.shape,
-  /** Overrides by node name. */
-  nodes: z.record(z.string().min(1), nodeThresholdsSchema).optional(),
-  /** Overrides by storage name. They take precedence over those of a node. */
-  storages: z.record(z.string().min(1), usageLevelsConfigSchema).optional(),
-  /** Overrides by guest tag. If several match, later ones take precedence. */
-  tags: z.record(z.string().min(1), guestThresholdsSchema).optional(),
-  /** Overrides by VMID. They take precedence over those of a tag. */
-  guests: z.record(z.string().regex(/^[1-9]\d*$/), guestThresholdsSchema).optional(),
+  nodes: z.record(z.string().min(1), nodeThresholdsSchema).optional().describe('Overrides by node name.'),
+  storages: z
+    .record(z.string().min(1), usageLevelsConfigSchema)
+    .optional()
+    .describe('Overrides by storage name. They take precedence over those of a node.'),
+  tags: z
+    .record(z.string().min(1), guestThresholdsSchema)
+    .optional()
+    .describe('Overrides by guest tag. If several match, later ones take precedence.'),
+  guests: z
+    .record(z.string().regex(/^[1-9]\d*$/), guestThresholdsSchema)
+    .optional()
+    .describe('Overrides by VMID. They take precedence over those of a tag.'),
 });
 export type ThresholdsConfig = z.infer<typeof thresholdsConfigSchema>;
