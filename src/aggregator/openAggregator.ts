@@ -23,6 +23,7 @@ import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
 import { RollingService } from './changes/rolling/rollingService.ts';
 import { createRollingUpdateBlocker } from './changes/rolling/rollingUpdateBlocker.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
+import { startRunRetention } from './changes/runs/runRetention.ts';
 import type { FleetCollector } from './collect/collector.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import {
@@ -208,6 +209,17 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     readClusterTime: () => firstClusterTime(clusters.intentClusters),
     logger,
   });
+  const runRetention =
+    store &&
+    startRunRetention(
+      {
+        runs: store.runs,
+        retentionDays: config.history.runRetentionDays,
+        clock,
+        readClusterTime: () => firstClusterTime(clusters.intentClusters),
+      },
+      logger,
+    );
   const { netbox } = config;
   const syncLocks = new SyncLocks(store?.leases ?? null, clock);
   const openSyncService = ({ config: netboxConfig, error }: RegisteredNetBox): NetBoxSyncService =>
@@ -389,6 +401,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       await writeServices?.intent.dispose();
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
+      runRetention?.dispose();
       await history.dispose();
       await cleaner?.waitForDeletions();
       suppressions.dispose();

@@ -3,8 +3,10 @@ import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { backupMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
-import { runInitCommand } from './init/initCommand.ts';
+import { addChannel, addCluster } from './init/addCommands.ts';
+import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
+import { setupCommand } from './init/setupCommand.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runPeopleCommand } from './peopleCommand.ts';
 import { peopleMessages } from './peopleMessages.ts';
@@ -27,7 +29,9 @@ export interface Subcommand {
 
 /** The commands of `proxbox-aggregator` by name, in the order of its help. */
 export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
-  ['init', { summary: initMessages.summary, run: runInitCommand }],
+  ['init', { summary: initMessages.summary, run: setupCommand('init', initialize) }],
+  ['add-cluster', { summary: initMessages.addClusterSummary, run: setupCommand('add-cluster', addCluster) }],
+  ['add-channel', { summary: initMessages.addChannelSummary, run: setupCommand('add-channel', addChannel) }],
   ['check', { summary: checkMessages.summary, run: runCheckCommand }],
   ['status', { summary: statusMessages.summary, run: runStatusCommand }],
   ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],

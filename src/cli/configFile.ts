@@ -31,7 +31,7 @@ export function readConfigFile(file: string): AggregatorConfig {
 
 /** Returns a configuration with its secrets resolved from its `secretsFile` and the environment. */
 export function loadConfig(file: string, config: AggregatorConfig = readConfigFile(file)): ResolvedConfig {
-  return resolveConfig(config, { ...process.env, ...readSecrets(file, config) });
+  return resolveConfig(config, { ...process.env, ...parseSecrets(readSecretsText(file, config)) });
 }
 
 /** Returns a configuration that has only the store, so that the other secrets need not be available. */
@@ -63,14 +63,13 @@ function unconfigured({ clusters }: AggregatorConfig, names: readonly string[]):
   return names.filter((name) => !clusters.some((cluster) => cluster.name === name));
 }
 
-function readSecrets(configFile: string, { secretsFile }: AggregatorConfig): Record<string, string> {
-  if (secretsFile === undefined) return {};
+/** Returns the content of a configuration's secrets file, which is empty if it has none. */
+export function readSecretsText(configFile: string, { secretsFile }: AggregatorConfig): string {
+  if (secretsFile === undefined) return '';
   const file = path.resolve(path.dirname(configFile), secretsFile);
-  let text: string;
   try {
-    text = decodeConfig(readFileSync(file));
+    return decodeConfig(readFileSync(file));
   } catch (error) {
     throw new ConfigError([configFileMessages.secretsUnreadable({ file, code: codeOf(error) })]);
   }
-  return parseSecrets(text);
 }

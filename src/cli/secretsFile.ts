@@ -22,6 +22,13 @@ export function parseSecrets(text: string): Record<string, string> {
   return Object.fromEntries(secrets);
 }
 
+/** Returns the names of the secrets whose value appears to include a trailing comment. */
+export function findTrailingComments(text: string): string[] {
+  return [...text.matchAll(/^[ \t]*(?:export +)?(\w+) *=(?! *(['"]).*\2 *$).*[ \t]#/gm)].map(
+    ([, name = '']) => name,
+  );
+}
+
 /** Formats single-line secrets for {@link parseSecrets}. */
 export function formatSecrets(secrets: Readonly<Record<string, string>>): string {
   return Object.entries(secrets)

@@ -114,6 +114,67 @@ describe('setting up an aggregator', () => {
       assert.deepEqual(readdirSync(folder), []);
     });
 
+    it('reports an unusable store before it asks anything', async () => {
+      const url = `postgres://ops@${encodeURIComponent(folder)}/none`;
+      const { stderr } = await runCommand(['init', '--config', file, '--no-input'], {
+        [initVariables.storeUrl]: url,
+      });
+      assert.ok(stderr.includes(initVariables.storeUrl), stderr);
+    });
+
+    const addCluster = ({ url, fingerprint, token }: SimulatedCluster, ...more: string[]) =>
+      runCommand(
+        [
+          'add-cluster',
+          '--config',
+          file,
+          '--no-input',
+          '--url',
+          url,
+          '--fingerprint',
+          fingerprint ?? '',
+          ...more,
+        ],
+        { [initVariables.token]: token },
+      );
+
+    it('is extended by a cluster, and keeps its comments', async () => {
+      await init(trust());
+      writeFileSync(file, `# ours\n${readFileSync(file, 'utf8')}`);
+      assert.equal((await addCluster(second)).code, 0);
+      assert.deepEqual(
+        loadConfig(file).clusters.map(({ name }) => name),
+        ['north', 'south'],
+      );
+      assert.match(readFileSync(file, 'utf8'), /^# ours/);
+      assert.equal((await check()).code, 0);
+    });
+
+    it('refuses a cluster or a name that is already configured', async () => {
+      await init(trust());
+      const before = readFileSync(file, 'utf8');
+      assert.equal((await addCluster(first, '--name', 'again')).code, 2);
+      assert.equal((await addCluster(second, '--name', 'north')).code, 2);
+      assert.equal(readFileSync(file, 'utf8'), before);
+    });
+
+    it('gives two added channels of one type their own secrets', async () => {
+      file = path.join(folder, 'own.json');
+      writeFileSync(file, '{"clusters": []}');
+      const channels = ['a', 'b'].map((name) => ({
+        name,
+        target: { url: `https://chat.example.net/${name}` },
+      }));
+      for (const { name, target } of channels)
+        await runCommand(
+          ['add-channel', '--config', file, '--no-input', '--channel', 'webhook', '--name', name],
+          { [initVariables.channelUrl]: target.url },
+        );
+      assert.partialDeepStrictEqual(loadConfig(file).notifications.channels, channels);
+      const { secretsFile } = JSON.parse(readFileSync(file, 'utf8'));
+      assert.equal(statSync(path.join(folder, secretsFile)).mode & 0o077, 0);
+    });
+
     it('changes nothing if one of its files exists', async () => {
       for (const name of ['aggregator.yaml', 'aggregator.secrets.env', 'aggregator.db']) {
         writeFileSync(path.join(folder, name), 'precious');
@@ -145,6 +206,18 @@ describe('setting up an aggregator', () => {
         file,
         JSON.stringify({ clusters: [{ name: 'main', endpoints }], callDeadlineMs: 60_000, ...more }),
       );
+
+    it('warns about a comment after a secret, but not about a quoted value', async () => {
+      write([endpointOf(first)], { secretsFile: 'secrets' });
+      writeFileSync(
+        path.join(folder, 'secrets'),
+        "ONE=a # old\nTWO='a # b'\nTHREE='a' # old\nFOUR=a#b\n# note\n",
+      );
+      assert.deepEqual((await check('--offline')).stdout.match(/\b(ONE|TWO|THREE|FOUR)\b/g), [
+        'ONE',
+        'THREE',
+      ]);
+    });
 
     it('tests every endpoint, although the first one works', async () => {
       const { url, fingerprint } = first.endpoints.at(-1) ?? assert.fail();

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { findPostgres } from '../../scripts/lib/postgres.mjs';
-import { toLibpqConnection } from '../../src/aggregator/store/backupStore.ts';
+import { toLibpqConnection } from '../../src/aggregator/store/copyStore.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { runCommand } from '../support/runCommand.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
+import { removeExpiredRuns } from '../../src/aggregator/changes/runs/runRetention.ts';
 import type { ApprovalRequestRecord } from '../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/repositories/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
@@ -331,5 +332,50 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     assert.deepEqual(ids(await approvalRequests.list({ limit: 5, states: ['executing'] })), [running.id]);
     assert.deepEqual(ids(await approvalRequests.list({ limit: 1 })), [approved.id]);
     assert.deepEqual(ids(await approvalRequests.list({ limit: 5, beforeId: running.id })), [pending.id]);
+  });
+});
+
+describeOnEngines('the retention of runs', (stores) => {
+  const all = ['old', 'recent', 'unfinished', 'rolling', 'unjournaled'];
+  const remaining = async (retentionDays: number | undefined, clusterTimeMs: number | null) => {
+    const { clock } = stores;
+    const { runs, db } = await stores.fresh();
+    const old = { state: 'done', ended_at_ms: 2_000 } as const;
+    const fields = [
+      old,
+      { ...old, ended_at_ms: clock.now() - 29 * day },
+      {},
+      { ...old, cluster: 'lab' },
+      { ...old, audit_entry_id: 'open' },
+    ];
+    for (const [index, run_uuid] of all.entries())
+      await runs.create(run({ run_uuid, ...fields[index] }), [{ ...item, run_uuid }], planned);
+    await db.insertInto('audit_open').values({ entry_id: 'open', at_ms: 0 }).execute();
+    await db
+      .insertInto('rolling_updates')
+      .values({
+        run_uuid: 'u',
+        cluster: 'lab',
+        request_hash: '',
+        state_json: '{}',
+        version: 0,
+        lease_expires_at_ms: 0,
+        created_at_ms: 0,
+      })
+      .execute();
+    await removeExpiredRuns({ runs, retentionDays, clock, readClusterTime: async () => clusterTimeMs });
+    return (await Promise.all(all.map((id) => runs.find(id)))).flatMap((found) => found?.run.run_uuid ?? []);
+  };
+
+  it('removes only expired runs that nothing needs', async () => {
+    assert.deepEqual(await remaining(30, stores.clock.now() + 100 * day), all.slice(1));
+  });
+
+  it('removes nothing unless it is configured', async () => {
+    assert.deepEqual(await remaining(undefined, stores.clock.now()), all);
+  });
+
+  it("removes nothing unless a cluster's clock agrees", async () => {
+    for (const timeMs of [null, day]) assert.deepEqual(await remaining(30, timeMs), all);
   });
 });

@@ -44,6 +44,15 @@ const withPve3 = (isOnline: boolean) =>
   });
 
 describeOnEngines('timeline', (stores) => {
+  it('records a change whose name contains a NUL character', async () => {
+    const { history, db } = await stores.fresh();
+    await history.apply('prod', [change('pve1', 'online', baseMs)]);
+    await history.apply('prod', [change('pve1', 'offline', baseMs + 1, { name: 'a\0b' })]);
+    assert.partialDeepStrictEqual(await db.selectFrom('timeline_events').select('name').execute(), [
+      { name: 'a\ufffdb' },
+    ]);
+  });
+
   it('keeps events and last states when it is reopened', async () => {
     const location = await stores.next();
     const first = await stores.open(location);

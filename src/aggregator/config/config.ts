@@ -249,7 +249,7 @@ export function resolveConfig(
       ...(entry.clusters === undefined ? {} : { clusters: entry.clusters }),
     };
   });
-  const store = resolveStore(config, readVariable);
+  const store = resolveStore(config, readVariable, environment.PROXBOX_UPGRADE_BACKUP_DIR);
   const netbox = config.netbox === undefined ? null : resolveNetBox(config.netbox, readVariable);
   const notifications = resolveNotifications(config.notifications, {
     readVariable,
@@ -323,14 +323,18 @@ function resolveOidc(
 function resolveStore(
   { store }: AggregatorConfig,
   readVariable: (name: string, path: string) => string,
+  upgradeBackupDir: string | undefined,
 ): ResolvedStore | null {
   if (store === undefined) return null;
-  const mustExistOption = store.mustExist === true ? { mustExist: true } : {};
-  if (store.sqlite !== undefined) return { kind: 'sqlite', file: store.sqlite, ...mustExistOption };
+  const options = {
+    ...(store.mustExist === true && { mustExist: true }),
+    ...(upgradeBackupDir ? { upgradeBackupDir } : {}),
+  };
+  if (store.sqlite !== undefined) return { kind: 'sqlite', file: store.sqlite, ...options };
   return {
     kind: 'postgres',
     url: store.postgres ?? readVariable(store.postgresEnv ?? '', 'store.postgresEnv'),
-    ...mustExistOption,
+    ...options,
   };
 }
 

@@ -31,6 +31,7 @@ import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
 import { isStoreOutage } from './storeFailure.ts';
 import { storeMessages } from './storeMessages.ts';
+import { backUpBeforeUpgrade } from './upgradeBackup.ts';
 
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openDatabase(
@@ -47,7 +48,7 @@ export async function openDatabase(
       throw missingStoreError(config);
     const opened = await connect(config, { clock: systemClock, logger });
     try {
-      await prepare(opened, config, redact, logger);
+      await prepare(opened, config, redact, { logger, secrets });
       connected = opened;
       await clock.sync();
       return opened;
@@ -94,10 +95,11 @@ async function prepare(
   db: Kysely<StoreSchema>,
   config: ResolvedStore,
   redact: RedactText,
-  logger: StoreOptions['logger'],
+  { logger, secrets }: Pick<StoreOptions, 'logger' | 'secrets'>,
 ): Promise<void> {
   const isNew = !(await hasTables(db));
   if (isNew && config.mustExist === true) throw missingStoreError(config);
+  if (!isNew) await backUpBeforeUpgrade(db, config, { logger, secrets });
   await migrate(db, config.kind);
   if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
   // A store that is full or read-only must still open.

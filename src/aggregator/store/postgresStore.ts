@@ -26,7 +26,7 @@ const bigintOid = 20;
  */
 export async function openPostgres(url: string, clock: Clock, logger: Logger): Promise<Kysely<StoreSchema>> {
   const pool = new pg.Pool({
-    connectionString: url,
+    connectionString: withExplicitSslMode(url),
     application_name: 'proxbox-aggregator',
     max: 10,
     connectionTimeoutMillis: connectTimeoutMs,
@@ -47,8 +47,13 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     client.release();
   } catch (error) {
     await pool.end();
+    const details = { location: describePostgresUrl(url), reason: reasonOf(error) };
+    if (details.reason.includes('unsupported startup parameter'))
+      throw new StoreError(storeMessages.poolerRefused({ location: details.location }));
     throw new StoreError(
-      storeMessages.postgresFailed({ location: describePostgresUrl(url), reason: codeOf(error) }),
+      /CERT|SIGNATURE/.test(codeOf(error))
+        ? storeMessages.postgresUntrusted(details)
+        : storeMessages.postgresFailed(details),
       // The original error may name the user, so only its code is kept.
       isConnectionError(error)
         ? new StoreUnreachableError(new Error(codeOf(error)))
@@ -58,6 +63,20 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
   return new Kysely<StoreSchema>({
     dialect: new PostgresDialect({ pool: withOutageTracking(pool, outages, clock) }),
   });
+}
+
+/** The driver treats these modes as `verify-full`, and says so in a warning that would break the JSON log. */
+function withExplicitSslMode(url: string): string {
+  return /[?&]uselibpqcompat=true/.test(url)
+    ? url
+    : url.replace(/([?&]sslmode=)(?:prefer|require|verify-ca)(?=&|$)/, '$1verify-full');
+}
+
+/** Returns why a connection failed. Quoted names are left out, because one of them may be the user's. */
+function reasonOf(error: unknown): string {
+  if (error instanceof pg.DatabaseError)
+    return `${error.code}: ${error.message.replace(/ ?["«»][^"«»]*["«»]/g, '')}`;
+  return error instanceof Error && (!('code' in error) || 'path' in error) ? error.message : codeOf(error);
 }
 
 /** Wraps the pool so that connection failures are logged and reject with `StoreUnreachableError`. */

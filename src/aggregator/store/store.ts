@@ -32,6 +32,8 @@ export type ResolvedStore = (
 ) & {
   /** Whether to fail instead of creating a new store. */
   readonly mustExist?: boolean;
+  /** Where to back up the store before migrating it. */
+  readonly upgradeBackupDir?: string;
 };
 
 /** The persistent data: API keys, settings, audit journal, timeline, plans, runs and approval requests. */

@@ -4,7 +4,16 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const storeMessages = defineMessages('store', {
   newerVersion:
     'The store was written by a newer version of the aggregator. Use that version or a later one.',
-  migrationFailed: 'Could not upgrade the database schema. The store was not changed.',
+  migrationFailed:
+    'Could not create or upgrade the database schema ({reason}). The store was not changed. Check that this user owns the database and that its disk has free space.',
+  upgradeBackupFailed:
+    'The store was not upgraded, because its backup {file} could not be written. Fix the cause, or make your own backup and set PROXBOX_UPGRADE_BACKUP_DIR to an empty value. Cause: {reason}',
+  cannotCreateTables:
+    'The PostgreSQL user may not create tables in {location}. Make it the owner: ALTER DATABASE name OWNER TO user.',
+  poolerRefused:
+    'The connection pooler at {location} refused the timeouts of the connection. In PgBouncer, set "ignore_startup_parameters = statement_timeout, lock_timeout, idle_in_transaction_session_timeout", and set these timeouts on the database role.',
+  postgresUntrusted:
+    'Could not verify the certificate of PostgreSQL at {location} ({reason}). Use a host name that the certificate lists, and add sslmode=verify-full&sslrootcert=FILE to the connection string.',
   missing:
     'No store was found at {location}. Check that the location is correct and the volume is mounted. The store is created on first start unless store.mustExist is set.',
   sqliteFailed:

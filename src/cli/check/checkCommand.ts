@@ -10,8 +10,9 @@ import { requireCaFiles } from '../caFiles.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
-import { loadConfig } from '../configFile.ts';
+import { loadConfig, readConfigFile, readSecretsText } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
+import { findTrailingComments } from '../secretsFile.ts';
 import { checkChannels } from './checkChannels.ts';
 import { checkCluster } from './checkCluster.ts';
 import { checkMessages } from './checkMessages.ts';
@@ -43,13 +44,23 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
   if (options === null) return exitCodes.passed;
   if (options.config === undefined) throw new UsageError(cliMessages.configRequired());
   let config: ResolvedConfig;
+  let secretWarnings: CheckResult[] = [];
   try {
-    config = loadConfig(options.config);
+    const parsed = readConfigFile(options.config);
+    secretWarnings = findTrailingComments(readSecretsText(options.config, parsed)).map((name) => ({
+      state: 'warning',
+      subject: 'secrets',
+      message: checkMessages.trailingComment({ name }),
+    }));
+    config = loadConfig(options.config, parsed);
     requireCaFiles(config);
   } catch (error) {
     const problems = describeError(error).lines.map((line) => line.replace(/^config: /, ''));
     report(
-      problems.map((message) => ({ state: 'failed', subject: 'configuration', message })),
+      [
+        ...problems.map((message): CheckResult => ({ state: 'failed', subject: 'configuration', message })),
+        ...secretWarnings,
+      ],
       options,
     );
     return exitCodes.invalid;
@@ -57,6 +68,7 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
   const secrets = secretsOf(config);
   const results: CheckResult[] = [
     { state: 'ok', subject: 'configuration', message: checkMessages.valid({ file: options.config }) },
+    ...secretWarnings,
     ...(options.offline ? [] : await checkConnections(config)),
     ...checkChannels(config),
   ];

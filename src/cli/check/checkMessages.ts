@@ -42,6 +42,8 @@ export const checkMessages = defineMessages('cliCheck', {
   storeOutdated:
     'The store at {location} is from an older version. It will be upgraded when the aggregator next starts, so run the backup command first.',
   storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
+  trailingComment:
+    'The value of {name} includes a "#" and the text after it. Move a comment to its own line, or quote the value.',
   nodeSafetyOff:
     'A script can reboot or shut down a node even if that breaks quorum or blocks Ceph. Add "enforceNodeSafety: true" to the configuration.',
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',

@@ -24,10 +24,11 @@ export interface StoreCheck {
 }
 
 /** Checks that the store can be used, without creating or migrating it. */
-export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck> {
+export async function checkStore({ store }: Pick<ResolvedConfig, 'store'>): Promise<StoreCheck> {
   if (store === null) return toCheck('ok', checkMessages.noStore(), false);
   const { inspectStore } = await import('../../aggregator/store/inspectStore.ts');
   try {
+    if (store.kind === 'sqlite') await (await import('../../aggregator/store/sqliteStore.ts')).loadSqlite();
     return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (inspectedStore) =>
       evaluateStore(store, inspectedStore),
     );
@@ -39,7 +40,12 @@ export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck>
 }
 
 async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStore): Promise<StoreCheck> {
-  const { location } = inspectedStore;
+  const { location, schema, db } = inspectedStore;
+  if (store.kind === 'postgres' && db !== undefined && (schema === 'missing' || schema === 'older')) {
+    const { canCreateTables } = await import('../../aggregator/store/inspectStore.ts');
+    if (!(await canCreateTables(db)))
+      return toCheck('failed', storeMessages.cannotCreateTables({ location }), null);
+  }
   switch (inspectedStore.schema) {
     case 'missing':
       if (store.mustExist === true) return toCheck('failed', storeMessages.missing({ location }), null);
@@ -70,7 +76,7 @@ async function inspectDatabase(db: Store['db']): Promise<Omit<StoreCheck, 'resul
 }
 
 /** Whether the nearest existing ancestor of a file is a directory that this user can write to. */
-function canCreate(file: string): boolean {
+export function canCreate(file: string): boolean {
   const parent = path.dirname(file);
   if (!existsSync(parent)) return canCreate(parent);
   try {

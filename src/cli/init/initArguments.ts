@@ -6,7 +6,7 @@ import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
 
-/** Parses the arguments of the `init` command. */
+/** Parses the arguments of `init`, `add-cluster` and `add-channel`. */
 
 /** The options of `aggregator init`. Secrets are never options, because other users can see a process's arguments. */
 export interface InitOptions {
@@ -38,34 +38,56 @@ export const initVariables = {
 
 export const defaultConfigFile = 'aggregator.yaml';
 
-/** Parses the arguments after `aggregator init`. Returns `null` if the help was printed. @throws UsageError */
-export function readInitArguments(args: readonly string[]): InitOptions | null {
+/** The service's state directory, which the Debian package's launcher sets. The launcher also starts or reloads the service. */
+export function serviceDirectory(): string | null {
+  return process.env.PROXBOX_SERVICE_DIR || null;
+}
+
+export type SetupCommand = 'init' | 'add-cluster' | 'add-channel';
+
+function createSetupCommand(name: SetupCommand) {
   const help = initMessages;
-  const command = createCommand('proxbox-aggregator init', help.description())
-    .option('--config <FILE>', help.configOption({ file: defaultConfigFile }))
-    .option('--url <URL>', help.urlOption(), collect)
-    .option('--name <NAME>', help.nameOption())
-    .option('--token-file <FILE>', help.tokenFileOption())
-    .option('--fingerprint <SHA256>', help.fingerprintOption())
-    .option('--ca-file <FILE>', help.caFileOption())
-    .option('--no-discover', help.noDiscoverOption())
-    .option('--store <FILE>', help.storeOption())
-    .option('--actor <NAME>', help.actorOption())
-    .option('--channel <TYPE>', help.channelOption({ types: channelTypes.join(', ') }))
-    .option('--mail-from <ADDRESS>', help.mailFromOption())
-    .option('--mail-to <ADDRESS>', help.mailToOption(), collect)
+  const description = {
+    init: help.description,
+    'add-cluster': help.addClusterDescription,
+    'add-channel': help.addChannelDescription,
+  }[name];
+  const configHelp = name === 'init' ? help.configOption : help.existingConfigOption;
+  const command = createCommand(`proxbox-aggregator ${name}`, description())
+    .option('--config <FILE>', configHelp({ file: defaultConfigFile }))
+    .option('--name <NAME>', name === 'add-channel' ? help.channelNameOption() : help.nameOption());
+  const variables: Record<string, string> = {};
+  if (name !== 'add-channel') {
+    command
+      .option('--url <URL>', help.urlOption(), collect)
+      .option('--token-file <FILE>', help.tokenFileOption())
+      .option('--fingerprint <SHA256>', help.fingerprintOption())
+      .option('--ca-file <FILE>', help.caFileOption())
+      .option('--no-discover', help.noDiscoverOption());
+    variables[initVariables.token] = help.tokenVariable();
+  }
+  if (name !== 'add-cluster') {
+    command
+      .option('--channel <TYPE>', help.channelOption({ types: channelTypes.join(', ') }))
+      .option('--mail-from <ADDRESS>', help.mailFromOption())
+      .option('--mail-to <ADDRESS>', help.mailToOption(), collect);
+    variables[initVariables.channelUrl] = help.channelVariable();
+    variables[initVariables.channelToken] = help.channelTokenVariable();
+    variables[initVariables.channelRecipient] = help.channelRecipientVariable();
+  }
+  if (name === 'init') {
+    command.option('--store <FILE>', help.storeOption()).option('--actor <NAME>', help.actorOption());
+    variables[initVariables.storeUrl] = help.storeVariable();
+  }
+  return command
     .option('--no-input', help.noInputOption())
-    .addHelpText(
-      'after',
-      helpSection(help.variablesHeading(), {
-        [initVariables.token]: help.tokenVariable(),
-        [initVariables.channelUrl]: help.channelVariable(),
-        [initVariables.channelToken]: help.channelTokenVariable(),
-        [initVariables.channelRecipient]: help.channelRecipientVariable(),
-        [initVariables.storeUrl]: help.storeVariable(),
-      }),
-    );
-  const options = parseOptions<InitOptions>(command, args);
+    .addHelpText('after', helpSection(help.variablesHeading(), variables));
+}
+
+/** Parses the arguments after a setup command. Returns `null` if the help was printed. @throws UsageError */
+export function readInitArguments(command: SetupCommand, args: readonly string[]): InitOptions | null {
+  const help = initMessages;
+  const options = parseOptions<InitOptions>(createSetupCommand(command), args);
   if (options === null) return null;
   const { name, fingerprint, caFile, actor, store } = options;
   if (name !== undefined && !clusterNameSchema.safeParse(name).success)

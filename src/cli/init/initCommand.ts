@@ -5,16 +5,18 @@ import { ensureDirectory } from '../../aggregator/store/ensureDirectory.ts';
 import type { AggregatorConfigInput } from '../../contract/config/aggregatorConfig.ts';
 import type { NewChannel } from '../../contract/config/channelSetup.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
+import { canCreate, checkStore } from '../check/checkStore.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { CommandError, codeOf, print } from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
 import { formatSecrets } from '../secretsFile.ts';
 import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
-import { defaultConfigFile, type InitOptions, initVariables, readInitArguments } from './initArguments.ts';
+import { defaultConfigFile, type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { openTerminalPrompter, type Prompter, printInfo } from './prompter.ts';
+import { type Prompter, printInfo } from './prompter.ts';
 import { setUpChannel } from './setUpChannel.ts';
-import { type NewCluster, setUpCluster } from './setUpCluster.ts';
+import { type NewCluster, setUpCluster, toClusterEntry } from './setUpCluster.ts';
+import { nextCommand } from './setupCommand.ts';
 
 /** The `init` command, which creates a configuration, its secrets file, the store and the first key. */
 
@@ -26,16 +28,6 @@ interface NewFiles {
   readonly sqlite: string | null;
 }
 
-/** Runs `aggregator init …`. It asks for missing values only in a terminal. */
-export async function runInitCommand(args: readonly string[]): Promise<number> {
-  const options = readInitArguments(args);
-  if (options === null) return 0;
-  const prompter =
-    options.input && process.stdin.isTTY && options.tokenFile !== '-' ? openTerminalPrompter() : null;
-  await initialize(options, prompter).finally(() => prompter?.close());
-  return 0;
-}
-
 /**
  * Creates all files and prints the first key, or fails and leaves no file behind. It never replaces a file.
  *
@@ -44,18 +36,12 @@ export async function runInitCommand(args: readonly string[]): Promise<number> {
 export async function initialize(options: InitOptions, prompter: Prompter | null): Promise<void> {
   const storeUrl = process.env[initVariables.storeUrl]?.trim() || null;
   const files = resolveFilePaths(options, storeUrl !== null);
-  // SQLite would apply a leftover write-ahead log to the new store.
-  const paths = [
-    files.config,
-    files.secrets,
-    ...(files.sqlite === null ? [] : [files.sqlite, `${files.sqlite}-wal`]),
-  ];
-  const existing = paths.find(pathExists);
-  if (existing !== undefined) throw new CommandError(initMessages.exists({ file: existing }));
+  await checkPrerequisites(files, storeUrl);
   const cluster = await setUpCluster(options, prompter);
   const channel = await setUpChannel(options, prompter);
   const { config, secrets } = buildFileContents(files, cluster, channel, storeUrl);
-  const actor = options.actor?.trim() ?? actorSchema.safeParse(systemUserName()).data ?? 'admin';
+  const userName = serviceDirectory() === null ? systemUserName() : process.env.SUDO_USER;
+  const actor = options.actor?.trim() ?? actorSchema.safeParse(userName).data ?? 'admin';
 
   const created: string[] = [];
   const create = (file: string, text: string): void => {
@@ -85,10 +71,37 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
   printInfo(initMessages.created({ files: created.join(', ') }));
   printInfo(initMessages.newKeyIntro({ actor }));
   print(key);
-  const displayPath = options.config ?? defaultConfigFile;
-  const file = /^[\w./-]+$/.test(displayPath) ? displayPath : `'${displayPath.replaceAll("'", "'\\''")}'`;
-  if (channel !== null) printInfo(initMessages.nextTest({ file }));
-  printInfo(initMessages.nextStart({ file }));
+  printInfo(
+    serviceDirectory() === null
+      ? initMessages.nextStart({ command: nextCommand(options) })
+      : initMessages.serviceStarts(),
+  );
+  printInfo(initMessages.nextSignIn());
+  printInfo(
+    channel === null
+      ? initMessages.nextChannel({ command: nextCommand(options, 'add-channel') })
+      : initMessages.nextTest({ command: nextCommand(options, 'test-notification') }),
+  );
+}
+
+/** Fails before the first question if the files or the store cannot be created. */
+async function checkPrerequisites(
+  { config, secrets, sqlite }: NewFiles,
+  storeUrl: string | null,
+): Promise<void> {
+  // SQLite would apply a leftover write-ahead log to the new store.
+  for (const file of [config, secrets, ...(sqlite === null ? [] : [sqlite, `${sqlite}-wal`])]) {
+    if (pathExists(file)) throw new CommandError(initMessages.exists({ file }));
+    if (!canCreate(file)) throw new CommandError(initMessages.notWritable({ file }));
+  }
+  const { result, hasKey } = await checkStore({
+    store: sqlite === null ? { kind: 'postgres', url: storeUrl ?? '' } : { kind: 'sqlite', file: sqlite },
+  });
+  if (result.state === 'failed')
+    throw new CommandError(
+      initMessages.storeUnusable({ reason: result.message, variable: initVariables.storeUrl }),
+    );
+  if (hasKey === true) throw new CommandError(initMessages.storeInUse());
 }
 
 function resolveFilePaths(
@@ -96,11 +109,13 @@ function resolveFilePaths(
   usesPostgres: boolean,
 ): NewFiles {
   const { dir, name } = path.parse(path.resolve(config));
+  const stateDir = serviceDirectory();
+  const defaultStore = stateDir === null ? path.join(dir, `${name}.db`) : path.join(stateDir, 'store.db');
   return {
     config: path.resolve(config),
     secrets: path.join(dir, `${name}.secrets.env`),
     // The path is absolute, because a relative one would depend on the directory in which the aggregator starts.
-    sqlite: usesPostgres ? null : path.resolve(store ?? path.join(dir, `${name}.db`)),
+    sqlite: usesPostgres ? null : path.resolve(store ?? defaultStore),
   };
 }
 
@@ -115,27 +130,22 @@ function pathExists(file: string): boolean {
 
 function buildFileContents(
   files: NewFiles,
-  { name, token, endpoints, ca }: NewCluster,
+  cluster: NewCluster,
   channel: NewChannel | null,
   storeUrl: string | null,
 ): { readonly config: AggregatorConfigInput; readonly secrets: Readonly<Record<string, string>> } {
-  const tokenEnv = `PVE_TOKEN_${name.toUpperCase().replace(/\W/g, '_')}`;
+  const entry = toClusterEntry(cluster);
   return {
     config: {
       secretsFile: path.basename(files.secrets),
       store: files.sqlite === null ? { postgresEnv: 'POSTGRES_URL' } : { sqlite: files.sqlite },
       enforceNodeSafety: true,
+      history: { runRetentionDays: 365 },
       ...(channel === null ? {} : { notifications: { channels: [channel.config] } }),
-      clusters: [
-        {
-          name,
-          endpoints: endpoints.map((endpoint) => ({ ...endpoint, tokenEnv })),
-          ...(ca === null ? {} : { ca }),
-        },
-      ],
+      clusters: [entry.config],
     },
     secrets: {
-      [tokenEnv]: token,
+      ...entry.secrets,
       ...channel?.secrets,
       ...(storeUrl === null ? {} : { POSTGRES_URL: storeUrl }),
     },

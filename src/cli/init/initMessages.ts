@@ -1,10 +1,18 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Help, questions and output of the `init` command. */
+/** Help, questions and output of `init`, `add-cluster` and `add-channel`. */
 export const initMessages = defineMessages('cliInit', {
   summary: 'set up the first cluster and create the first API key',
   description:
     'Connects to a Proxmox VE cluster and creates a configuration file, a secrets file, a store and the first API key. When run in a terminal, it prompts for missing values. Only the key is printed to standard output. Existing files are never overwritten.',
+  addClusterSummary: 'add a cluster to the configuration',
+  addClusterDescription:
+    'Connects to a Proxmox VE cluster, and adds it to the configuration and its token to the secrets file. When run in a terminal, it prompts for missing values.',
+  addChannelSummary: 'add a notification channel to the configuration',
+  addChannelDescription:
+    'Adds a notification channel to the configuration, and its secrets to the secrets file. When run in a terminal, it prompts for missing values.',
+  existingConfigOption: 'configuration file to change (default: {file})',
+  channelNameOption: 'name of the channel (default: its type)',
   configOption: 'configuration file to create (default: {file})',
   urlOption: 'address of a node, such as pve1.example.net; repeat for other nodes in the same cluster',
   nameOption: 'name of the cluster in the aggregator (default: its name in Proxmox)',
@@ -14,7 +22,7 @@ export const initMessages = defineMessages('cliInit', {
   noDiscoverOption: "do not add the cluster's other nodes as endpoints",
   storeOption: 'SQLite file to create (default: next to the configuration)',
   actorOption: 'owner of the first key, which gets the view and admin permissions (default: your user name)',
-  channelOption: 'first notification channel: {types} or none',
+  channelOption: 'type of the notification channel: {types} or none',
   mailFromOption: 'sender for --channel email',
   mailToOption: 'recipient for --channel email (repeatable)',
   noInputOption: 'never prompt; fail if a value is missing',
@@ -26,6 +34,7 @@ export const initMessages = defineMessages('cliInit', {
   storeVariable: 'connection string of a PostgreSQL store, instead of SQLite',
 
   askUrl: 'Address of a Proxmox node:',
+  createToken: 'If you have no API token, create a read-only one as root on any Proxmox node:\n\n{commands}',
   askTokenId: 'API token ID (user@realm!tokenid):',
   askTokenSecret: 'API token secret (hidden):',
   certificate:
@@ -48,17 +57,34 @@ export const initMessages = defineMessages('cliInit', {
     'The cluster has only one endpoint, so the aggregator cannot monitor it while that node is down. Add the other nodes under endpoints in the configuration.',
   created: 'Created {files}',
   newKeyIntro: 'This is the API key for {actor}. Save it now, because it will not be shown again:',
-  nextTest: 'Send a test notification: proxbox-aggregator test-notification --config {file}',
-  nextStart: 'Start the aggregator: proxbox-aggregator --config {file}',
+  added: 'Added {name} to {file}.',
+  serviceStarts: 'The service will now start. To see its state: systemctl status proxbox-aggregator',
+  nextStart: 'Start the aggregator: {command}',
+  nextSignIn: 'Then sign in with the key at http://127.0.0.1:8800/ui/',
+  nextTest: 'Send a test notification: {command}',
+  nextChannel: 'Add a notification channel: {command}',
+  nextCheck: 'Check the configuration: {command}',
+  nextReload: 'To apply the change, send the aggregator SIGHUP, or run: systemctl reload proxbox-aggregator',
 
+  notWritable:
+    'This user cannot write to the folder of {file}. Run the command as its owner, or choose another path.',
+  storeUnusable: '{reason} The variable {variable} selects a PostgreSQL store.',
+  storeInUse:
+    'This database already has a store with API keys. Use an empty database, or copy the configuration of the aggregator that uses it.',
+  nameTaken: 'The name {name} is already in use, so nothing was changed. Choose another one with --name.',
+  clusterConfigured: 'This cluster is already configured as {name}, so nothing was changed.',
+  channelTypeRequired: 'No channel was added, because no type was chosen. Use --channel.',
+  secretsUnused:
+    '{file} exists, but the configuration does not use it. Set secretsFile to that file, or move it away.',
+  listIsAlias: 'Nothing was changed, because {key} is a YAML alias. Add the entry in an editor.',
   exists:
-    '{file} already exists, so nothing was changed. Edit the existing configuration, or choose another path with --config or --store.',
+    '{file} already exists, so nothing was changed. Use add-cluster or add-channel, or choose another path with --config or --store.',
   canceled: 'Setup was canceled. No files were created.',
   notTrusted: 'The certificate was not accepted, so the token was not sent and no files were created.',
   fingerprintRequired:
     'The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then pass it as --fingerprint, or use --ca-file.',
   otherCluster:
-    '{url} belongs to a different cluster than the first --url. Set up one cluster first, then add the others to the configuration file.',
+    '{url} belongs to a different cluster than the first --url. Set up one cluster first, then add the others with add-cluster.',
   urlRequired: '--url is required when not running interactively.',
   tokenRequired: 'A Proxmox API token is required. Set {variable}, or use --token-file.',
   channelRequired: '--channel is required when {variable} is set.',

@@ -10,7 +10,7 @@ import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter } from './prompter.ts';
 
-/** Sets up the first notification channel. */
+/** Sets up a notification channel. */
 
 const { channelUrl, channelToken, channelRecipient } = initVariables;
 

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
@@ -8,6 +9,7 @@ import { plainText } from '../../base/text.ts';
 import { clusterNameSchema } from '../../contract/clusterLimit.ts';
 import { type EndpointConfig, endpointConfigSchema } from '../../contract/config/aggregatorConfig.ts';
 import { formatPveToken, isPveTokenId, parsePveToken } from '../../contract/config/pveToken.ts';
+import { createTokenCommands } from '../../contract/config/pveumCommands.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
 import { checkPrivileges } from '../check/checkCluster.ts';
@@ -23,7 +25,7 @@ import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
 
-/** Connects to the first cluster, establishes trust in its certificates and finds its other nodes. */
+/** Connects to a new cluster, establishes trust in its certificates and finds its other nodes. */
 
 /** A cluster whose endpoints have all been tested. */
 export interface NewCluster {
@@ -114,6 +116,19 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   };
 }
 
+/** Returns a cluster's entry in the configuration, and its secrets by variable name. */
+export function toClusterEntry({ name, token, endpoints, ca }: NewCluster) {
+  const tokenEnv = `PVE_TOKEN_${name.toUpperCase().replace(/\W/g, '_')}`;
+  return {
+    config: {
+      name,
+      endpoints: endpoints.map((endpoint) => ({ ...endpoint, tokenEnv })),
+      ...(ca === null ? {} : { ca }),
+    },
+    secrets: { [tokenEnv]: token },
+  };
+}
+
 /** Tests an endpoint. The token is sent only after the certificate is verified, or the user has accepted it. */
 async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
   const probe = await probeEndpoint(endpoint, requestTimeoutMs);
@@ -176,6 +191,8 @@ async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null):
   const enteredToken =
     tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
   if (enteredToken !== null) return toToken(enteredToken);
+  const commands = createTokenCommands('watch', `aggregator-${randomBytes(2).toString('hex')}`);
+  printInfo(initMessages.createToken({ commands }));
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
   return askUntilValid(async () => {
     const id = await prompter.ask(initMessages.askTokenId());

@@ -95,7 +95,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         for (const chunk of chunks(rows, rowsPerStatement)) {
           await tx
             .insertInto('timeline_events')
-            .values(chunk)
+            .values(chunk.map(withoutNul))
             .onConflict((conflict) =>
               conflict
                 .columns(['cluster', 'lane', 'seq'])
@@ -277,7 +277,17 @@ async function compareAndSet(
 
 async function writeEvents(db: Transaction<StoreSchema>, events: readonly NewEvent[]): Promise<void> {
   for (const chunk of chunks(events, rowsPerStatement))
-    await db.insertInto('timeline_events').values(chunk).execute();
+    await db.insertInto('timeline_events').values(chunk.map(withoutNul)).execute();
+}
+
+/** PostgreSQL rejects a text with a NUL character, so the write would fail at every attempt. */
+function withoutNul(event: NewEvent): NewEvent {
+  return Object.fromEntries(
+    Object.entries(event).map(([column, value]) => [
+      column,
+      typeof value === 'string' ? value.replaceAll('\0', '\ufffd') : value,
+    ]),
+  ) as NewEvent;
 }
 
 async function readPruneCutoff(db: Kysely<StoreSchema>): Promise<number> {

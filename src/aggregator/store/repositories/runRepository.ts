@@ -15,6 +15,9 @@ import { outageClaims } from './outageClaims.ts';
 
 /** Stores runs, their items and their events. */
 
+/** SQLite is synchronous, so a large delete would block everything else. */
+const runsPerRemoval = 20;
+
 /** A stored run. */
 export type RunRecord = Omit<IntentRunRow, 'id' | 'version'>;
 
@@ -201,6 +204,47 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
         .where('key_id', 'is not', null)
         .where('active_at_ms', '<', sinceMs)
         .execute();
+    },
+
+    /**
+     * Returns some of the runs that ended before a time and are no longer needed. An open journal entry needs its run, and a
+     * rolling update would repeat a step whose run is missing.
+     */
+    async listRemovable(beforeMs: number): Promise<string[]> {
+      const rows = await db
+        .selectFrom('intent_runs as run')
+        .select('run_uuid')
+        .where('state', '=', 'done')
+        .where('created_at_ms', '<', beforeMs)
+        .where('ended_at_ms', '<', beforeMs)
+        .where(
+          'cluster',
+          'not in',
+          db.selectFrom('rolling_updates').select('cluster').where('ended_at_ms', 'is', null),
+        )
+        .where((eb) =>
+          eb.not(
+            eb.exists(
+              eb.selectFrom('audit_open').select('entry_id').whereRef('entry_id', '=', 'run.audit_entry_id'),
+            ),
+          ),
+        )
+        .limit(runsPerRemoval)
+        .execute();
+      return rows.map(({ run_uuid: uuid }) => uuid);
+    },
+
+    /** Deletes runs with their items and events. */
+    async remove(uuids: readonly string[]): Promise<void> {
+      await db.transaction().execute(async (tx) => {
+        for (const table of [
+          'migration_claims',
+          'intent_run_events',
+          'intent_run_items',
+          'intent_runs',
+        ] as const)
+          await tx.deleteFrom(table).where('run_uuid', 'in', uuids).execute();
+      });
     },
 
     /** Returns the running runs whose lease has expired. */

@@ -83,7 +83,12 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
     if (error === undefined) return;
     throw (await schemaStateOf(connection, dialect).catch(() => null)) === 'newer'
       ? new StoreError(storeMessages.newerVersion())
-      : new StoreError(storeMessages.migrationFailed(), error);
+      : new StoreError(
+          storeMessages.migrationFailed({
+            reason: error instanceof Error ? error.message : storeMessages.unknownError(),
+          }),
+          error,
+        );
   };
   // On SQLite, an enclosing write transaction makes other processes wait. PostgreSQL uses the migrator's own lock,
   // which must outlive the transaction.

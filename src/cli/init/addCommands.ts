@@ -1,0 +1,54 @@
+import path from 'node:path';
+import { canCreate } from '../check/checkStore.ts';
+import { CommandError, UsageError } from '../commandLine.ts';
+import { readConfigFile } from '../configFile.ts';
+import { extendConfig } from './extendConfig.ts';
+import { defaultConfigFile, type InitOptions, serviceDirectory } from './initArguments.ts';
+import { initMessages } from './initMessages.ts';
+import { type Prompter, printInfo } from './prompter.ts';
+import { setUpChannel } from './setUpChannel.ts';
+import { setUpCluster, toClusterEntry } from './setUpCluster.ts';
+import { nextCommand } from './setupCommand.ts';
+
+/** Tests a cluster and adds it to an existing configuration. */
+export async function addCluster(options: InitOptions, prompter: Prompter | null): Promise<void> {
+  const { file, clusters } = openConfig(options);
+  requireUnused(options.name, clusters);
+  const cluster = await setUpCluster(options, prompter);
+  const urls = cluster.endpoints.map(({ url }) => url);
+  const same = clusters.find(({ endpoints }) => endpoints.some(({ url }) => urls.includes(url)));
+  if (same !== undefined) throw new CommandError(initMessages.clusterConfigured({ name: same.name }));
+  requireUnused(cluster.name, clusters);
+  extendConfig(file, ['clusters'], toClusterEntry(cluster));
+  reportAdded(cluster.name, file);
+  printInfo(initMessages.nextCheck({ command: nextCommand(options, 'check') }));
+}
+
+/** Adds a notification channel to an existing configuration. */
+export async function addChannel(options: InitOptions, prompter: Prompter | null): Promise<void> {
+  const { file, notifications } = openConfig(options);
+  requireUnused(options.name ?? options.channel, notifications.channels);
+  const channel = await setUpChannel(options, prompter);
+  if (channel === null) throw new UsageError(initMessages.channelTypeRequired());
+  const { name = channel.config.name } = options;
+  requireUnused(name, notifications.channels);
+  extendConfig(file, ['notifications', 'channels'], { ...channel, config: { ...channel.config, name } });
+  reportAdded(name, file);
+  printInfo(initMessages.nextTest({ command: nextCommand(options, 'test-notification', '--channel', name) }));
+}
+
+function openConfig({ config: file = defaultConfigFile }: InitOptions) {
+  const config = readConfigFile(file);
+  if (!canCreate(path.resolve(file))) throw new CommandError(initMessages.notWritable({ file }));
+  return { ...config, file };
+}
+
+function requireUnused(name: string | undefined, entries: readonly { readonly name: string }[]): void {
+  if (name !== undefined && entries.some((entry) => entry.name === name))
+    throw new CommandError(initMessages.nameTaken({ name }));
+}
+
+function reportAdded(name: string, file: string): void {
+  printInfo(initMessages.added({ name, file }));
+  if (serviceDirectory() === null) printInfo(initMessages.nextReload());
+}

@@ -1,0 +1,86 @@
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import path from 'node:path';
+import { isSeq, parseDocument } from 'yaml';
+import { parseConfigText } from '../../aggregator/config/config.ts';
+import { cliMessages } from '../cliMessages.ts';
+import { CommandError, codeOf } from '../commandLine.ts';
+import { readSecretsText } from '../configFile.ts';
+import { decodeConfig } from '../decodeConfig.ts';
+import { formatSecrets } from '../secretsFile.ts';
+import { initMessages } from './initMessages.ts';
+
+/** A list entry, and the values of the variables that its `…Env` keys name. */
+interface NewEntry {
+  readonly config: object;
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+/**
+ * Appends an entry to a list in the configuration, and its secrets to the secrets file. Comments are kept, and nothing
+ * is written unless the result is valid.
+ */
+export function extendConfig(file: string, listPath: readonly string[], entry: NewEntry): void {
+  const text = decodeConfig(readFileSync(file));
+  const current = parseConfigText(text);
+  const secretsText = readSecretsText(file, current);
+  const { secretsFile = `${path.parse(file).name}.secrets.env` } = current;
+  const secretsPath = path.resolve(path.dirname(file), secretsFile);
+  if (current.secretsFile === undefined && existsSync(secretsPath))
+    throw new CommandError(initMessages.secretsUnused({ file: secretsPath }));
+  const { config, secrets } = withUnusedVariables(entry, new Set(`${text}\n${secretsText}`.split(/\W+/)));
+
+  const document = parseDocument(text);
+  document.set('secretsFile', secretsFile);
+  const list = document.getIn(listPath);
+  if (isSeq(list)) list.add(document.createNode(config));
+  else if (list === undefined) document.setIn(listPath, document.createNode([config]));
+  else throw new CommandError(initMessages.listIsAlias({ key: listPath.join('.') }));
+  const extended = /\.json$/i.test(file)
+    ? `${JSON.stringify(document, null, 2)}\n`
+    : document.toString({ lineWidth: 0 });
+  parseConfigText(extended);
+
+  // In this order, an interruption leaves only an unused secret.
+  replaceFile(secretsPath, `${secretsText.replace(/[^\n]$/, '$&\n')}${formatSecrets(secrets)}`, file);
+  replaceFile(file, extended, file);
+}
+
+/** Numbers the variables whose names are taken, so that no other entry gets the new secret. */
+function withUnusedVariables({ config, secrets }: NewEntry, taken: ReadonlySet<string>): NewEntry {
+  const unused = (variable: string): string => {
+    let name = variable;
+    for (let count = 2; taken.has(name); count++) name = `${variable}_${count}`;
+    return name;
+  };
+  return {
+    config: JSON.parse(JSON.stringify(config), (key, value) => (key.endsWith('Env') ? unused(value) : value)),
+    secrets: Object.fromEntries(Object.entries(secrets).map(([name, value]) => [unused(name), value])),
+  };
+}
+
+/** Replaces a file atomically, with the same owner and mode. A new file is private to the configuration's owner. */
+function replaceFile(file: string, text: string, configFile: string): void {
+  const isNew = !existsSync(file);
+  const target = isNew ? file : realpathSync(file);
+  const { uid, gid, mode } = statSync(isNew ? configFile : target);
+  const partialFile = `${target}.${process.pid}.partial`;
+  try {
+    writeFileSync(partialFile, text, { flag: 'wx', mode: 0o600, flush: true });
+    chownSync(partialFile, uid, gid);
+    if (!isNew) chmodSync(partialFile, mode);
+    renameSync(partialFile, target);
+  } catch (error) {
+    rmSync(partialFile, { force: true });
+    throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
+  }
+}
