@@ -12,11 +12,11 @@ import {
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as esbuild from 'esbuild';
+import { noticesFileName, thirdPartyNotices } from './scripts/lib/thirdPartyNotices.mjs';
 
 const usage = `Usage: node esbuild.mjs [options]
   --dev            not minified, with source maps (default)
   --production     minified, without source maps
-  --strict         fail when an expected entry does not exist yet
   --tests          also bundle the tests that run inside the editor
   --watch          rebuild whenever a file changes
   --meta           print the size of each file and of the code loaded at activation
@@ -181,16 +181,8 @@ function manifestCommands() {
   );
 }
 
-/** Returns the build configurations of the entry points that exist, and the names of those that are missing. */
+/** Returns the build configurations of all entry points. */
 function configurations({ production, tests, outdir }) {
-  const missing = [];
-  const hasEntry = (file) => {
-    const exists = existsSync(path.join(rootDir, file));
-    if (!exists) {
-      missing.push(file);
-    }
-    return exists;
-  };
   const common = {
     absWorkingDir: rootDir,
     bundle: true,
@@ -205,7 +197,7 @@ function configurations({ production, tests, outdir }) {
   const node = {
     ...common,
     platform: 'node',
-    target: 'node22',
+    target: 'node20.19',
     format: 'esm',
     mainFields: ['module', 'main'],
     banner: { js: nodeBanner },
@@ -214,50 +206,47 @@ function configurations({ production, tests, outdir }) {
   // format.
   const asCommonJs = { banner: {}, outExtension: { '.js': '.cjs' } };
   const list = [];
-  if (hasEntry(activationEntry)) {
+  list.push({
+    name: 'extension',
+    options: {
+      ...node,
+      entryPoints: { extension: activationEntry },
+      ...asCommonJs,
+      plugins: [oneActivationChunk, writeAsCommonJs],
+      outdir,
+      splitting: true,
+      chunkNames: 'chunks/[name]-[hash]',
+      external: ['vscode'],
+    },
+  });
+  for (const [program, entry] of Object.entries(programEntries)) {
     list.push({
-      name: 'extension',
+      name: program,
       options: {
         ...node,
-        entryPoints: { extension: activationEntry },
-        ...asCommonJs,
-        plugins: [oneActivationChunk, writeAsCommonJs],
+        entryPoints: { [program]: entry },
         outdir,
-        splitting: true,
-        chunkNames: 'chunks/[name]-[hash]',
-        external: ['vscode'],
+        plugins: [requireNodeModules, separateMcpSdk, writeAsAscii],
+        external: unusedPackages,
+        // Keeps the PostgreSQL, mail, SSH and single sign-on libraries out of memory until they are used.
+        splitting: program === 'aggregator',
+        chunkNames: 'server/[name]-[hash]',
       },
     });
   }
-  for (const [program, entry] of Object.entries(programEntries)) {
-    if (hasEntry(entry)) {
-      list.push({
-        name: program,
-        options: {
-          ...node,
-          entryPoints: { [program]: entry },
-          outdir,
-          plugins: [requireNodeModules, separateMcpSdk, writeAsAscii],
-          external: unusedPackages,
-        },
-      });
-    }
-  }
-  if (hasEntry('webview/index.ts')) {
-    list.push({
-      name: 'page',
-      options: {
-        ...common,
-        entryPoints: { page: 'webview/index.ts', screen: 'webview/screen/index.ts' },
-        outdir: path.join(outdir, 'webview'),
-        platform: 'browser',
-        target: 'es2023',
-        format: 'esm',
-        conditions: production ? ['production'] : ['development'],
-        loader: { '.svg': 'text', '.ttf': 'file' },
-      },
-    });
-  }
+  list.push({
+    name: 'page',
+    options: {
+      ...common,
+      entryPoints: { page: 'webview/index.ts', screen: 'webview/screen/index.ts' },
+      outdir: path.join(outdir, 'webview'),
+      platform: 'browser',
+      target: 'es2023',
+      format: 'esm',
+      conditions: production ? ['production'] : ['development'],
+      loader: { '.svg': 'text', '.ttf': 'file' },
+    },
+  });
   list.push({
     name: 'web',
     options: {
@@ -272,7 +261,7 @@ function configurations({ production, tests, outdir }) {
       loader: { '.svg': 'copy', '.ttf': 'file' },
     },
   });
-  if (tests && existsSync(path.join(rootDir, 'test', 'host', 'index.ts'))) {
+  if (tests) {
     const folder = path.join(rootDir, 'test', 'host');
     const files = readdirSync(folder).filter((name) => name === 'index.ts' || name.endsWith('.test.ts'));
     list.push({
@@ -292,15 +281,26 @@ function configurations({ production, tests, outdir }) {
       },
     });
   }
-  return { list, missing };
+  return list;
 }
 
+/** Writes the notices for everything that esbuild bundled, and for the files that were copied. */
+function writeNotices(results, outdir, copied = []) {
+  const bundled = results
+    .flatMap(({ metafile }) => Object.values(metafile.outputs))
+    .flatMap(({ inputs }) => Object.keys(inputs))
+    .filter((file) => file.includes('node_modules/') && !file.startsWith('(disabled)'))
+    .map((file) => path.resolve(rootDir, file));
+  writeFileSync(path.join(outdir, noticesFileName), thirdPartyNotices([...bundled, ...copied]));
+}
+
+const iconsDir = path.join(rootDir, 'node_modules', '@vscode', 'codicons', 'dist');
+
 function copyIcons(outdir) {
-  const from = path.join(rootDir, 'node_modules', '@vscode', 'codicons', 'dist');
   const to = path.join(outdir, 'webview');
   mkdirSync(to, { recursive: true });
   for (const name of ['codicon.css', 'codicon.ttf']) {
-    copyFileSync(path.join(from, name), path.join(to, name));
+    copyFileSync(path.join(iconsDir, name), path.join(to, name));
   }
 }
 
@@ -343,18 +343,16 @@ function activationFiles(metafile) {
 
 /**
  * Builds everything once, or the one configuration that `options.only` names.
- * @returns {Promise<{missing: string[], activationBytes: number, files: {file: string, bytes: number}[]}>}
+ * @returns {Promise<{activationBytes: number, files: {file: string, bytes: number}[]}>}
  */
 export async function build(options = {}) {
-  const settings = { production: false, tests: false, strict: false, ...options };
+  const settings = { production: false, tests: false, ...options };
   const outdir = path.resolve(rootDir, settings.outdir ?? 'dist');
-  const { list: all, missing } = configurations({ ...settings, outdir });
+  const all = configurations({ ...settings, outdir });
   const list = all.filter(({ name }) => settings.only === undefined || name === settings.only);
-  if (settings.strict && missing.length > 0) {
-    throw new Error(`Missing entries: ${missing.join(', ')}`);
-  }
   const results = await Promise.all(list.map(({ options: buildOptions }) => esbuild.build(buildOptions)));
   copyIcons(outdir);
+  if (settings.production) writeNotices(results, outdir, [path.join(iconsDir, 'codicon.ttf')]);
   const written = new Set();
   const files = [];
   let activationBytes = 0;
@@ -371,26 +369,27 @@ export async function build(options = {}) {
     }
   }
   if (settings.only === undefined)
-    for (const folder of ['chunks', 'web']) removeStale(path.join(outdir, folder), written);
+    for (const folder of ['chunks', 'server', 'web']) removeStale(path.join(outdir, folder), written);
   if (settings.tests) {
     removeStale(path.join(outdir, 'test', 'host'), written);
     removeStale(path.join(outdir, 'test', 'host', 'chunks'), written);
   }
-  return { missing, activationBytes, files };
+  return { activationBytes, files };
 }
 
 /** Builds only the programs of the npm package. */
 export async function buildPrograms(outdir) {
-  const { list } = configurations({ production: true, tests: false, outdir });
+  const list = configurations({ production: true, tests: false, outdir });
   const programs = list.filter(({ name }) =>
     ['aggregator', 'mcpSdk', 'proxbox', 'simulator', 'web'].includes(name),
   );
-  await Promise.all(programs.map(({ options }) => esbuild.build(options)));
+  rmSync(outdir, { recursive: true, force: true });
+  writeNotices(await Promise.all(programs.map(({ options }) => esbuild.build(options))), outdir);
 }
 
 async function watch(options) {
   const outdir = path.resolve(rootDir, options.outdir ?? 'dist');
-  const { list } = configurations({ ...options, outdir });
+  const list = configurations({ ...options, outdir });
   copyIcons(outdir);
   for (const { options: buildOptions } of list) {
     const context = await esbuild.context({ ...buildOptions, logLevel: 'info' });
@@ -401,7 +400,7 @@ async function watch(options) {
 const print = (text) => process.stderr.write(`${text}\n`);
 
 async function main(args) {
-  const known = /^--(dev|production|strict|tests|watch|meta|help|outdir=.+)$/;
+  const known = /^--(dev|production|tests|watch|meta|help|outdir=.+)$/;
   const unknown = args.find((arg) => !known.test(arg));
   if (unknown || args.includes('--help')) {
     print(unknown ? `Unknown option: ${unknown}\n${usage}` : usage);
@@ -410,7 +409,6 @@ async function main(args) {
   const options = {
     production: args.includes('--production'),
     tests: args.includes('--tests'),
-    strict: args.includes('--strict'),
     outdir: args.find((arg) => arg.startsWith('--outdir='))?.slice('--outdir='.length),
   };
   if (args.includes('--watch')) {
@@ -419,9 +417,6 @@ async function main(args) {
   }
   const startedAt = performance.now();
   const result = await build(options);
-  for (const file of result.missing) {
-    print(`bundle: ${file} does not exist yet, skipped`);
-  }
   if (args.includes('--meta')) {
     for (const { file, bytes } of result.files.sort((left, right) => right.bytes - left.bytes)) {
       process.stdout.write(`${(bytes / 1000).toFixed(1).padStart(9)} kB  ${file}\n`);

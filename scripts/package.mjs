@@ -1,4 +1,4 @@
-// Entry point of `npm run package`: sets up the dependencies, then runs packageVsix.ts.
+// Entry point of `npm run package`: sets up the dependencies, then runs buildPackages.ts.
 import '../bin/nodeVersion.cjs';
 
 const { runMain } = await import('./lib/base.mjs');
@@ -7,5 +7,5 @@ const { setUp } = await import('./lib/setUp.mjs');
 
 await runMain(async () => {
   await setUp(['dependencies']);
-  runTypeScript('scripts/packageVsix.ts', process.argv.slice(2));
+  runTypeScript('scripts/buildPackages.ts', process.argv.slice(2));
 });

@@ -29,13 +29,10 @@ async function prepare(): Promise<string | undefined> {
   try {
     const buildsAll = names.some((name) => needsAllBundles.has(name));
     if (buildsAll || names.some((name) => needsAggregator.has(name))) {
-      const bundler: { build(options: object): Promise<{ missing: readonly string[] }> } = await import(
+      const bundler: { build(options: object): Promise<unknown> } = await import(
         new URL('../esbuild.mjs', import.meta.url).href
       );
-      const { missing } = await bundler.build(buildsAll ? { tests: true } : { only: 'aggregator' });
-      for (const file of missing) {
-        process.stdout.write(`bundle: ${file} does not exist yet\n`);
-      }
+      await bundler.build(buildsAll ? { tests: true } : { only: 'aggregator' });
     }
     if (names.some((name) => needsVsix.has(name))) {
       await ensureVsix();

@@ -11,7 +11,7 @@ export function findMicromamba() {
 }
 
 /** Installs packages into `dir`, prepared to run from `finalDir`, because conda programs embed their own path. */
-export async function installFromCondaForge(title, { dir, finalDir }, packages) {
+export async function installFromCondaForge(title, { dir, finalDir }, packages, readDownloads = () => {}) {
   // Use a temporary download folder, because the account may have no home folder.
   const downloads = `${dir}.downloads`;
   await runStep(title, findMicromamba() ?? 'micromamba', [
@@ -21,5 +21,6 @@ export async function installFromCondaForge(title, { dir, finalDir }, packages) 
     ...['--override-channels', '--channel', 'conda-forge'],
     ...packages,
   ]);
+  readDownloads();
   rmSync(downloads, { recursive: true, force: true });
 }

@@ -45,6 +45,8 @@ const allowedFiles = [
   /^extension\/(package\.json|readme\.md|changelog\.md|LICENSE\.txt)$/i,
   /^extension\/dist\/extension\.cjs$/,
   /^extension\/dist\/(aggregator|simulator|demo|mcpSdk)\.js$/,
+  /^extension\/dist\/THIRD-PARTY-NOTICES\.txt$/,
+  /^extension\/dist\/server\/[\w-]+\.js$/,
   /^extension\/dist\/chunks\/[\w-]+\.cjs$/,
   /^extension\/dist\/webview\/[\w-]+\.(js|css)$/,
   /^extension\/dist\/webview\/codicon\.ttf$/,
@@ -58,6 +60,7 @@ const requiredFiles = [
   'extension/readme.md',
   'extension/changelog.md',
   'extension/LICENSE.txt',
+  'extension/dist/THIRD-PARTY-NOTICES.txt',
   'extension/dist/extension.cjs',
   'extension/dist/aggregator.js',
   'extension/dist/simulator.js',
@@ -147,7 +150,6 @@ function problemsOf(built: BuiltVsix, manifest: Record<string, unknown>): string
 }
 
 interface BundleResult {
-  readonly missing: readonly string[];
   readonly activationBytes: number;
 }
 
@@ -181,10 +183,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
   const bundler: { build(options: object): Promise<BundleResult> } = await import(
     new URL('../../esbuild.mjs', import.meta.url).href
   );
-  const bundle = await bundler.build({ production: true, strict, outdir: path.join(stageDir, 'dist') });
-  for (const name of bundle.missing) {
-    announce(`package: ${name} does not exist yet, skipped`);
-  }
+  const bundle = await bundler.build({ production: true, outdir: path.join(stageDir, 'dist') });
   const file = path.join(cacheDir, 'package', `${manifest.name}-${manifest.version}.vsix`);
   const tempFile = `${file}.part-${process.pid}`;
   const vsce = spawnSync(

@@ -16,6 +16,7 @@ const benchmarks = {
   intent: async () => (await import('./intentBench.ts')).measureIntent(),
   operate: async () => (await import('./operateBench.ts')).measureOperate(),
   rolling: async () => (await import('./rollingBench.ts')).measureRollingUpdates(),
+  idle: async () => (await import('./idleBench.ts')).measureIdleMemory(),
   limits: async () => (await import('./limitsBench.ts')).measureLimits(),
   netbox: async () => (await import('./netboxBench.ts')).measureNetBox(),
   ha: async () => (await import('./haBench.ts')).measureHaEngine(),

@@ -14,6 +14,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { cacheDir, cleanNpmEnv, rootDir } from '../../scripts/lib/base.mjs';
+import { setUpNode } from '../../scripts/lib/node.mjs';
 import type { GuestQueryResult } from '../../src/contract/model/fleetQueries.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
@@ -49,7 +50,11 @@ async function assertClientsAgree(folder: string, url: string, key: string): Pro
 }
 
 /** Runs the installed simulator and aggregator, creates a key, and returns the quorum state that the API reports. */
-async function quorumReadIn(folder: string, store: object): Promise<boolean | undefined> {
+async function quorumReadIn(
+  folder: string,
+  store: object,
+  node = process.execPath,
+): Promise<boolean | undefined> {
   const simulator = await startProgram(commandIn(folder, 'proxbox-simulator'), [
     '--clusters',
     'lab',
@@ -67,18 +72,18 @@ async function quorumReadIn(folder: string, store: object): Promise<boolean | un
     { encoding: 'utf8' },
   );
   assert.match(created.stdout, /^pbx_\S+\n$/, created.stderr);
-  const aggregator = await startProgram(commandIn(folder, 'proxbox-aggregator'), [
-    '--config',
-    config,
-    '--port',
-    '0',
-  ]);
+  const aggregator = await startProgram(
+    commandIn(folder, 'proxbox-aggregator'),
+    ['--config', config, '--port', '0'],
+    { node },
+  );
   try {
     const { url } = aggregator.ready as { url: string };
     const response = await fetch(`${url}/proxmox/cluster/ha/status`, {
       headers: { 'x-proxbox-api-key': created.stdout.trim() },
     });
     const rows = (await response.json()) as { type: string; quorate: boolean }[];
+    assert.equal((await fetch(`${url}/ui/main.js`)).status, 200);
     await assertClientsAgree(folder, url, created.stdout.trim());
     return rows.find(({ type }) => type === 'quorum')?.quorate;
   } finally {
@@ -117,6 +122,21 @@ describe('the npm package, installed in an empty folder', () => {
     const hasServer = (name: string) =>
       /fastify|kysely/.test(readFileSync(path.join(programs, name), 'utf8'));
     assert.deepEqual(['aggregator.js', 'proxbox.js'].map(hasServer), [true, false]);
+  });
+
+  it('includes the service unit, the schema, and the notices of the server, the browser console and its font', () => {
+    const read = (file: string) =>
+      readFileSync(path.join(folder, 'node_modules', manifest.name, file), 'utf8');
+    assert.match(read('deploy/proxbox-aggregator.service'), /^ExecStart=/m);
+    assert.ok(read('deploy/Containerfile').includes(`VERSION=${version}\n`));
+    assert.deepEqual(JSON.parse(read('schemas/proxbox-aggregator.schema.json')).required, ['clusters']);
+    for (const name of ['fastify', 'pg', '@modelcontextprotocol/server', '@novnc/novnc', '@vscode/codicons'])
+      assert.match(read('dist/programs/THIRD-PARTY-NOTICES.txt'), new RegExp(`^${name} \\d`, 'm'));
+  });
+
+  it('runs on the oldest supported Node', async () => {
+    const { node } = await setUpNode(Number(/\d+/.exec(manifest.engines.node)));
+    assert.equal(await quorumReadIn(folder, { postgres: await server.createDatabase() }, node), true);
   });
 
   it('prints its version', () => {
@@ -163,7 +183,7 @@ describe('the npm package, installed from a Git repository', () => {
     const repository = path.join(folder, 'repository');
     const files = run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], rootDir)
       .split('\0')
-      .filter((file) => file !== '' && !/^(?:test|docs|media)\/|^package-lock/.test(file));
+      .filter((file) => file !== '' && !/^(?:test|docs)\/|^package-lock/.test(file));
     for (const file of files)
       if (existsSync(path.join(rootDir, file))) cpSync(path.join(rootDir, file), path.join(repository, file));
     writeFileSync(path.join(repository, 'package.json'), JSON.stringify(manifest));

@@ -22,7 +22,11 @@ export interface ReadyProgram {
 export async function startProgram(
   file: string,
   args: readonly string[],
-  options: { readonly env?: Readonly<Record<string, string | undefined>>; readonly deadlineMs?: number } = {},
+  options: {
+    readonly env?: Readonly<Record<string, string | undefined>>;
+    readonly deadlineMs?: number;
+    readonly node?: string;
+  } = {},
 ): Promise<ReadyProgram> {
   const deadlineMs = options.deadlineMs ?? 30_000;
   let stdout = '';
@@ -30,7 +34,7 @@ export async function startProgram(
   const readyLine = new Promise<unknown>((resolve) => {
     onReady = resolve;
   });
-  const owned = startOwned(process.execPath, [path.resolve(rootDir, file), ...args], {
+  const owned = startOwned(options.node ?? process.execPath, [path.resolve(rootDir, file), ...args], {
     cwd: rootDir,
     env: options.env,
     onOutput: (text, stream) => {

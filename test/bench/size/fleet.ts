@@ -27,11 +27,14 @@ export interface MeasuredProgram extends ReadyProgram {
   usages(): Usage[];
 }
 
-/** The Node.js options in the aggregator's service unit. */
-const serviceOptions =
-  /^Environment=NODE_OPTIONS=(.*)$/m.exec(
-    readFileSync(new URL('../../../deploy/proxbox-aggregator.service', import.meta.url), 'utf8'),
-  )?.[1] ?? '';
+/** The environment in the aggregator's service unit. */
+const serviceEnvironment: Record<string, string> = Object.fromEntries(
+  [
+    ...readFileSync(new URL('../../../deploy/proxbox-aggregator.service', import.meta.url), 'utf8').matchAll(
+      /^Environment=(\w+)=(.*)$/gm,
+    ),
+  ].map(([, name, value]) => [name, value]),
+);
 
 const usageHook = pathToFileURL(path.join(import.meta.dirname, 'usage.ts')).href;
 
@@ -40,11 +43,16 @@ export async function startMeasured(
   file: string,
   args: readonly string[],
   deadlineMs: number,
-  { nodeOptions = '', watched: usageMode = 'standstills' as 'standstills' | 'use' } = {},
+  { env = {} as Record<string, string>, watched: usageMode = 'standstills' as 'standstills' | 'use' } = {},
 ): Promise<MeasuredProgram> {
-  const options = `${nodeOptions} ${process.env.BENCH_NODE_OPTIONS ?? ''}`;
+  const options = `${env.NODE_OPTIONS ?? ''} ${process.env.BENCH_NODE_OPTIONS ?? ''}`;
   const program = await startProgram(file, args, {
-    env: { BENCH_USAGE: usageMode, BENCH_KEY: benchKey, NODE_OPTIONS: `${options} --import=${usageHook}` },
+    env: {
+      ...env,
+      BENCH_USAGE: usageMode,
+      BENCH_KEY: benchKey,
+      NODE_OPTIONS: `${options} --import=${usageHook}`,
+    },
     deadlineMs,
   });
   return {
@@ -106,7 +114,7 @@ export async function startServer(
       process.env.BENCH_FROM_SOURCE === undefined ? buildAggregator() : 'src/cli/aggregator.ts',
       ['--config', file, '--port', '0', '--log-level', 'error'],
       60_000,
-      { nodeOptions: serviceOptions, watched: 'use' },
+      { env: serviceEnvironment, watched: 'use' },
     );
     return { ...server, url: (server.ready as { readonly url: string }).url };
   } finally {

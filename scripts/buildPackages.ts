@@ -1,0 +1,40 @@
+// Builds the VSIX, the npm archive and, where possible, the Debian package in the project folder.
+import { execSync } from 'node:child_process';
+import { copyFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { announce, cleanNpmEnv, rootDir, withLock } from './lib/base.mjs';
+import { buildDeb, missingDebPrerequisite } from './lib/deb.ts';
+import { buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
+
+function printSize(file: string): void {
+  process.stdout.write(`${sizeText(statSync(file).size)} ${path.basename(file)}\n`);
+}
+
+try {
+  const built = await withLock('package', () => buildVsix({ strict: true }));
+  const target = path.join(rootDir, path.basename(built.file));
+  copyFileSync(built.file, target);
+  for (const { name, bytes } of built.entries) {
+    process.stdout.write(`${sizeText(bytes).padStart(10)}  ${name}\n`);
+  }
+  process.stdout.write(`${sizeText(built.activationBytes)} loaded at activation\n`);
+  process.stdout.write(
+    `${sizeText(built.bytes)} ${path.basename(target)} (limit ${sizeText(vsixLimitBytes)})\n`,
+  );
+  await withLock('package', async () => {
+    // This also builds dist/programs, which the Debian package needs.
+    const archive = execSync('npm pack --loglevel=error --ignore-scripts=false', {
+      cwd: rootDir,
+      env: cleanNpmEnv(),
+      encoding: 'utf8',
+    });
+    printSize(path.join(rootDir, archive.trim().split('\n').at(-1) ?? ''));
+    const missing = missingDebPrerequisite();
+    if (missing === null) printSize(await buildDeb());
+    else announce(`package: The Debian package was not built, because it requires ${missing}.`);
+  });
+} catch (error) {
+  announce(error instanceof Error ? error.message : String(error));
+  process.exit(1);
+}
+process.exit(0);
