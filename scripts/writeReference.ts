@@ -1,4 +1,4 @@
-// Writes docs/reference from the extension's manifest and the programs' help. A unit test checks that it is current.
+// Writes the generated pages of docs/reference. A unit test checks that they are current.
 import { writeFileSync } from 'node:fs';
 import { referencePages } from './lib/referencePages.ts';
 

@@ -14,8 +14,11 @@ import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/a
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
 import { noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
 import { configJsonSchema, configSections } from './configReference.ts';
+import { httpApiPage } from './httpApiReference.ts';
+import { table } from './markdownTable.ts';
+import { permissionsPage } from './permissionsReference.ts';
 
-/** Generates the reference pages of the manual from the extension's manifest, the programs' help and the metrics. */
+/** Generates the reference pages of the manual from the definitions that the product itself uses. */
 
 interface Setting {
   readonly default?: unknown;
@@ -50,6 +53,8 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
     configuration: configurationPage(),
     metrics: metricsPage(),
     alarms: alarmsPage(),
+    'http-api': await httpApiPage(),
+    permissions: permissionsPage(),
   };
   return new Map(
     Object.entries(pages).map(([name, blocks]) => [
@@ -183,12 +188,4 @@ async function helpOf(run: typeof runCommandLine, args: readonly string[]): Prom
   } finally {
     write.mock.restore();
   }
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows]
-    .map(
-      (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|').replaceAll('\n', ' ')).join(' | ')} |`,
-    )
-    .join('\n');
 }
