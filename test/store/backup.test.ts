@@ -50,7 +50,7 @@ describeOnEngines('the backup command', (stores) => {
     );
     const here = (script ?? assert.fail('the manual has no restore script'))
       .replaceAll('/var/lib/proxbox/store.db', target.kind === 'sqlite' ? target.file : '')
-      .replaceAll(/\/var\/backups\/\S+/g, backup);
+      .replaceAll(/\/var\/lib\/proxbox\/backups\/\S+/g, backup);
     execFileSync('sh', ['-e', '-c', here], {
       env: { ...environment, STORE: target.kind === 'postgres' ? target.url : '' },
     });
