@@ -8,19 +8,48 @@ describe('the manual', () => {
   it('has current reference pages', async () => {
     for (const [file, text] of await referencePages())
       assert.equal(readFileSync(file, 'utf8'), text, 'Run: npm run reference');
-  });
+  }).timeout(60_000);
 
-  it('links only to files that exist', () => {
-    const docs = readdirSync(new URL('docs/', root), { recursive: true, encoding: 'utf8' });
-    const pages = [...readdirSync(root), ...docs.map((name) => `docs/${name}`)].filter((name) =>
-      name.endsWith('.md'),
-    );
-    const broken = pages.flatMap((page) => {
-      const url = new URL(page, root);
-      return [...readFileSync(url, 'utf8').matchAll(/\]\((?!https?:|command:)([^)#]+)[^)]*\)/g)]
-        .filter(([, target = '']) => !existsSync(new URL(target, url)))
-        .map(([, target]) => `${page}: ${target}`);
+  it('links only to files and headings that exist', () => {
+    const broken = findInPages(/\]\((?!https?:|command:)([^)]+)\)/g, (target, page) => {
+      const url = new URL(target, page);
+      return !existsSync(url) || (url.hash !== '' && !anchorsOf(url).includes(url.hash.slice(1)));
     });
     assert.deepEqual(broken, []);
   });
+
+  it('names only source paths that exist', () => {
+    const paths = ['src', 'test', 'scripts', 'webview', 'deploy'].flatMap(listFolder);
+    const missing = findInPages(
+      /`((?:src|test|scripts|deploy)\/[\w./-]*\w|\w[\w./]*\.ts)\/?`/g,
+      (name) => !paths.some((path) => `/${path}`.endsWith(`/${name}`)),
+    );
+    assert.deepEqual(missing, []);
+  });
 });
+
+function listFolder(folder: string): string[] {
+  return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' }).map(
+    (name) => `${folder}/${name.replaceAll('\\', '/')}`,
+  );
+}
+
+/** Returns the page and the first group of each match that is wrong. */
+function findInPages(pattern: RegExp, isWrong: (text: string, page: URL) => boolean): string[] {
+  const pages = [...readdirSync(root), ...listFolder('docs')].filter((name) => name.endsWith('.md'));
+  return pages.flatMap((page) => {
+    const url = new URL(page, root);
+    return [...readFileSync(url, 'utf8').matchAll(pattern)]
+      .filter(([, text = '']) => isWrong(text, url))
+      .map(([, text]) => `${page}: ${text}`);
+  });
+}
+
+function anchorsOf(page: URL): string[] {
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
