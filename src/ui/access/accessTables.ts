@@ -1,3 +1,4 @@
+import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { AccessList } from '../../client/accessClient.ts';
 import type { PersonSummary, SessionSummary } from '../../contract/access/accessRoutes.ts';
@@ -73,8 +74,9 @@ function personRow({ id, actor, grants, links, confirmedAtMs }: PersonSummary, m
     cells: [
       userCell(user, actor === me?.actor),
       describeGrants(grants),
-      links.map(({ type, name }) => messages[`${type}Link`]({ name: plainText(name, 80) })).join(', '),
-      [{ atMs: confirmedAtMs }],
+      links.map(({ type, name }) => messages[`${type}Link`]({ name: plainText(name, 80) })).join(', ') ||
+        messages.noLinks(),
+      formatDate(confirmedAtMs),
       [actionLink('link', id, user), '\u2003', actionLink('revokePerson', id, user)],
     ],
   };
@@ -103,7 +105,7 @@ function keyRow(key: KeyRow, me: Me | null): ListRow {
       ...keyCells(key, me),
       actorName(key.rotated_by ?? key.created_by),
       ...[key.last_used_at, key.expires_at].map((seconds) =>
-        seconds === null ? messages.never() : [{ atMs: seconds * 1_000 }],
+        seconds === null ? messages.never() : formatDate(seconds * 1_000),
       ),
       [actionLink('revokeKey', id, actorName(key.actor))],
     ],
@@ -119,6 +121,11 @@ function keyCells(
     describeGrants([{ permissions, clusters }]),
     [{ code: plainText(id, 20) }, ' ', { muted: plainText(label ?? '', 80) }],
   ];
+}
+
+/** Includes the year, because keys and people can be years old. */
+function formatDate(epochMs: number): string {
+  return `${formatDay(epochMs)} ${new Date(epochMs).getFullYear()}`;
 }
 
 function userCell(user: string, isCurrent: boolean): Line {
