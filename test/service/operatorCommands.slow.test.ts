@@ -69,6 +69,9 @@ describe('proxbox', function () {
       ({ total }) => total === 2,
     );
     assert.match((await exits(failed, 'stop 104 ci-runner-1 --yes')).stderr, /110.*111/);
+    assert.match((await exits(failed, 'delete-snapshot 110 --name nightly')).stderr, /nightly/);
+    for (const mode of ['stop', 'suspend'])
+      assert.match((await exits(failed, `backup 110 --storage local --mode ${mode}`)).stderr, /--yes/);
     for (const line of [
       'stpo 110',
       'stop 110',

@@ -9,8 +9,7 @@ import {
 import type { OptionDeclaration } from '../../contract/operate/optionDeclarations.ts';
 import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
-import { migrationDowntime } from '../../ui/operations/haImpact.ts';
-import { operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import { guestOperationImpact, operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
 import { CommandError, collect, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
@@ -46,14 +45,12 @@ function toCommand(operation: GuestOperation): OperatorCommand {
         throw new UsageError(`--${toKebabCase(String(issue.path[0]))}: ${issue.message}`);
       const { cluster, guests } = await resolveGuests(server, names, given.cluster);
       const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
-      const effects =
-        operation === 'migrate' ? { downtime: migrationDowntime('migrate_with_ha', reported) } : {};
       const confirmation = operationConfirmation(
         operation,
         guests,
         cluster,
         await readServerProtection(server, cluster),
-        effects,
+        guestOperationImpact(operation, reported, options),
       );
       if (confirmation !== null) await confirm(confirmation, given);
       const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({

@@ -13,6 +13,8 @@ export const haImpactMessages = defineMessages('haImpact', {
     'The guest will be shut down, moved and restarted. Its services will be unavailable during the move.',
   restartMultiple:
     '{count} of the guests will be shut down, moved and restarted. Their services will be unavailable during the move.',
+  backupDowntime: 'A backup in {mode} mode will interrupt the services of a running guest.',
+  snapshotName: 'Snapshot: {name}',
   ruleRemoved: 'Rule {rule} will be removed along with its last resource.',
   ruleIneffective:
     'Rule {rule} will have only {count} {count:resource|resources} left and will have no effect.',

@@ -6,6 +6,7 @@ import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
+import { migrationDowntime } from './haImpact.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 import type { GuestRowOperation } from './operationChecks.ts';
 
@@ -53,6 +54,21 @@ export function operationConfirmation(
         detail: lines.join('\n'),
         button: title,
       };
+}
+
+/** Returns the last argument of {@link operationConfirmation}: the effects that depend on the options or the guests. */
+export function guestOperationImpact(
+  operation: GuestRowOperation,
+  guests: readonly Pick<Guest, 'kind' | 'status'>[],
+  { name, mode }: Readonly<Record<string, unknown>>,
+): Parameters<typeof operationConfirmation>[4] {
+  // Containers cannot be migrated live.
+  if (operation === 'migrate') return { downtime: migrationDowntime('migrate_with_ha', guests) };
+  if (operation === 'delete_snapshot')
+    return { sideEffects: [haImpactMessages.snapshotName({ name: plainText(String(name), 40) })] };
+  if (operation === 'backup' && (mode === 'stop' || mode === 'suspend'))
+    return { downtime: haImpactMessages.backupDowntime({ mode }) };
+  return {};
 }
 
 /** Describes the less obvious things that Proxmox and HA do as part of an operation. */

@@ -1,5 +1,4 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
-import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -7,13 +6,13 @@ import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { haImpact, migrationDowntime } from '../../operations/haImpact.ts';
+import { haImpact } from '../../operations/haImpact.ts';
 import {
   type GuestRowOperation,
   inapplicableReason,
   isHaOperation,
 } from '../../operations/operationChecks.ts';
-import { operationConfirmation } from '../../operations/operationConfirmation.ts';
+import { guestOperationImpact, operationConfirmation } from '../../operations/operationConfirmation.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -120,22 +119,15 @@ async function promptForSteps(
   const isLargeBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
     ? haImpact(model, clusterId, { operation, guests, options }, context.clock.now())
-    : // Containers cannot be migrated live.
-      operation === 'migrate'
-      ? { downtime: migrationDowntime('migrate_with_ha', guests) }
-      : isLargeBatch
-        ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
-        : {};
+    : isLargeBatch
+      ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
+      : guestOperationImpact(operation, guests, options);
   const confirmation = operationConfirmation(
     operation,
     guests,
     name,
     await readProtection(context, clusterId),
-    operation === 'delete_snapshot'
-      ? {
-          sideEffects: [operationCommandMessages.snapshotName({ name: plainText(String(options.name), 40) })],
-        }
-      : effects,
+    effects,
   );
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   if (confirmation === null) return steps;

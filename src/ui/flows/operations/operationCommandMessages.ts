@@ -68,5 +68,4 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   locked: '{guest} is locked ({lock})',
   unlockAdvice: 'Unlock the guest only if no task is running on it.',
   openTerminal: 'Open Terminal',
-  snapshotName: 'Snapshot: {name}',
 });
