@@ -9,7 +9,9 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   alarmChanged:
     'The alarm was not acknowledged because it has cleared or escalated. Review the current alarms.',
   acknowledgedLocally:
-    "The aggregator could not save the acknowledgment, so it applies only in this editor and does not affect the aggregator's notification channels. See the Proxbox log for details.",
+    "The aggregator cannot store the acknowledgment, so it applies only here and does not affect the aggregator's notification channels.",
+  acknowledgeFailed: 'The acknowledgment was not confirmed, so notifications may continue. {reason}',
+  acknowledgeLocally: 'Acknowledge Only Here',
 
   selectDuration: 'Select a duration',
   untilRemoved: 'Until removed',
@@ -57,7 +59,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   allAlarms: 'all alarms',
   scope: '{cluster}: {criteria}',
   acknowledgementType: 'Acknowledgment',
-  localAcknowledgementType: 'Acknowledgment in this editor',
+  localAcknowledgementType: 'Local acknowledgment',
   silenceType: 'Silence',
   scheduledSilenceType: 'Silence starting {time}',
   repeatingSilenceType: 'Repeating silence ({schedule}), next starting {time}',

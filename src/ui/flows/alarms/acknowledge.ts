@@ -8,6 +8,7 @@ import { toSharedAlarm } from '../../../domain/alarms/suppression/sharedAcknowle
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';
@@ -86,40 +87,42 @@ async function pickAlarm({ model, host }: FlowContext, alarms: readonly Alarm[])
   return (await host.pick(items, { placeHolder: messages.selectAlarm() }))?.alarm;
 }
 
-/** Stores the acknowledgment on the aggregator for all its users if possible, and otherwise only for this user. */
+/**
+ * Stores the acknowledgment on the aggregator for all its users. If that fails, the alarm stays unacknowledged, because
+ * its notifications continue. The request does not depend on the stream, which a phone that just woke up still lacks.
+ */
 async function saveAcknowledgement(
   context: FlowContext,
   alarm: Alarm,
   options: SuppressionOptions,
 ): Promise<void> {
-  if (await tryShareAcknowledgement(context, alarm, options)) return;
+  const { model, host, logger } = context;
+  const cluster = serverAlarmId(alarm) === null ? model.cluster(alarm.clusterId ?? '')?.key : null;
+  const server = context.server(alarm.connectionId);
+  if (cluster === undefined || server === undefined) return saveLocally(context, alarm, options);
+  try {
+    const fields = toSuppressionFields(context, alarm.connectionId, options);
+    await server.intent.acknowledge(cluster, { ...toSharedAlarm(alarm), ...fields });
+  } catch (error) {
+    if (isUnsupportedRoute(error)) {
+      // Only a server that evaluates alarms can send notifications.
+      if (server.connection.store.alarmsOf(cluster) !== undefined)
+        void host.notify('info', messages.acknowledgedLocally());
+      return saveLocally(context, alarm, options);
+    }
+    logger.warn('Failed to store an acknowledgment on the aggregator', { error });
+    const text = messages.acknowledgeFailed({ reason: formatIntentError(error, server.name) });
+    void host
+      .notify('error', text, { local: messages.acknowledgeLocally() })
+      .then((choice) => choice && saveLocally(context, alarm, options));
+  }
+}
+
+function saveLocally(context: FlowContext, alarm: Alarm, options: SuppressionOptions): void {
   const me = context.poller.snapshot(alarm.connectionId)?.me ?? null;
   const nowMs = context.clock.now();
   context.model.alarms.acknowledgements.add([alarm], me === null ? 'you' : actorName(me.actor), nowMs, {
     comment: options.comment,
     expiresAtMs: options.durationMs === null ? null : nowMs + options.durationMs,
   });
-}
-
-/** Returns `false` if the server does not store acknowledgments or the request fails. */
-async function tryShareAcknowledgement(
-  context: FlowContext,
-  alarm: Alarm,
-  options: SuppressionOptions,
-): Promise<boolean> {
-  const { model, logger } = context;
-  const cluster = serverAlarmId(alarm) === null ? model.cluster(alarm.clusterId ?? '')?.key : null;
-  const server = context.server(alarm.connectionId);
-  if (cluster === undefined || server?.connection.state.kind !== 'live') return false;
-  try {
-    const fields = toSuppressionFields(context, alarm.connectionId, options);
-    await server.intent.acknowledge(cluster, { ...toSharedAlarm(alarm), ...fields });
-    return true;
-  } catch (error) {
-    if (!isUnsupportedRoute(error)) {
-      logger.warn('Failed to store an acknowledgment on the aggregator', { error });
-      void context.host.notify('warning', messages.acknowledgedLocally());
-    }
-    return false;
-  }
 }
