@@ -59,7 +59,7 @@ export function createBrowserHost(
       showDifference(title, ...(await Promise.all([readText(context, left), readText(context, right)]))),
     async editText(_key, load) {
       const text = await load();
-      if (text !== null) editText(text, showError);
+      if (text !== null) editText(text, showError).catch(showError);
     },
     saveFile,
     // Some browsers allow copying only directly after a click.

@@ -33,6 +33,8 @@ export const webMessages = defineMessages('web', {
   editorOnly: 'This command is available only in the Proxbox extension for VS Code.',
   loadFailed:
     'A part of the console could not be loaded. The aggregator may have been updated, so reload the page.',
+  notApplied: 'Your changes to {name} were not applied.',
+  continueEditing: 'Continue Editing',
 
   ok: 'OK',
   cancel: 'Cancel',

@@ -127,10 +127,12 @@ describe('the browser console', () => {
     await until(() => guest(110)?.status === 'stopped');
   });
 
-  it('edits notes, and downloads an export', async () => {
+  it('edits notes, restores them after Escape, and downloads an export', async () => {
     const page = await site.visitAs('operator', 'guest?id=lab/101');
     await runFromMenu(page, 'Edit Notes');
     await page.locator('textarea').fill(markup);
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: webMessages.continueEditing() }).click();
     await page.locator('dialog .primary').click();
     await page.locator('dialog + dialog .primary').click();
     await until(() => String(guest(101)?.config.get('description')).includes('injected'));

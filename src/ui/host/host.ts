@@ -90,6 +90,8 @@ export interface EditableText {
   readonly text: string;
   readonly applyLabel: string;
   readonly applyTooltip: string;
+  /** Whether a text has changes that were not applied. */
+  isModified(text: string): boolean;
   /** @param compareWith shows another version next to the user's. */
   apply(text: string, compareWith: (other: string, title: string) => Promise<void>): Promise<void>;
 }

@@ -7,6 +7,7 @@ import { webMessages } from '../webMessages.ts';
 import { button, Dialog } from './dialog.ts';
 import { withoutIcons } from './iconText.ts';
 import { prompts } from './prompts.ts';
+import { toasts } from './toasts.ts';
 
 /** Shows, compares, edits and saves plain text. */
 
@@ -35,15 +36,32 @@ export function showDifference(title: string, before: string, after: string): vo
   );
 }
 
-/** Opens a text for editing. It stays open after it is applied, so that a refused change is not lost. */
-export function editText(text: EditableText, showError: (error: unknown) => void): void {
+/**
+ * Opens a text for editing. It stays open after it is applied, so that a refused change is not lost. Escape and the Back
+ * gesture close it without a question, so a notification then offers to restore the changes.
+ */
+export async function editText(
+  text: EditableText,
+  showError: (error: unknown) => void,
+  draft = text.text,
+): Promise<void> {
   const dialog = new Dialog(text.name, 'wide');
-  const apply = (): Promise<void> => {
-    const value = dialog.element.querySelector('textarea')?.value ?? text.text;
-    return text.apply(value, async (other, title) => showDifference(title, other, value)).catch(showError);
+  const read = (): string => dialog.element.querySelector('textarea')?.value ?? draft;
+  let applying = Promise.resolve();
+  const apply = (): void => {
+    const value = read();
+    applying = text
+      .apply(value, async (other, title) => showDifference(title, other, value))
+      .catch(showError);
   };
-  void dialog.show(html`<textarea class="field" rows="14" autofocus aria-label=${text.name} .value=${text.text}></textarea>
+  await dialog.show(html`<textarea class="field" rows="14" autofocus aria-label=${text.name} .value=${draft}></textarea>
     <div class="dialog-buttons">${button(webMessages.close(), () => dialog.close())}${button(withoutIcons(text.applyLabel), apply, true)}</div>`);
+  await applying;
+  if (!text.isModified(read())) return;
+  const choice = await toasts.notify('warning', webMessages.notApplied({ name: text.name }), {
+    edit: webMessages.continueEditing(),
+  });
+  if (choice !== undefined) await editText(text, showError, read());
 }
 
 /** Asks for a format, and downloads the file. */

@@ -26,8 +26,9 @@ function editableNotes(context: FlowContext, edited: EditedGuest): EditableText 
     text: baseline,
     applyLabel: messages.applyNotes({ guest: escapeIcons(guest) }),
     applyTooltip: messages.applyNotesTooltip(),
+    isModified: (text) => redactFreeText(normalize(text)) !== normalize(baseline),
     async apply(text, compareWith) {
-      const description = text.replaceAll('\r\n', '\n').trimEnd();
+      const description = normalize(text);
       if (description.length > maxNotesLength)
         throw new UserFacingError(messages.notesTooLong({ length: description.length, max: maxNotesLength }));
       const summary = [description === '' ? messages.notesRemoved() : messages.notesReplaced()];
@@ -47,4 +48,8 @@ function editableNotes(context: FlowContext, edited: EditedGuest): EditableText 
       baseline = current;
     },
   };
+}
+
+function normalize(text: string): string {
+  return text.replaceAll('\r\n', '\n').trimEnd();
 }
