@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
+import { signInRoutes } from '../../src/contract/access/signInRoutes.ts';
+import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { CookieClient } from '../support/signIn/cookieClient.ts';
 import { serviceKey, startService } from './harness.ts';
 import { type SignInService, startSignInService } from './signInHarness.ts';
@@ -106,6 +108,23 @@ describe('signing in', function () {
       (await (await service.signInWithKey(serviceKey)).request('GET', '/me')).json().actor,
       'root',
     );
+  });
+
+  it('limits the MCP tools to the clusters of a session, until it ends', async () => {
+    const session = await service.signIn('tom', ['viewer@ours']);
+    const client = await connectMcp(service.url, session.headers);
+    try {
+      const clusters = await callTool(client, 'list_clusters');
+      assert.match(clusters, /ours/);
+      assert.doesNotMatch(clusters, /zebra/);
+      await callTool(client, 'what_if', { cluster: 'ours', nodes: ['ours-n01'] });
+      await assert.rejects(callTool(client, 'what_if', { cluster: 'zebra', nodes: ['zebra-n01'] }));
+      await assert.rejects(connectMcp(service.url, { cookie: session.headers.cookie }));
+      await session.request(signInRoutes.signOut.method, signInRoutes.signOut.path);
+      await assert.rejects(callTool(client, 'list_clusters'));
+    } finally {
+      await client.close();
+    }
   });
 
   it('gives an editor its token once, and only for its own verifier', async () => {

@@ -3,11 +3,13 @@ import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/cli
 /** Connects the official MCP client to an aggregator. `legacy` is the protocol of 2025, and `auto` negotiates the latest. */
 export async function connectMcp(
   url: string,
-  key: string,
+  keyOrHeaders: string | Record<string, string>,
   mode: 'legacy' | 'auto' = 'auto',
 ): Promise<Client> {
   const client = new Client({ name: 'test', version: '1' }, { versionNegotiation: { mode } });
-  const requestInit = { headers: { authorization: `Bearer ${key}` } };
+  const requestInit = {
+    headers: typeof keyOrHeaders === 'string' ? { authorization: `Bearer ${keyOrHeaders}` } : keyOrHeaders,
+  };
   await client.connect(new StreamableHTTPClientTransport(new URL(`${url}/mcp`), { requestInit }));
   return client;
 }
