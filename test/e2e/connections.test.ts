@@ -146,8 +146,7 @@ describe('a connection to Proxmox nodes', function () {
     await title(messagePattern(connectionSetupMessages.tokenSecretPrompt));
     await page.keyboard.press('Escape');
     await workbench.runCommand('Proxbox: Add Connection…');
-    await title(messagePattern(connectionSetupMessages.watchCluster));
-    await page.keyboard.press('Enter');
+    await choose(messagePattern(connectionSetupMessages.watchCluster));
     await title(messagePattern(connectionSetupMessages.nodesPrompt));
     assert.equal(await workbench.quickInput().locator('input').first().inputValue(), address);
     await page.keyboard.press('Escape');

@@ -148,7 +148,7 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
   );
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId, active } = chosen;
-  const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
+  const plan = await context.host.progress(operationCommandMessages.planningDrain({ node: nameText(node) }), () => active.intent.drainPlan(cluster, node)).catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, connection.name));
   });
   if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));

@@ -31,6 +31,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
     '{operation} can be run on only one node at a time. Check the cluster before you continue with the next node.',
 
   checkingNode: 'Checking whether {node} can go offline…',
+  planningDrain: 'Finding targets for the guests of {node}…',
   drainOperation: 'Drain Node',
   selectNodeToDrain: 'Select a node to drain',
   nothingToDrain: 'There is nothing to drain because no guests are running on {node}.',
