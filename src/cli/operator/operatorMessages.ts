@@ -45,7 +45,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   silenceKindOption: 'silence only this kind of alarm',
   ignoreGuestsOption: 'check only quorum, Ceph and migrations, such as before a drain',
   waitOption: 'repeat the check until it passes',
-  waitTimeoutOption: 'time limit for --wait (default: 30m)',
+  waitTimeoutOption: 'time limit for --wait, which it implies (default: 30m)',
   reasonOption: 'reason for the requester',
   markdownOption: 'print Markdown for a merge request',
   required: 'Required.',

@@ -95,7 +95,7 @@ export const okToStopCommand = defineCommand<{
       .option('--wait', messages.waitOption())
       .option('--timeout <DURATION>', messages.waitTimeoutOption(), parseDuration),
   async (server, [node = ''], options) => {
-    const deadlineMs = systemClock.monotonicMs() + (options.wait ? (options.timeout ?? defaultWaitMs) : 0);
+    const deadlineMs = systemClock.monotonicMs() + (options.timeout ?? (options.wait ? defaultWaitMs : 0));
     const target = { cluster: await clusterOfNodes(server, [node], options.cluster), node };
     const check = () =>
       checkNodeStop(server.call, target, options).catch((error: unknown): NodeStopCheck => {

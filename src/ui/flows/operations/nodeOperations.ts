@@ -148,9 +148,13 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
   );
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId, active } = chosen;
-  const plan = await context.host.progress(operationCommandMessages.planningDrain({ node: nameText(node) }), () => active.intent.drainPlan(cluster, node)).catch((error: unknown) => {
-    throw new UserFacingError(formatIntentError(error, connection.name));
-  });
+  const plan = await context.host
+    .progress(operationCommandMessages.planningDrain({ node: nameText(node) }), () =>
+      active.intent.drainPlan(cluster, node),
+    )
+    .catch((error: unknown) => {
+      throw new UserFacingError(formatIntentError(error, connection.name));
+    });
   if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
   await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
   const undecided = undecidedSteps(plan);
