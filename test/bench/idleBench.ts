@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figure } from './figure.ts';
 import { startFleet, startServer } from './size/fleet.ts';
 
-/** Measures the memory of an aggregator that polls one small cluster for four minutes, with SQLite and no client. */
+/** Measures the memory of an aggregator that polls one small cluster with SQLite and no client, after a warm-up. */
 export async function measureIdleMemory(): Promise<Figure[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-idle-'));
   const fleet = await startFleet({ clusters: 1, nodes: 3, guests: 50, ha: 10, latencyMs: 0 });
@@ -14,9 +14,11 @@ export async function measureIdleMemory(): Promise<Figure[]> {
       store: { sqlite: path.join(folder, 'store.db') },
       history: { readAlways: true },
     });
+    const warmAtMs = Date.now() + 120_000;
     await sleep(240_000);
     const sizes = server
       .usages()
+      .filter(({ atMs }) => atMs > warmAtMs)
       .map(({ memoryMiB }) => memoryMiB)
       .sort((a, b) => a - b);
     await server.stop();

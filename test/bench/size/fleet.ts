@@ -2,6 +2,7 @@
 // alone.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -38,6 +39,10 @@ const serviceEnvironment: Record<string, string> = Object.fromEntries(
 
 const usageHook = pathToFileURL(path.join(import.meta.dirname, 'usage.ts')).href;
 
+/** Loading TypeScript into a built program would add Node's type stripper to its memory. */
+const strippedUsageHook = (): string =>
+  `data:text/javascript;base64,${btoa(stripTypeScriptTypes(readFileSync(new URL(usageHook), 'utf8')))}`;
+
 /** Starts a program with usage reporting. Event loop stalls are reported too, unless the options turn that off. */
 export async function startMeasured(
   file: string,
@@ -51,7 +56,7 @@ export async function startMeasured(
       ...env,
       BENCH_USAGE: usageMode,
       BENCH_KEY: benchKey,
-      NODE_OPTIONS: `${options} --import=${usageHook}`,
+      NODE_OPTIONS: `${options} --import=${file.endsWith('.ts') ? usageHook : strippedUsageHook()}`,
     },
     deadlineMs,
   });
