@@ -57,7 +57,7 @@ function extractRuntime(prefix: string, target: string): void {
   const files = ['bin/node', ...[...libraries.matchAll(/(\S+) =>/g)].map(([, name]) => `lib/${name}`)].filter(
     (file) => existsSync(path.join(prefix, file)),
   );
-  for (const folder of ['bin', 'lib', 'ssl']) mkdirSync(path.join(target, folder), { recursive: true });
+  for (const folder of ['bin', 'lib', 'ssl/certs']) mkdirSync(path.join(target, folder), { recursive: true });
   for (const file of files) copyFileSync(path.join(prefix, file), path.join(target, file));
   // Makes Node trust the CAs that the administrator installed.
   symlinkSync('/etc/ssl/certs/ca-certificates.crt', path.join(target, 'ssl/cert.pem'));
