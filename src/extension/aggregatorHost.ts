@@ -40,7 +40,7 @@ export interface AggregatorHostOptions {
 }
 
 /** Maximum startup time of a child process. */
-export const readyTimeoutMs = 20_000;
+export const readyTimeoutMs = 45_000;
 
 /** How long the aggregator may take to finish its runs before it is killed. Slightly longer than its own limit. */
 const shutdownTimeoutMs = 31 * 60_000;
