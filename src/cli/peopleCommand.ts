@@ -2,10 +2,9 @@ import type { Person } from '../aggregator/store/accounts/personRepository.ts';
 import { plainText } from '../base/text.ts';
 import { type PersonLink, personLinkSchema } from '../contract/access/accessRoutes.ts';
 import { cliHelpMessages as help } from './cliHelpMessages.ts';
-import { cliMessages } from './cliMessages.ts';
+import { cliMessages, peopleMessages as messages } from './cliMessages.ts';
 import { CommandError, createCommand, helpSection, parseOptions, print, UsageError } from './commandLine.ts';
 import { loadStoreConfig } from './configFile.ts';
-import { peopleMessages as messages } from './peopleMessages.ts';
 import { commandLineActor, withStore } from './withStore.ts';
 
 const actions = ['list', 'link', 'unlink'] as const;

@@ -1,6 +1,7 @@
 import { type AddressInfo, isIPv4 } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
+import type { ReloadResult } from '../aggregator/config/configReload.ts';
 import { openAggregator } from '../aggregator/openAggregator.ts';
 import { createHostPolicy, type HostPolicy } from '../aggregator/serve/access/sameSite.ts';
 import { type LogLevel, logLevels } from '../aggregator/serve/jsonLogger.ts';
@@ -11,8 +12,8 @@ import { requireCaFiles } from './caFiles.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, UsageError } from './commandLine.ts';
 import { loadConfig, readConfigFile } from './configFile.ts';
+import { describeError } from './describeError.ts';
 import { readEmbeddedConfig } from './embeddedInput.ts';
-import { reloadOnSignal } from './reloadOnSignal.ts';
 import { defaultHost, defaultPort, readServeArguments, type ServeOptions } from './serveArguments.ts';
 import { createCliLogger } from './withStore.ts';
 
@@ -202,4 +203,30 @@ function exitOnUncaughtErrors(logger: Logger): void {
   };
   process.on('uncaughtException', logAndExit);
   process.on('unhandledRejection', logAndExit);
+}
+
+/**
+ * Reloads the configuration on SIGHUP, and logs the outcome. Reloads run one at a time.
+ *
+ * @param reload reads and applies the configuration. If it throws, the old configuration is still active.
+ */
+function reloadOnSignal(reload: () => Promise<ReloadResult>, logger: Logger): void {
+  const reloadAndLog = async (): Promise<void> => {
+    try {
+      const { changed, restartRequired } = await reload();
+      if (restartRequired.length > 0)
+        logger.warn('some changed settings will take effect only after a restart', {
+          settings: restartRequired,
+        });
+      logger.info('reloaded the configuration', { changed, restartRequired });
+    } catch (error) {
+      logger.error('could not reload the configuration; keeping the previous one', {
+        problems: describeError(error).lines,
+      });
+    }
+  };
+  let queue = Promise.resolve();
+  process.on('SIGHUP', () => {
+    queue = queue.then(reloadAndLog);
+  });
 }

@@ -3,7 +3,7 @@ import { createFleetCollector } from '../aggregator/collect/fleetCollector.ts';
 import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
 import { createReaders } from '../aggregator/config/createReaders.ts';
 import { CredentialVault } from '../aggregator/identity/credentialVault.ts';
-import type { SyncProgress } from '../aggregator/netbox/compareWithNetBox.ts';
+import type { SyncProgress, SyncStep } from '../aggregator/netbox/compareWithNetBox.ts';
 import { createFleetAccess } from '../aggregator/netbox/fleetAccess.ts';
 import {
   NetBoxRunError,
@@ -29,7 +29,6 @@ import { cliMessages } from './cliMessages.ts';
 import { CommandError, print, UsageError, warn } from './commandLine.ts';
 import { loadConfig } from './configFile.ts';
 import { readSyncArguments, type SyncArguments } from './syncArguments.ts';
-import { createProgressPrinter } from './syncProgress.ts';
 import { createCliLogger, systemUserName, withStore } from './withStore.ts';
 
 /** The `aggregator sync` command, which syncs Proxmox to NetBox once. */
@@ -229,4 +228,35 @@ export function exitCodeOf(report: NetBoxReport): ExitCode {
   const isIncomplete =
     report.failed.length > 0 || report.possibleMatches.length > 0 || report.skippedClusters.length > 0;
   return isIncomplete ? exitCodes.incomplete : exitCodes.done;
+}
+
+const stepLabels: Readonly<Record<SyncStep, () => string>> = {
+  waiting: cliMessages.progressWaiting,
+  clusters: cliMessages.progressClusters,
+  guests: cliMessages.progressGuests,
+  netbox: cliMessages.progressNetBox,
+  writing: cliMessages.progressWriting,
+};
+
+/**
+ * Prints the progress of a sync. A terminal gets one line that updates in place. Other outputs, such as cron and
+ * systemd logs, get one line per step.
+ */
+export function createProgressPrinter(
+  print: (text: string) => void,
+  isTerminal: boolean,
+): { readonly show: (progress: SyncProgress) => void; readonly end: () => void } {
+  let last: SyncStep | null = null;
+  return {
+    show({ step, done, total }) {
+      const label = stepLabels[step]();
+      const text = total === null ? label : cliMessages.progressCount({ step: label, done, total });
+      if (isTerminal) print(`\r\u001b[K${text}…`);
+      else if (step !== last) print(`${label}…\n`);
+      last = step;
+    },
+    end() {
+      if (isTerminal && last !== null) print('\r\u001b[K');
+    },
+  };
 }

@@ -3,7 +3,7 @@ import type { Channel } from '../../src/aggregator/alarms/notifications/channels
 import { deliveryMessages } from '../../src/aggregator/alarms/notifications/deliveryMessages.ts';
 import { testNotification } from '../../src/aggregator/alarms/notifications/testNotification.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
-import { checkChannels } from '../../src/cli/check/checkChannels.ts';
+import { checkChannels } from '../../src/cli/check/checkCommand.ts';
 import { checkMessages } from '../../src/cli/check/checkMessages.ts';
 import { setUpChannel } from '../../src/cli/init/setUpChannel.ts';
 import {

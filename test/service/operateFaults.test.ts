@@ -5,7 +5,7 @@ import { migrationCheckMessages } from '../../src/aggregator/changes/operations/
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
-import { preconditionMessages } from '../../src/contract/operate/preconditionMessages.ts';
+import { preconditionMessages } from '../../src/contract/operate/optionValidationMessages.ts';
 import { localResourceMessages } from '../../src/ha/localResources/localResourceMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { patternSequence } from '../support/patternSequence.ts';

@@ -3,7 +3,7 @@ import { collectMessages } from '../../src/aggregator/collect/collectMessages.ts
 import { findDuplicates, fingerprintCluster } from '../../src/aggregator/collect/model/duplicates.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
-import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
+import { isSameCluster } from '../../src/domain/notifications/notificationMonitor.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';

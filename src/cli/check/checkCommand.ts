@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { detectService } from '../../aggregator/alarms/notifications/channels/detectService.ts';
+import { coversCluster } from '../../aggregator/alarms/notifications/resolveNotifications.ts';
 import { type ResolvedConfig, secretsOf } from '../../aggregator/config/config.ts';
 import { openNetBox, readRelease } from '../../aggregator/netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../../aggregator/netbox/resolveNetBox.ts';
@@ -13,7 +15,6 @@ import { createCommand, parseOptions, print, UsageError } from '../commandLine.t
 import { loadConfig, readConfigFile, readSecretsText } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
 import { findTrailingComments } from '../secretsFile.ts';
-import { checkChannels } from './checkChannels.ts';
 import { checkCluster } from './checkCluster.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
@@ -136,4 +137,25 @@ function report(results: readonly CheckResult[], { json }: CheckOptions): void {
   for (const { state, subject, message } of results)
     print(`${state.toUpperCase().padEnd(7)}  ${plainText(`${subject}: ${message}`, 1_000)}`);
   print(count === 0 ? checkMessages.passed() : checkMessages.failed({ count }));
+}
+
+/** Returns warnings about channel settings that are valid but would lose messages. It sends nothing. */
+export function checkChannels({ clusters, notifications: { channels } }: ResolvedConfig): CheckResult[] {
+  const names = clusters.map(({ name }) => name);
+  const warnings: string[] = [];
+  for (const channel of channels) {
+    const { name } = channel;
+    const type = channel.type === 'webhook' ? detectService(channel.target.url) : null;
+    if (type !== null) warnings.push(checkMessages.channelType({ name, type }));
+    for (const cluster of channel.clusters ?? [])
+      if (!names.includes(cluster)) warnings.push(checkMessages.channelClusterUnknown({ name, cluster }));
+  }
+  for (const cluster of channels.length === 0 ? [] : [...names, null])
+    if (!channels.some((channel) => coversCluster(channel, cluster)))
+      warnings.push(
+        cluster === null
+          ? checkMessages.noChannelForAggregator()
+          : checkMessages.noChannelForCluster({ cluster }),
+      );
+  return warnings.map((message) => ({ state: 'warning', subject: 'notifications', message }));
 }

@@ -1,3 +1,6 @@
+import { isUnsupportedRoute } from '../../client/apiCaller.ts';
+import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { routes } from '../../contract/routes.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import {
@@ -11,7 +14,8 @@ import {
 } from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
-import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
+import { parseWholeList, readAlarms } from '../readAlarms.ts';
+import { addServerOptions, type ServerOptions, withServer } from '../serverConnection.ts';
 import {
   exitCodeByState,
   type FleetData,
@@ -20,7 +24,6 @@ import {
   unknownStatus,
 } from './fleetStatus.ts';
 import { readDirectly } from './readDirectly.ts';
-import { readFromServer } from './readFromServer.ts';
 import { statusLines } from './statusLines.ts';
 import { statusMessages } from './statusMessages.ts';
 
@@ -81,4 +84,25 @@ async function read(options: StatusOptions, timeoutMs: number): Promise<FleetDat
   if ((url ?? process.env.PROXBOX_URL) === undefined || file !== undefined)
     throw new UsageError(statusMessages.sourceRequired());
   return readFromServer(options, timeoutMs);
+}
+
+/** Reads the fleet and its alarms from a running aggregator. @throws CommandError or UsageError */
+function readFromServer(options: ServerOptions, timeoutMs: number): Promise<FleetData> {
+  return withServer(options, async (server) => {
+    const alarms = await readAlarms(server, timeoutMs).catch((error: unknown) => {
+      throw isUnsupportedRoute(error)
+        ? new CommandError(statusMessages.notSupported({ server: server.origin }))
+        : error;
+    });
+    // Aggregators before 0.4.0 have no summaries.
+    const summary = await server.call(queryRoutes.summary, { timeoutMs }).catch((error: unknown) => {
+      if (!isUnsupportedRoute(error)) throw error;
+    });
+    const fleet = await server.callText(routes.fleet, { timeoutMs });
+    return {
+      ...parseWholeList(server, routes.fleet.reply, fleet, 'clusters'),
+      alarms,
+      summaries: summary?.clusters,
+    };
+  });
 }

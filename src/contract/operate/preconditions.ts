@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
 import type { OperationName } from './operationNames.ts';
-import { preconditionMessages } from './preconditionMessages.ts';
+import { preconditionMessages } from './optionValidationMessages.ts';
 
 /** Determines whether the state of a cluster or guest blocks an operation. */
 

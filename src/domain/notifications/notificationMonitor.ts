@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Stopwatch } from '../../base/stopwatch.ts';
+import { clusterFingerprint, fingerprintsMatch } from '../../contract/model/clusterFingerprint.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { ClusterTransitions, type DueTransition } from './clusterTransitions.ts';
 import { notifiableConditions } from './notifiableConditions.ts';
@@ -18,7 +19,6 @@ import {
   transitionNames,
   transitionRule,
 } from './notificationTypes.ts';
-import { isSameCluster } from './sameCluster.ts';
 
 /** Watches the alarms of all clusters, and emits the notifications that the editor shows. */
 
@@ -280,4 +280,24 @@ export class NotificationMonitor implements Disposable {
 /** Returns the subject of a transition in a form that is the same for all connections. */
 function deduplicationKey({ subject, alarm }: DueTransition): string {
   return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
+}
+
+/**
+ * Whether two connections report the same cluster, so that its events are reported only once. It compares
+ * certificates and guests, because sites cloned from one image share names and addresses.
+ */
+export function isSameCluster(model: FleetModel, firstId: string, secondId: string): boolean {
+  if (firstId === secondId) return true;
+  const fingerprints = [firstId, secondId].flatMap((id) => {
+    const cluster = model.cluster(id);
+    if (cluster === undefined) return [];
+    const { node, guest } = model.index(id).ids;
+    return clusterFingerprint(
+      cluster,
+      [...node].flatMap((memberId) => model.node(memberId) ?? []),
+      [...guest].flatMap((memberId) => model.guest(memberId) ?? []),
+    );
+  });
+  const [first, second] = fingerprints;
+  return first !== undefined && second !== undefined && fingerprintsMatch(first, second);
 }

@@ -1,15 +1,17 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { Ceph } from '../../contract/model/storage/ceph.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { drainProgress } from '../../ha/prediction/drainProgress.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import { evaluateFailureTolerance, loadingTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
-import { drainProgressByNode } from './drains.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { PredictionChangeDetector } from './predictionChangeDetector.ts';
 
@@ -267,4 +269,13 @@ export class PredictionMonitor implements Disposable {
     if (isOutdated) this.#schedule(clusterId);
     this.#finished.fire(clusterId);
   }
+}
+
+/** Returns the progress of each drain in a cluster, by node name. */
+function drainProgressByNode(snapshot: ClusterSnapshot): ReadonlyMap<string, DrainProgress> {
+  return new Map(
+    snapshot.nodes
+      .filter((node) => isInMaintenance(node) === true)
+      .map(({ name }) => [name, drainProgress(snapshot, name)]),
+  );
 }

@@ -1,7 +1,6 @@
 import { RoundError } from '../haEnvironment.ts';
 import type { ServiceConfig } from '../haRecords.ts';
 import { fenceNodes } from './fencing.ts';
-import { recoverService } from './recovery.ts';
 import type { Round } from './round.ts';
 import type { ServiceContext } from './serviceContext.ts';
 import { processStarted } from './startedService.ts';
@@ -168,4 +167,41 @@ function processError({ round, sid, record, config }: ServiceContext): void {
 function processFreeze({ round, sid, record, config }: ServiceContext): void {
   if (record.node === undefined || round.modes.get(record.node) !== 'active') return;
   round.changeState(sid, config.state === 'started' ? 'started' : 'request_stop');
+}
+
+/** Guest locks that a fenced node can no longer hold. */
+const staleLocks = new Set([
+  'backup',
+  'mounted',
+  'migrate',
+  'clone',
+  'rollback',
+  'snapshot',
+  'snapshot-delete',
+  'suspending',
+  'suspended',
+]);
+
+/** Recovers a service from a fenced node. If no node is eligible, it logs that in every pass and waits. */
+function recoverService({ round, sid, record, config }: ServiceContext): void {
+  const { env } = round;
+  const fencedNode = record.node ?? '';
+  const node = round.select(sid, record, 'best-score');
+  if (node === null) {
+    env.emit('service-unplaceable', { sid, from: fencedNode });
+    if (config.state !== 'disabled') return;
+    delete record.failed_nodes;
+    round.changeState(sid, 'stopped');
+    return;
+  }
+  if (node === fencedNode) env.emit('service-recover-same', { sid, target: node });
+  else env.emit('service-recover', { sid, from: fencedNode, target: node });
+  if (config.lock !== null && staleLocks.has(config.lock)) {
+    env.removeServiceLock(sid);
+    env.logWarning();
+  }
+  env.moveService(sid, fencedNode, node);
+  record.node = node;
+  round.services[sid] = { ...config, node };
+  round.changeState(sid, config.state === 'started' ? 'started' : 'request_stop', { node });
 }

@@ -19,7 +19,6 @@ import { simulateRecovery } from './simulateRecovery.ts';
 import { applyOutage, createOutagePredictor, describeFrozen } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 import { timelineOf } from './timeline.ts';
-import { findUnrecoverableResources } from './unrecoverableResources.ts';
 import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
 
 /**
@@ -217,4 +216,26 @@ function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>
     return { sid, name, from: node, outcome: 'stays', to: null, reason: null };
   const reason = predictionMessages.disarmedNotRecovered();
   return { sid, name, from: node, outcome: 'waits', to: null, reason };
+}
+
+/** States in which HA does not recover a resource after a node failure (Proxmox HA manager, fencing). */
+const reasons: ReadonlyMap<string | null, string> = new Map([
+  ['error', predictionMessages.errorNotRecovered()],
+  ['freeze', predictionMessages.frozenNotRecovered()],
+]);
+
+/** Returns the running resources that HA would not recover, as a map from ID to reason. */
+function findUnrecoverableResources({
+  resources,
+  guests,
+}: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {
+  const reasonBySid = new Map(
+    resources.flatMap(({ sid, crmState }) => {
+      const reason = reasons.get(crmState);
+      return reason === undefined ? [] : [[sid, reason] as const];
+    }),
+  );
+  if (reasonBySid.size === 0) return reasonBySid;
+  const running = new Set(guests.filter(({ status }) => status === 'running').map(sidOf));
+  return new Map([...reasonBySid].filter(([sid]) => running.has(sid)));
 }

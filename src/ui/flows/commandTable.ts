@@ -9,9 +9,6 @@ import { deleteGuests } from './approvals/deleteGuests.ts';
 import { rejectRequest } from './approvals/rejectRequest.ts';
 import { requestRollback } from './approvals/requestRollback.ts';
 import { approveRequest, compareRequest, executeRequest, openRequest } from './approvals/reviewRequest.ts';
-import { exportJournal } from './audit/exportJournal.ts';
-import { openJournal } from './audit/openJournal.ts';
-import { verifyJournal } from './audit/verifyJournal.ts';
 import { onGuest, onGuests } from './chooseGuests.ts';
 import { onGuestWithSnapshots } from './chooseGuestWithSnapshots.ts';
 import { argumentText } from './commandArguments.ts';
@@ -22,17 +19,14 @@ import { editNotes } from './drafts/editNotes.ts';
 import { editSetting } from './drafts/editSetting.ts';
 import { editTags } from './drafts/editTags.ts';
 import type { Flow } from './flowContext.ts';
-import { exportGuests } from './guests/exportGuests.ts';
-import { showGuests } from './guests/showGuests.ts';
 import { applyPlan, cancelRemainingSteps } from './intent/applyPlan.ts';
 import { changeApprovalRules } from './intent/changeApprovalRules.ts';
-import { controlRun } from './intent/controlRun.ts';
 import { changeGuest, newDocument } from './intent/newDocument.ts';
-import { openRun } from './intent/openRun.ts';
-import { openTaskLog } from './intent/openTaskLog.ts';
 import { planDocument, showPlan } from './intent/planDocument.ts';
+import { controlRun, openRun, openTaskLog } from './intent/runCommands.ts';
 import { chooseProtection } from './intent/setProtection.ts';
 import { turnOffWrites, turnOnWrites } from './intent/toggleWrites.ts';
+import { exportJournal, openJournal, verifyJournal } from './journalCommands.ts';
 import { adoptInNetBox, cleanUpNetBox, compareNetBox, updateNetBox } from './netbox/updateNetBox.ts';
 import { explainUnavailable } from './operations/explainUnavailable.ts';
 import { drainNode, setNodeMaintenance } from './operations/nodeOperations.ts';
@@ -40,19 +34,17 @@ import { runOperationCommand } from './operations/operationCommand.ts';
 import { recoverResources } from './operations/recoverResource.ts';
 import { returnGuests } from './operations/returnGuests.ts';
 import { unlockGuest } from './operations/unlockGuest.ts';
-import { checkMaintenance } from './prediction/checkMaintenance.ts';
-import { openWhatIf } from './prediction/openWhatIf.ts';
 import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpdate.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import type { CopyFormat } from './row/copyRow.ts';
 import { copyClusterSummary, copyRows } from './row/copyRow.ts';
-import { openInNetBox } from './row/openInNetBox.ts';
-import { manageInProxmox, openInProxmox } from './row/openInProxmox.ts';
-import { openNode } from './row/openNode.ts';
-import { exportTimeline } from './timeline/exportTimeline.ts';
-import { openTimeline } from './timeline/openTimeline.ts';
-import { openCluster, openHaStatus } from './view/openCluster.ts';
+import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
+import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import {
+  openCluster,
+  openHaStatus,
+  openNode,
+  searchEverything,
   showAlarms,
   showCapacity,
   showFailedTasks,
@@ -60,8 +52,9 @@ import {
   showNetBox,
   showUpdates,
 } from './view/openPages.ts';
+import { checkMaintenance, openWhatIf } from './view/predictionCommands.ts';
 import { refreshAll } from './view/refreshAll.ts';
-import { searchEverything } from './view/searchEverything.ts';
+import { exportTimeline, openTimeline } from './view/timelineCommands.ts';
 
 const copy =
   (format: CopyFormat): Flow =>

@@ -3,8 +3,11 @@ import type { TableModel } from '../../../src/contract/pageElements.ts';
 import { taskName, taskState } from '../../../src/ui/changes/guestTasks.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
-import { failedTasksPageKey, openFailedTasksPage } from '../../../src/ui/tasks/failedTasksPage.ts';
-import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
+import {
+  failedTasksPageKey,
+  openFailedTasksPage,
+  rangeStartMs,
+} from '../../../src/ui/tasks/failedTasksPage.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';

@@ -9,6 +9,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { guestPath } from '../clusterAccess.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
+import type { DesiredDevice } from '../guest/devices.ts';
 import { parseGib } from '../guest/devices.ts';
 import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
@@ -25,13 +26,13 @@ import type { GuestState } from '../probe/guestState.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
+import type { DiskContext } from './diskFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
 import { changedHardwareFindings } from './hardwareFindings.ts';
 import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { stopFindings } from './stopFindings.ts';
 import { tagFindings } from './tagFindings.ts';
@@ -259,4 +260,35 @@ async function readCurrentStatus(
     if (error instanceof HttpFailure) return null;
     throw error;
   }
+}
+
+/**
+ * Checks new disks of a replicated guest. Each must be on ZFS or shared storage, or be excluded from replication.
+ * Rejects with `HttpFailure` when the replication jobs cannot be read.
+ */
+async function replicationFindings(
+  { vmid, node }: { readonly vmid: number; readonly node: string },
+  added: readonly DesiredDevice[],
+  { probe, facts }: Pick<DiskContext, 'probe' | 'facts'>,
+): Promise<PlanFinding[]> {
+  const unreplicable = added.flatMap(({ key, source, options }) => {
+    if (source?.kind !== 'new' || isExcluded(options)) return [];
+    const { storage } = source;
+    const found = facts.storages.find(
+      (candidate) => candidate.storage === storage && candidate.node === node,
+    );
+    return found === undefined || found.shared || found.type === 'zfspool' ? [] : [{ key, storage }];
+  });
+  if (unreplicable.length === 0 || !(await probe.replicatedVmids()).has(vmid)) return [];
+  return unreplicable.map(({ key, storage }) =>
+    blocked(
+      'disk_not_replicable',
+      planFindingMessages.notReplicable({ disk: key, vmid, storage: String(storage) }),
+      'disks',
+    ),
+  );
+}
+
+function isExcluded(options: string): boolean {
+  return /^(?:0|no|off|false)$/i.test(parsePropertyString(options).pairs.get('replicate') ?? '');
 }

@@ -10,7 +10,7 @@ import {
   readPveList,
   scanPveList,
 } from '../../../pve/clusterLists.ts';
-import { clusterNameFromStatus } from '../../../pve/clusterStatus.ts';
+import { clusterNameFromStatus, isStandalone, type PveClusterStatusRow } from '../../../pve/clusterStatus.ts';
 import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
@@ -18,7 +18,6 @@ import { ListTimings } from '../rounds/listTimings.ts';
 import { toFleetError } from '../toFleetError.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { SerialQueue } from './serialQueue.ts';
-import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 
 /** Reads and parses the cluster-wide Proxmox lists, and distinguishes a failing list from a failing cluster. */
 
@@ -258,5 +257,36 @@ function isConnectionFailure({ code }: FleetError): boolean {
       return true;
     default:
       return false;
+  }
+}
+
+/** How many consecutive responses confirm that a node has left its cluster. */
+const requiredConfirmations = 3;
+
+/**
+ * Rejects a status that lists only one node of a known cluster. A standalone node counts as quorate, so a single
+ * incomplete response must not turn a cluster into one.
+ */
+class StandaloneNodeGuard {
+  #hasSeenCluster = false;
+  #confirmations = 0;
+
+  /**
+   * Returns an error message if the status is implausible, otherwise `null`.
+   *
+   * @param droppedRowCount the number of malformed rows in the response.
+   */
+  verify(rows: readonly PveClusterStatusRow[], droppedRowCount: number): string | null {
+    const hasClusterRow = rows.some((row) => row.type === 'cluster');
+    if (hasClusterRow || rows.length !== 1 || !this.#hasSeenCluster) {
+      this.#hasSeenCluster ||= hasClusterRow;
+      this.#confirmations = 0;
+      return null;
+    }
+    if (!isStandalone(rows, droppedRowCount)) return collectMessages.incompleteStatus();
+    this.#confirmations += 1;
+    if (this.#confirmations < requiredConfirmations) return collectMessages.unexpectedlyStandalone();
+    this.#hasSeenCluster = false;
+    return null;
   }
 }

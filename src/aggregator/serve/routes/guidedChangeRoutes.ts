@@ -4,10 +4,13 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
 import type { ClusterApi } from '../../changes/clusterAccess.ts';
-import { checkToken } from '../../changes/guided/checkToken.ts';
 import { listCreationSources } from '../../changes/guided/creationSources.ts';
-import { readNodeResources, readTemplateCatalog } from '../../changes/guided/nodeResources.ts';
-import { readGuestSettings } from '../../changes/guided/readGuestSettings.ts';
+import {
+  checkToken,
+  readGuestSettings,
+  readNodeResources,
+  readTemplateCatalog,
+} from '../../changes/guided/guidedQueries.ts';
 import { suggestPlacement } from '../../changes/guided/suggestPlacement.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';

@@ -15,7 +15,7 @@ import { withProgressNotification } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { unusedConnectionId } from '../../settings/connectionSettings.ts';
-import { promptToRemoveDemo } from '../demo/removeDemo.ts';
+import { promptToRemoveDemo } from '../demo/demoLifecycle.ts';
 
 /** The Add Connection command. */
 

@@ -1,10 +1,11 @@
+import { showInfo } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
 import { postToSimulator } from './simulatorAdmin.ts';
 
-/** The demo command that triggers an event on one simulated node, such as a network disconnection. */
+/** The demo commands that trigger an event on one simulated node, such as a network disconnection. */
 
 interface NodeEvent {
   readonly label: string;
@@ -68,4 +69,16 @@ export async function changeNode(services: Services, argument: unknown): Promise
   });
   if (event !== undefined)
     await postToSimulator(services, node.connectionId, nodePath(node, event.action), event.body);
+}
+
+/** Powers a simulated node off or on, to demonstrate a node failure. */
+export async function setNodePower(services: Services, argument: unknown, on: boolean): Promise<void> {
+  const placeholder = on
+    ? demoCommandMessages.selectNodeToPowerOn()
+    : demoCommandMessages.selectNodeToPowerOff();
+  const node = await pickDemoNode(services, argument, placeholder, ({ online }) => (online === false) === on);
+  if (node === undefined) return;
+  await postToSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
+  // The tree shows no change while the node boots.
+  if (on) void showInfo(demoCommandMessages.booting({ node: node.name }));
 }

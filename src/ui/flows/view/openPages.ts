@@ -1,10 +1,16 @@
 import { allClusters } from '../../../domain/fleet/clusterNames.ts';
+import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
+import { nodePageMessages } from '../../node/nodePageMessages.ts';
+import { tabInput } from '../../pages/blocks.ts';
 import { failedTasksPageKey } from '../../tasks/failedTasksPage.ts';
-import { knownRecordId } from '../commandArguments.ts';
+import { knownRecordId, rowIdOf } from '../commandArguments.ts';
+import { commandMessages, pickerMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { chooseTarget } from '../netbox/netboxTarget.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { pickBySearch } from '../pickers.ts';
 
-/** Commands that open a page for the row that they were invoked on. */
+/** Commands that open a page, for the row that they were invoked on if there is one. */
 
 /** Opens the alarms of a record, or of all clusters. */
 export async function showAlarms({ model, host }: FlowContext, argument: unknown): Promise<void> {
@@ -47,4 +53,61 @@ export async function showGuest({ host }: FlowContext, guestId: string, option: 
 export async function showNetBox(context: FlowContext, argument: unknown): Promise<void> {
   const target = await chooseTarget(context, argument);
   if (target !== undefined) await context.host.openPage('proxbox.difference', target.connectionId);
+}
+
+/**
+ * Opens the page of a node, or of the node that hosts a guest. Prompts for a node otherwise.
+ *
+ * @param mode the name of a tab, or `preview` to replace the previous preview page.
+ */
+export async function openNode(context: FlowContext, argument: unknown, mode: unknown): Promise<void> {
+  const { model } = context;
+  const commandTarget = knownRecordId(model, argument) ?? rowIdOf(argument) ?? '';
+  const host = model.guest(commandTarget)?.node ?? model.resource(commandTarget)?.node ?? null;
+  const clusterId = model.clusterIdOf(commandTarget);
+  const hostId = host === null || clusterId === undefined ? undefined : model.nodeId(clusterId, host);
+  const id = commandTarget.startsWith('node:')
+    ? commandTarget
+    : (hostId ?? (await pickBySearch(context, 'is:node', nodePageMessages.selectNode()))?.id);
+  if (id === undefined) return;
+  const page = await context.host.openPage('proxbox.node', id, { isPreview: mode === 'preview' });
+  if (typeof mode === 'string') await page.handle({ kind: 'input', name: tabInput, value: mode });
+}
+
+/** Opens the page of a record's cluster, or prompts for a cluster. */
+export async function openCluster(context: FlowContext, argument: unknown, tab: unknown): Promise<void> {
+  const { model } = context;
+  if (model.clusters().length === 0) return showOverview(context);
+  const clusterId = await pickClusterId(context, argument, pickerMessages.selectClusterToOpen());
+  if (clusterId !== undefined)
+    await context.host.openPage(
+      'proxbox.haStatus',
+      clusterPageKey({ clusterId, tab: parseClusterTab(tab) ?? 'nodes' }),
+    );
+}
+
+/**
+ * Opens the HA tab of a record's cluster. It never prompts, because it runs from key bindings and links: without a
+ * record, it takes the cluster of the active page, or else the one with the most severe alarm.
+ */
+export async function openHaStatus(context: FlowContext, argument: unknown): Promise<void> {
+  const { model } = context;
+  const clusterId =
+    model.clusterIdOf(knownRecordId(model, argument) ?? '') ??
+    parseClusterPageKey(context.host.activePageKey('proxbox.haStatus') ?? '')?.clusterId ??
+    model.clusters()[0]?.id;
+  if (clusterId === undefined || argument === allClusters) return showOverview(context);
+  await context.host.openPage('proxbox.haStatus', clusterPageKey({ clusterId, tab: 'ha' }));
+}
+
+async function showOverview(context: FlowContext): Promise<void> {
+  await context.host.runCommand('proxbox.showOverview');
+}
+
+/** Searches all clusters and opens the page of the selected object, or reveals it in the tree if it has no page. */
+export async function searchEverything(context: FlowContext): Promise<void> {
+  const hit = await pickBySearch(context, '', commandMessages.searchPlaceholder());
+  if (hit === undefined) return;
+  if (hit.target.kind === 'guest') await context.host.runCommand('proxbox.guest.open', hit.target.guestId);
+  else await context.host.runCommand(hit.target.command, hit.target.argument);
 }

@@ -7,7 +7,7 @@ import { tryAcquireLockFile } from '../../../../src/aggregator/netbox/write/sync
 import { SyncLocks } from '../../../../src/aggregator/netbox/write/syncLocks.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { cliMessages } from '../../../../src/cli/cliMessages.ts';
-import { createProgressPrinter } from '../../../../src/cli/syncProgress.ts';
+import { createProgressPrinter } from '../../../../src/cli/syncCommand.ts';
 import { netboxConfigSchema } from '../../../../src/contract/config/netboxConfig.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { fleetOf } from '../../../support/netbox/netboxFleet.ts';

@@ -7,8 +7,7 @@ import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.t
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
 import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
-import { firstScreenRows } from '../../../../src/ui/pages/firstScreen.ts';
-import { PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
+import { firstScreenRows, PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';

@@ -7,6 +7,8 @@ import { asFleetConnection } from '../../asFleetConnection.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { selectedConnections } from '../../timeline/feedSources.ts';
 import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../timeline/timelineFilter.ts';
+import { timelinePageKey } from '../../timeline/timelinePage.ts';
+import { knownRecordId } from '../commandArguments.ts';
 import { commandMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickClusterId } from '../pickCluster.ts';
@@ -70,4 +72,13 @@ async function withUserFacingErrors(connectionName: string, read: () => Promise<
   } catch (error) {
     throw new UserFacingError(formatFleetError(toFleetError(error), { connectionName }));
   }
+}
+
+/** Opens the timeline of the cluster or guest that the command was invoked on, or otherwise of all clusters. */
+export async function openTimeline(context: FlowContext, argument: unknown): Promise<void> {
+  const { model } = context;
+  const id = knownRecordId(model, argument);
+  const clusterId = id === null ? undefined : model.clusterIdOf(id);
+  const vmid = id === null ? null : (model.guest(id)?.vmid ?? model.resource(id)?.vmid ?? null);
+  await context.host.openPage('proxbox.timeline', timelinePageKey(clusterId ?? null, vmid));
 }

@@ -1,9 +1,12 @@
 import { draftToSetting, settingToDraft } from '../../connections/connectionDraft.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
+import { showModal } from '../../dialogs.ts';
+import { showMultiQuickPick } from '../../quickPick.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
+import { discardSession } from './signIn.ts';
 
 /** Edits the address, TLS settings and name of a connection. The stored key is unchanged. */
 export async function editConnection(services: Services, argument: unknown): Promise<void> {
@@ -35,4 +38,34 @@ function mergeEditedSetting(before: ConnectionSetting, after: ConnectionSetting)
   if (first === undefined || original === undefined) return { ...after, enabled };
   // Keep the cluster key, because IDs and the stored token depend on it.
   return { ...after, enabled, clusters: [{ ...first, name: original.name }, ...rest] };
+}
+
+/** Removes a connection and its stored key after confirmation. */
+export async function removeConnection(services: Services, argument: unknown): Promise<void> {
+  const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToRemove());
+  if (setting === undefined) return;
+  const remove = connectionSetupMessages.removeButton();
+  const answer = await showModal(
+    connectionSetupMessages.removeQuestion({ name: setting.name }),
+    connectionSetupMessages.removeDetail(),
+    remove,
+  );
+  if (answer !== remove) return;
+  const change = () => services.registry.remove(setting.id);
+  await (setting.kind === 'aggregator' ? discardSession(services, setting, change) : change());
+}
+
+/** Lets the user enable and disable connections. A disabled connection is hidden and not polled, but keeps its key. */
+export async function selectConnections(services: Services): Promise<void> {
+  const settings = services.registry.settings;
+  const chosen = await showMultiQuickPick(
+    settings.map((setting) => ({ label: setting.name, picked: setting.enabled, setting })),
+    { placeHolder: connectionSetupMessages.selectEnabled() },
+  );
+  if (chosen === undefined) return;
+  const enabledIds = new Set(chosen.map((item) => item.setting.id));
+  for (const setting of settings) {
+    const enabled = enabledIds.has(setting.id);
+    if (enabled !== setting.enabled) await services.registry.save({ ...setting, enabled });
+  }
 }

@@ -1,5 +1,7 @@
+import * as vscode from 'vscode';
 import { showInfo, showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
+import { unusedConnectionId } from '../../settings/connectionSettings.ts';
 import { demoCommandMessages } from './demoCommandMessages.ts';
 
 /** Removes the demo connection after confirmation, because the changes to its simulated clusters are lost. */
@@ -23,4 +25,16 @@ export async function promptToRemoveDemo(services: Services): Promise<void> {
   const remove = demoCommandMessages.removeButton();
   const answer = await showInfo(demoCommandMessages.stillListed(), remove);
   if (answer === remove) await removeDemo(services);
+}
+
+/** Adds or enables the demo connection, and opens the Clusters view and the Overview. */
+export async function startDemo(services: Services): Promise<void> {
+  const { settings } = services.registry;
+  const existing = settings.find((setting) => setting.kind === 'demo');
+  if (existing === undefined) {
+    const id = unusedConnectionId('demo', new Set(settings.map((setting) => setting.id)));
+    await services.registry.save({ id, name: 'Demo', kind: 'demo', enabled: true });
+  } else if (!existing.enabled) await services.registry.save({ ...existing, enabled: true });
+  await vscode.commands.executeCommand('proxbox.clusters.focus');
+  await vscode.commands.executeCommand('proxbox.showOverview');
 }

@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { compareNatural } from '../../../base/text.ts';
+import { operatorPrivileges } from '../../../contract/config/pveumCommands.ts';
+import type {
+  GuestSettings,
+  NodeResources,
+  TemplateCatalog,
+  TokenCheck,
+} from '../../../contract/intent/guidedChanges.ts';
+import { parsePveRows, pveText } from '../../../pve/values.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
+import { editableSettings } from '../guest/editableSettings.ts';
+import { snapshotFormat } from '../guest/volumes.ts';
+import { storageChoices } from '../operations/storageChoices.ts';
+import { planFindingMessages } from '../plan/planFindingMessages.ts';
+import { hasArmCpu } from '../probe/clusterFacts.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { findGuest, readGuestState, readGuestStatus } from '../probe/guestState.ts';
+import { describeHardware } from './describeHardware.ts';
+
+/** Lists the available storages and the bridges of a node. Rejects with `HttpFailure`. */
+export async function readNodeResources(probe: ClusterProbe, node: string): Promise<NodeResources> {
+  const [facts, networks] = await Promise.all([
+    probe.factsWithFreeSpace(node, ({ content }) => content.some((type) => type !== 'backup')),
+    probe.bridges(node),
+  ]);
+  const rows = facts.storages.filter((row) => row.node === node && row.available);
+  return {
+    storages: storageChoices(rows, null).map((choice) => {
+      const row = rows.find(({ storage }) => storage === choice.value);
+      return { ...choice, content: [...(row?.content ?? [])], disk_format: snapshotFormat(row?.type) };
+    }),
+    bridges: networks?.bridges ?? [],
+  };
+}
+
+const catalogRow = z.object({ template: z.string().min(1), headline: pveText, section: pveText });
+
+/** Reads a node's copy of the template catalog, with plain distributions first. Rejects with `HttpFailure`. */
+export async function readTemplateCatalog(api: ClusterApi, node: string): Promise<TemplateCatalog> {
+  const data = await api.get(`/nodes/${encodeURIComponent(node)}/aplinfo`);
+  return {
+    templates: [...parsePveRows(catalogRow, Array.isArray(data) ? data : []).rows]
+      .sort(
+        (a, b) =>
+          Number(b.section === 'system') - Number(a.section === 'system') ||
+          compareNatural(a.template, b.template),
+      )
+      .map(({ template, headline }) => ({ filename: template, description: headline })),
+  };
+}
+
+/** Reads which of the privileges for operating a cluster's token lacks. */
+export async function checkToken({ api, users }: IntentCluster): Promise<TokenCheck> {
+  const permissions = await new ClusterProbe(api).privileges();
+  const missing =
+    permissions &&
+    operatorPrivileges.filter(
+      (privilege) => ![...permissions.values()].some((onPath) => onPath.has(privilege)),
+    );
+  return { credentials: [...new Set(users)], missing };
+}
+
+/** Reads a guest's editable settings. Rejects with `HttpFailure`, or with a 404 if the guest is not listed. */
+export async function readGuestSettings(api: ClusterApi, vmid: number): Promise<GuestSettings> {
+  const guest = await findGuest(api, vmid);
+  if (guest?.node == null)
+    throw new ChangeRejectedError(404, 'guest_missing', planFindingMessages.guestMissing({ vmid }));
+  const [state, { status }, facts] = await Promise.all([
+    readGuestState(api, guest.node, guest.type, vmid),
+    readGuestStatus(api, guest.node, guest.type, vmid),
+    new ClusterProbe(api).facts(),
+  ]);
+  const hardware = describeHardware(guest.type, state, hasArmCpu(facts, guest.node));
+  return { ...editableSettings(guest.type, state.next), status, hardware };
+}
