@@ -30,7 +30,7 @@ export interface GuestPageModel {
     /** What will happen to the guest if its node fails, or now that it has failed. */
     readonly failover: string;
     readonly facts: readonly Fact[];
-    /** The facts for the Summary tab. */
+    /** The facts of the Summary tab, starting with the resource's state. */
     readonly keyFacts: readonly Fact[];
     readonly clusterPage: PageAction;
     /** The placement explanation; `null` unless it was requested and HA manages the guest. */

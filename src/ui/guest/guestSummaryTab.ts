@@ -16,9 +16,13 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
     facts.length === 0
       ? null
       : section(id, title, { kind: 'facts', facts: facts.filter((fact) => fact !== null) });
+  // Outside their section, the resource's state and the unlabeled rows of its rules need a subject.
+  const haFacts = ha.keyFacts.map((fact, index) =>
+    index === 0 || !fact.label ? { ...fact, label: messages.haResource() } : fact,
+  );
   return [
     { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
-    ...riskBlocks([...ha.keyFacts, ...page.dataProtection], guest.state.code),
+    ...riskBlocks([...haFacts, ...page.dataProtection], guest.state.code),
     ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
     chartTiles(page),
@@ -55,9 +59,10 @@ function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestAc
 function riskBlocks(facts: readonly Fact[], titleStateCode: string): PageBlock[] {
   const risks = facts.flatMap(({ label, state }): Span[] => {
     if (state === undefined || !isProblemTone(state.tone) || state.code === titleStateCode) return [];
-    const subject = label === commonMessages.state() || label === '' ? messages.haResource() : label;
     return [
-      { state: withLabel({ ...state, sinceMs: null }, messages.risk({ subject, state: state.label })) },
+      {
+        state: withLabel({ ...state, sinceMs: null }, messages.risk({ subject: label, state: state.label })),
+      },
       ' ',
     ];
   });

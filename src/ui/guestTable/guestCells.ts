@@ -52,19 +52,26 @@ function warning(text: string): Span[] {
   ];
 }
 
+/** The states that a cell shows as unknown. */
+const unknownCodes = [
+  stateMessages.lastKnown.code,
+  stateMessages.lastSeen.code,
+  guestStateMessages.unknown.code,
+  guestStateMessages.haUnknown.code,
+];
+
 /** Replaces the labels that do not fit into a cell, by state code. */
 const shortLabels = new Map([
-  [stateMessages.lastKnown.code, commonMessages.unknown()],
-  [stateMessages.lastSeen.code, commonMessages.unknown()],
-  [guestStateMessages.unknown.code, commonMessages.unknown()],
-  [guestStateMessages.haUnknown.code, commonMessages.unknown()],
+  ...unknownCodes.map((code) => [code, commonMessages.unknown()] as const),
   [guestStateMessages.locked.code, messages.lockedState()],
   [haResourceStateMessages.awaitingFencing.code, messages.fencingState()],
   [haResourceStateMessages.noEligibleNode.code, messages.noNodeState()],
   [haResourceStateMessages.ignored.code, messages.ignoredState()],
 ]);
 
-function stateCell(state: StateView, label = shortLabels.get(state.code) ?? state.shortLabel): GridCell {
+function stateCell(state: StateView, customLabel?: string): GridCell {
+  const label = customLabel ?? shortLabels.get(state.code) ?? state.shortLabel;
+  const isUnknown = customLabel === undefined && unknownCodes.includes(state.code);
   // The tooltip is the only place where a long label is shown in full.
   const explanation = `${state.label}\n${joinSentences(state.explanation, state.nextStep)}`;
   return {
@@ -72,7 +79,7 @@ function stateCell(state: StateView, label = shortLabels.get(state.code) ?? stat
       {
         state: {
           ...withLabel(withHealthyTone(state), label),
-          ...(label === commonMessages.unknown() ? { icon: toneIcons.unknown } : {}),
+          ...(isUnknown ? { icon: toneIcons.unknown } : {}),
           explanation,
           sinceMs: null,
         },

@@ -117,12 +117,14 @@ async function promptForOption(
     case 'enum':
       return pickName(context, option.values, pickOptions);
     case 'flag': {
-      const chosen = await pickName(
-        context,
-        [operationCommandMessages.yes(), operationCommandMessages.no()],
+      const chosen = await context.host.pick(
+        [
+          { label: operationCommandMessages.yes(), value: true },
+          { label: operationCommandMessages.no(), value: false },
+        ],
         pickOptions,
       );
-      return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();
+      return chosen?.value;
     }
   }
 }
