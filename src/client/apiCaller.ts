@@ -48,11 +48,15 @@ export interface ApiCaller {
  * rejects the request, and with `ClientError` if it is unreachable or its response is invalid.
  *
  * @param client returns the current HTTP client, which is replaced after a key change or a restart.
+ * @param toError converts an error response. With {@link toClientError}, every failure is a `ClientError`.
  */
-export function createApiCaller(client: () => Promise<HttpClient>): ApiCaller {
+export function createApiCaller(client: () => Promise<HttpClient>, toError = toRequestError): ApiCaller {
   const callText: ApiCaller['callText'] = async (route, options = {}) => {
-    const reply = await sendRequest(await client(), route, options);
-    if (reply.status < 200 || reply.status > 299) throw toRequestError(reply);
+    const reply = await (await client()).request({
+      ...toRouteRequest(route, options),
+      timeoutMs: options.timeoutMs ?? shortTimeoutMs,
+    });
+    if (reply.status < 200 || reply.status > 299) throw toError(reply);
     return reply.status === 204 ? 'null' : reply.body;
   };
   return {
@@ -60,18 +64,6 @@ export function createApiCaller(client: () => Promise<HttpClient>): ApiCaller {
     call: async (route, options) =>
       parse<(typeof route)['reply']>(route.reply, await callText(route, options)),
   };
-}
-
-/** Calls a route and returns any response. */
-export function sendRequest(
-  client: HttpClient,
-  route: AnyRoute,
-  options: CallOptions<AnyRoute>,
-): Promise<HttpReply> {
-  return client.request({
-    ...toRouteRequest(route, options),
-    timeoutMs: options.timeoutMs ?? shortTimeoutMs,
-  });
 }
 
 /** Parses a JSON response with a schema. Throws `ClientError` if it does not match. */
@@ -96,6 +88,12 @@ function toRequestError(reply: HttpReply): Error {
   const errorBody = parseErrorBody(body);
   if (errorBody !== null && status >= 400 && status !== 401 && status !== 429)
     return new ServerRejectionError(status, errorBody.reason, plainText(errorBody.detail, 600));
+  return toClientError(reply);
+}
+
+/** Converts an error response to a `ClientError`, with the code `unsupported` if the route does not exist. */
+export function toClientError(reply: HttpReply): ClientError {
+  const { status } = reply;
   const failure = errorFromResponse(reply, '');
   return new ClientError(
     failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),

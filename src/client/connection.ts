@@ -1,10 +1,9 @@
-import type * as z from 'zod';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
-import type { Route } from '../contract/routes.ts';
+import type { RouteCaller } from '../contract/routeCall.ts';
 import type { FleetSource } from '../domain/store/fleetSource.ts';
 import type { EventsFilter, EventsQuery } from './timelineClient.ts';
 
@@ -22,11 +21,7 @@ export interface FleetConnection extends FleetSource, Disposable {
   /** Rejects with a `FleetError` carried by `ClientError`. */
   guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail>;
   /** Calls a read-only route. Rejects with `ClientError`, with the code `unsupported` if the server lacks the route. */
-  read<Reply extends z.ZodType>(
-    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    params?: Readonly<Record<string, string | number>>,
-    query?: Readonly<Record<string, string>>,
-  ): Promise<z.output<Reply>>;
+  readonly read: RouteCaller;
   /**
    * Returns the addresses and certificates of a cluster's nodes. Rejects with `ClientError` (`unsupported` on
    * proxbox-api).

@@ -1,4 +1,3 @@
-import type * as z from 'zod';
 import { backoffDelayMs } from '../base/backoff.ts';
 import { type Clock, delay } from '../base/clock.ts';
 import { Emitter } from '../base/event.ts';
@@ -21,12 +20,13 @@ import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import { fleetListNames } from '../contract/model/fleetLists.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
-import { type Route, routes } from '../contract/routes.ts';
+import { routes } from '../contract/routes.ts';
 import { formatEventId, snapshotHeader, snapshotInParts } from '../contract/stream.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import type { ConnectionState, ServerCapabilities } from '../domain/store/fleetSource.ts';
 import { FleetStore } from '../domain/store/fleetStore.ts';
+import { createApiCaller, toClientError } from './apiCaller.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
@@ -34,7 +34,6 @@ import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 import { ProxboxApiEndpoints } from './proxboxApiEndpoints.ts';
 import { pollProxboxApi, proxboxApiGuestDetail } from './proxboxApiPolling.ts';
-import { readRoute } from './readRoute.ts';
 import { maxRetryAfterSeconds } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
@@ -95,6 +94,8 @@ export function createFleetConnection(options: FleetConnectionOptions): FleetCon
 
 class StreamedConnection implements FleetConnection {
   readonly store = new FleetStore();
+  readonly #api = createApiCaller(() => this.#fleetClient(), toClientError);
+  readonly read = this.#api.call;
   readonly #options: FleetConnectionOptions;
   /** Used only for servers without a stream. */
   readonly #endpoints = new ProxboxApiEndpoints();
@@ -170,30 +171,21 @@ class StreamedConnection implements FleetConnection {
   }
 
   async guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail> {
-    const client = await this.#options.client();
     if (this.#capabilities?.fleet === false)
       return proxboxApiGuestDetail(this.store, cluster, vmid, timeframe, this.#options.clock);
-    return readRoute(client, routes.guestDetail, { cluster, vmid }, { timeframe });
-  }
-
-  async read<Reply extends z.ZodType>(
-    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    params: Readonly<Record<string, string | number>> = {},
-    query: Readonly<Record<string, string>> = {},
-  ): Promise<z.output<Reply>> {
-    return readRoute(await this.#fleetClient(), route, params, query);
+    return this.read(routes.guestDetail, { params: { cluster, vmid }, query: { timeframe } });
   }
 
   async addresses(cluster: string): Promise<ClusterAddresses> {
-    return readRoute(await this.#fleetClient(), routes.clusterAddresses, { cluster });
+    return this.read(routes.clusterAddresses, { params: { cluster } });
   }
 
   async events(query: EventsQuery): Promise<FleetEvents> {
-    return readEvents(await this.#fleetClient(), query);
+    return readEvents(this.#api, query);
   }
 
   async exportEvents(filter: EventsFilter, format: 'json' | 'csv'): Promise<string> {
-    return exportEvents(await this.#fleetClient(), filter, format);
+    return exportEvents(this.#api, filter, format);
   }
 
   dispose(): void {

@@ -1,7 +1,6 @@
 import type { FleetEventKind, FleetEvents } from '../contract/model/fleetEvent.ts';
 import { routes } from '../contract/routes.ts';
-import type { HttpClient } from './httpClient.ts';
-import { readRoute, readText } from './readRoute.ts';
+import type { ApiCaller } from './apiCaller.ts';
 
 /** Reads and exports an aggregator's timeline. */
 
@@ -26,27 +25,14 @@ const exportTimeoutMs = 60_000;
  * Returns one page of a server's timeline, newest first. Rejects with `ClientError` (`unsupported` if there is no
  * timeline).
  */
-export async function readEvents(client: HttpClient, query: EventsQuery): Promise<FleetEvents> {
+export async function readEvents(api: ApiCaller, query: EventsQuery): Promise<FleetEvents> {
   const { limit, before } = query;
-  return readRoute(
-    client,
-    routes.fleetEvents,
-    {},
-    {
-      ...toQueryParams(query),
-      ...(limit === undefined ? {} : { limit: String(limit) }),
-      ...(before === undefined ? {} : { before }),
-    },
-  );
+  return api.call(routes.fleetEvents, { query: { ...toQueryParams(query), limit, before } });
 }
 
 /** Returns all matching events as the contents of a file. */
-export function exportEvents(
-  client: HttpClient,
-  filter: EventsFilter,
-  format: 'json' | 'csv',
-): Promise<string> {
-  return readText(client, routes.fleetEventsExport, {
+export function exportEvents(api: ApiCaller, filter: EventsFilter, format: 'json' | 'csv'): Promise<string> {
+  return api.callText(routes.fleetEventsExport, {
     query: { ...toQueryParams(filter), format },
     timeoutMs: exportTimeoutMs,
   });

@@ -1,4 +1,4 @@
-import type * as z from 'zod';
+import * as z from 'zod';
 import { Emitter } from '../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../src/base/lifecycle.ts';
 import type { FleetConnection } from '../../src/client/connection.ts';
@@ -29,7 +29,7 @@ import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { Replica } from '../../src/contract/model/storage/replication.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage/storage.ts';
 import { defaultThresholds } from '../../src/contract/model/usageLevel.ts';
-import { type Route, routePath } from '../../src/contract/routes.ts';
+import { type RouteCaller, toRouteRequest } from '../../src/contract/routeCall.ts';
 import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
 import { FleetStore } from '../../src/domain/store/fleetStore.ts';
@@ -571,13 +571,10 @@ export class FakeConnection implements FleetConnection {
     return this.detail();
   }
 
-  async read<Reply extends z.ZodType>(
-    { path, reply }: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
-    params: Readonly<Record<string, string | number>> = {},
-    query: Readonly<Record<string, string>> = {},
-  ): Promise<z.output<Reply>> {
-    return reply.parse(this.responder(routePath(path, params), query));
-  }
+  read: RouteCaller = async (route, options = {}) => {
+    const { path, query } = toRouteRequest(route, options);
+    return z.parse<(typeof route)['reply']>(route.reply, this.responder(path, query));
+  };
 
   addresses(): Promise<ClusterAddresses> {
     return Promise.resolve({ nodes: [], ca: null, error: null });

@@ -51,7 +51,7 @@ async function readPages(
   filters: Readonly<Record<string, string>>,
   pageCount: number,
 ): Promise<HistoryReply> {
-  const page = await asFleetConnection(connection).read(alarmRoutes.alarmHistory, {}, filters);
+  const page = await asFleetConnection(connection).read(alarmRoutes.alarmHistory, { query: filters });
   if (page.next === null || pageCount <= 1) return page;
   const older = await readPages(connection, { ...filters, before: page.next }, pageCount - 1);
   return { ...older, alarms: [...page.alarms, ...older.alarms] };

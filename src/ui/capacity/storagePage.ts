@@ -125,7 +125,7 @@ class StoragePage extends BasePage implements PageController {
     if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
     const params = { cluster: entry.record.key, storage: storage.name };
-    return asFleetConnection(entry.connection).read(routes.storageDetail, params, query);
+    return asFleetConnection(entry.connection).read(routes.storageDetail, { params, query });
   }
 
   #facts(detail: StorageDetail | null): Fact[] {

@@ -72,11 +72,10 @@ export class ClusterLoad implements Disposable {
         this.#isDisposed || model.isOffline(entry.id, node)
           ? null
           : await asFleetConnection(entry.connection)
-              .read(
-                routes.nodeDetail,
-                { cluster: entry.record.key, node },
-                { parts: 'load', timeframe: 'hour' },
-              )
+              .read(routes.nodeDetail, {
+                params: { cluster: entry.record.key, node },
+                query: { parts: 'load', timeframe: 'hour' },
+              })
               .catch(() => null);
       histories.push({ cores, points: reply?.load?.data ?? [] });
     }

@@ -48,11 +48,9 @@ async function findGuestsWithoutSnapshots({
   const clusters = model.clusters();
   if (clusters.reduce((sum, { id }) => sum + model.index(id).ids.guest.size, 0) > maxGuests) return ids;
   const reads = clusters.map(async ({ id, connection, record }) => {
-    const { guests } = await asFleetConnection(connection).read(
-      routes.fleetBackups,
-      {},
-      { cluster: record.key },
-    );
+    const { guests } = await asFleetConnection(connection).read(routes.fleetBackups, {
+      query: { cluster: record.key },
+    });
     // The cached list can predate a snapshot that was just taken.
     const runs = poller.snapshot(connection.id)?.runs.filter(({ cluster }) => cluster === record.key) ?? [];
     const snapshotted = new Set(

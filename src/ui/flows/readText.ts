@@ -65,7 +65,8 @@ async function readConfig(
 }
 
 async function readSide(connection: FleetConnection, { cluster, vmid, snapshot }: ComparisonSide) {
-  if (snapshot !== null) return connection.read(routes.guestSnapshot, { cluster, vmid, snapshot });
+  if (snapshot !== null)
+    return connection.read(routes.guestSnapshot, { params: { cluster, vmid, snapshot } });
   const { config, configError } = await connection.guestDetail(cluster, vmid, 'hour');
   return { config, error: configError };
 }

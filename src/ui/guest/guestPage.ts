@@ -177,7 +177,7 @@ class GuestPage extends BasePage implements PageController {
     route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
   ): Promise<z.output<Reply>> {
     const { cluster, vmid, connection } = this.#requireConnection();
-    return connection.read(route, { cluster, vmid });
+    return connection.read(route, { params: { cluster, vmid } });
   }
 
   get #connection(): ModelConnection | undefined {

@@ -51,7 +51,7 @@ export class GuestDetails implements Disposable {
       read: async ({ id, connection, record }) =>
         toBackupSummaries(
           await staggered(connection.id, () =>
-            asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
+            asFleetConnection(connection).read(routes.fleetBackups, { query: { cluster: record.key } }),
           ),
           explainHiddenData(model.cluster(id) ?? record, 'storages'),
           model.clockOffsetMs(connection.id),
@@ -66,7 +66,7 @@ export class GuestDetails implements Disposable {
       read: async ({ connection, record }) =>
         toAddressLists(
           await staggered(connection.id, () =>
-            asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),
+            asFleetConnection(connection).read(routes.guestAddresses, { params: { cluster: record.key } }),
           ),
         ),
       intervalMs: (value, previous, cluster) => this.#intervalMs(cluster, value.size, previous?.size ?? null),

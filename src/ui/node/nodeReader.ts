@@ -104,7 +104,7 @@ export class NodeReader implements Disposable {
     if (entry === undefined || node === undefined) return {};
     const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
     const reply = await asFleetConnection(entry.connection)
-      .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
+      .read(routes.nodeDetail, { params: { cluster: entry.record.key, node: node.name }, query })
       .catch((error: unknown) => requestErrorText(toFleetError(error), entry.connection));
     const toPartResult = (name: NodePartName): PartResult<unknown> => {
       const previous = this.#results[name] ?? loading;

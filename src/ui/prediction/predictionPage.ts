@@ -150,7 +150,9 @@ class PredictionPage extends BasePage implements PageController {
     } = this.#params;
     const entry = this.#services.model.clusterEntry(clusterId);
     if (entry === undefined || node === undefined) return null;
-    return asFleetConnection(entry.connection).read(routes.outageCheck, { cluster: entry.record.key, node });
+    return asFleetConnection(entry.connection).read(routes.outageCheck, {
+      params: { cluster: entry.record.key, node },
+    });
   }
 
   override dispose(): void {

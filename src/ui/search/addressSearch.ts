@@ -107,7 +107,7 @@ export class AddressSearch implements Disposable {
         if (query === null) return;
         // Ignore errors: older servers lack this route, and unreachable ones are reported elsewhere.
         const response = await asFleetConnection(connection)
-          .read(routes.guestSearch, {}, query)
+          .read(routes.guestSearch, { query })
           .catch(() => null);
         if (response !== null && this.#target === target) this.#responses.set(connection.id, response);
       }),
@@ -121,7 +121,10 @@ export class AddressSearch implements Disposable {
   }
 
   /** Returns the query parameters for a connection, or `null` if none of its clusters match. */
-  #queryFor(connection: ModelConnection, { address, cluster }: AddressQuery): Record<string, string> | null {
+  #queryFor(
+    connection: ModelConnection,
+    { address, cluster }: AddressQuery,
+  ): { address: string; cluster?: string } | null {
     if (cluster === null) return { address };
     const matching = this.#model
       .clustersOf(connection.id)

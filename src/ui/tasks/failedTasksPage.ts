@@ -171,7 +171,7 @@ class FailedTasksPage extends BasePage implements PageController {
           ...(node === undefined ? {} : { node }),
         };
         const response = await asFleetConnection(connection)
-          .read(routes.failedTasks, {}, query)
+          .read(routes.failedTasks, { query })
           .catch((error: unknown) => toFleetError(error));
         return { connection, response };
       }),

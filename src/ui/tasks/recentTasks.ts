@@ -136,8 +136,8 @@ export class RecentTasks implements Disposable {
     const connection = asFleetConnection(entry.connection);
     const query = { cluster: entry.record.key, ...(node === undefined ? {} : { node }) };
     const reply = this.#isFailedOnly
-      ? await connection.read(routes.failedTasks, {}, { ...query, since: '0' })
-      : await connection.read(routes.tasks, {}, query);
+      ? await connection.read(routes.failedTasks, { query: { ...query, since: '0' } })
+      : await connection.read(routes.tasks, { query });
     return { ...reply, readAtMs: clock.now() };
   }
 }

@@ -115,7 +115,7 @@ export class UpdateStatusPoller implements Disposable {
       server.maxAgeSeconds = maxAgesSeconds.onPoll;
       // A connection is replaced when its settings change.
       const current = this.#services.model.connections.find(({ id }) => id === connection.id) ?? connection;
-      return asFleetConnection(current).read(routes.fleetUpdates, {}, query);
+      return asFleetConnection(current).read(routes.fleetUpdates, { query });
     };
     const server: ServerState = {
       name: connection.name,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
+import { toRouteRequest } from '../../../../src/contract/routeCall.ts';
 import { GuestExport } from '../../../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
@@ -303,8 +304,8 @@ describe('the guest table', () => {
     const connection = onlyConnection(fixture);
     const requests = serveGuestDetails(connection);
     const read = connection.read.bind(connection);
-    connection.read = (route, params, query) =>
-      query?.cluster === 'a' ? new Promise(() => {}) : read(route, params, query);
+    connection.read = (route, options = {}) =>
+      toRouteRequest(route, options).query.cluster === 'a' ? new Promise(() => {}) : read(route, options);
     await new TableFixture(fixture).settle();
     assert.deepEqual(requests.sort(), [
       ...['backups b', 'backups c'],
