@@ -2,6 +2,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
+/**
+ * @typedef {object} Manifest
+ * @property {string} name
+ * @property {string} version
+ * @property {string} [license]
+ * @property {{ type: string }[]} [licenses]
+ * @property {string | { name?: string }} [author]
+ * @property {string | { url?: string }} [repository]
+ */
+
 export const noticesFileName = 'THIRD-PARTY-NOTICES.txt';
 
 /** The licenses whose conditions a notice with a link to the unmodified source satisfies. */
@@ -18,11 +28,33 @@ const reviewedLicenses = new Set([
   'Unlicense',
 ]);
 
+/** The MIT license without its copyright line, for packages that only declare it. */
+const mitTerms = `Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the "Software"), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all
+copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
+SOFTWARE.`;
+
 const introduction = `Proxbox includes the third-party works below. The source code of each npm package is available
 under its name and version. The simulator's VM screen uses X11's misc-fixed font, which is in the public domain.
 `;
 
-/** Formats the notice of one work. */
+/**
+ * Formats the notice of one work.
+ * @param {{ name: string, version: string, license: string, source: string, texts: readonly string[] }} work
+ */
 export function formatNotice({ name, version, license, source, texts }) {
   const head = ['='.repeat(100), `${name} ${version}`, `License: ${license}`, `Source: ${source}`].join('\n');
   return `\n${[head, ...texts.map((text) => text.trim())].join('\n\n')}\n`;
@@ -35,6 +67,7 @@ export function formatNotice({ name, version, license, source, texts }) {
  * @throws if a package has an unreviewed license, or no license text.
  */
 export function thirdPartyNotices(files) {
+  /** @type {Map<string, Set<string>>} */
   const foldersByPackage = new Map();
   for (const file of files.map((name) => name.replaceAll('\\', '/'))) {
     const root = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
@@ -49,9 +82,14 @@ export function thirdPartyNotices(files) {
   return introduction + [...new Set(notices)].sort().join('');
 }
 
+/**
+ * @param {string} root
+ * @param {readonly string[]} folders
+ */
 function packageNotice(root, folders) {
+  /** @type {Manifest} */
   const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  const { name, version, repository, author, license = manifest.licenses?.[0]?.type } = manifest;
+  const { name, version, repository, author, license = manifest.licenses?.[0]?.type ?? 'none' } = manifest;
   if (!reviewedLicenses.has(license))
     throw new Error(
       `${name} has the license "${license}". Review it and add it to reviewedLicenses, or remove the package.`,
@@ -66,22 +104,28 @@ function packageNotice(root, folders) {
       ),
     );
   if (texts.length === 0) {
-    if (license !== 'MIT' || author === undefined)
+    const holder = typeof author === 'string' ? author : author?.name;
+    if (license !== 'MIT' || !holder)
       throw new Error(`${name} has no license text, so it cannot be bundled.`);
     texts.push(
-      `Copyright (c) ${author.name ?? author}`,
-      'This package has no license file. The text of the MIT license is included with other packages in this file.',
+      'This package has no license file. This is the standard text of the license that it declares.',
+      `Copyright (c) ${holder}`,
+      mitTerms,
     );
   }
   return formatNotice({
     name,
     version,
     license,
-    source: repository?.url ?? repository ?? `npm package ${name}`,
+    source: (typeof repository === 'string' ? repository : repository?.url) ?? `npm package ${name}`,
     texts,
   });
 }
 
+/**
+ * @param {string} folder
+ * @param {RegExp} pattern
+ */
 function readMatching(folder, pattern) {
   return (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
     .filter((entry) => entry.isFile() && pattern.test(entry.name) && !/\.([cm]?[jt]s|map)$/.test(entry.name))

@@ -10,7 +10,7 @@ function noticesOf(license: string, files: Record<string, string>): string {
   mkdirSync(path.join(root, 'vendor'), { recursive: true });
   writeFileSync(
     path.join(root, 'package.json'),
-    JSON.stringify({ name: '@scope/inner', version: '1.2.3', license }),
+    JSON.stringify({ name: '@scope/inner', version: '1.2.3', license, author: { name: 'Ada' } }),
   );
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text);
   try {
@@ -26,6 +26,11 @@ describe('third-party notices', () => {
       noticesOf('ISC', { LICENSE: 'own terms', 'vendor/COPYING': 'other terms' }),
       /@scope\/inner 1\.2\.3.*own terms.*other terms/s,
     );
+  });
+
+  it('take the license from the README, or else use the standard text with the author', () => {
+    assert.match(noticesOf('MIT', { 'README.md': '## License\nPermission in own words' }), /own words/);
+    assert.match(noticesOf('MIT', { 'README.md': '## License\nMIT' }), /Ada\s+Permission is hereby.*LIABLE/s);
   });
 
   it('fail for an unreviewed license or a missing text', () => {
