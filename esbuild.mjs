@@ -12,7 +12,11 @@ import {
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as esbuild from 'esbuild';
+import { messageOf } from './scripts/lib/base.mjs';
 import { noticesFileName, thirdPartyNotices } from './scripts/lib/thirdPartyNotices.mjs';
+
+/** @typedef {{ production?: boolean, tests?: boolean, outdir?: string, only?: string }} Settings */
+/** @typedef {esbuild.BuildOptions & { metafile: true }} BundleOptions */
 
 const usage = `Usage: node esbuild.mjs [options]
   --dev            not minified, with source maps (default)
@@ -50,6 +54,7 @@ const programEntries = {
  * Keeps all code that loads at activation in one chunk. By default, esbuild creates one chunk per set of lazy modules
  * that share code (over forty). Making every lazy module import the entry point prevents this, at no cost, because
  * the entry point is already loaded.
+ * @type {esbuild.Plugin}
  */
 const oneActivationChunk = {
   name: 'one-activation-chunk',
@@ -57,6 +62,7 @@ const oneActivationChunk = {
     const { metafile } = await esbuild.build({
       ...initialOptions,
       plugins: [],
+      metafile: true,
       sourcemap: false,
       write: false,
     });
@@ -75,8 +81,12 @@ const oneActivationChunk = {
   },
 };
 
-/** Merges all imports of the editor API into one. In CommonJS, each import copies hundreds of members. */
+/**
+ * Merges all imports of the editor API into one. In CommonJS, each import copies hundreds of members.
+ * @param {string} text
+ */
 function importEditorOnce(text) {
+  /** @type {string | undefined} */
   let first;
   return text.replaceAll(/import\s*\*\s*as ([\w$]+)\s*from\s*"vscode";/g, (statement, name) => {
     if (first !== undefined) return `var ${name} = ${first};`;
@@ -88,6 +98,7 @@ function importEditorOnce(text) {
 /**
  * Converts the chunks to CommonJS, for which esbuild has no code splitting. The editor loads CommonJS synchronously,
  * whereas each ES module queues behind other starting extensions, both at activation and for each lazy module.
+ * @type {esbuild.Plugin}
  */
 const writeAsCommonJs = {
   name: 'write-as-common-js',
@@ -95,7 +106,7 @@ const writeAsCommonJs = {
     const { minify, target, sourcemap } = initialOptions;
     initialOptions.write = false;
     initialOptions.sourcemap = sourcemap === false ? false : 'inline';
-    onEnd(async ({ outputFiles }) => {
+    onEnd(async ({ outputFiles = [] }) => {
       for (const { path: file, text } of outputFiles) {
         const { code } = await esbuild.transform(importEditorOnce(text), {
           format: 'cjs',
@@ -116,6 +127,7 @@ const writeAsCommonJs = {
 /**
  * Loads Node's modules with `require`. An `import` evaluates all lazy exports of a module, so importing `node:http`
  * would also load Node's own copy of undici.
+ * @type {esbuild.Plugin}
  */
 const requireNodeModules = {
   name: 'require-node-modules',
@@ -133,12 +145,14 @@ const requireNodeModules = {
 /**
  * Escapes all characters outside ASCII, including those in regular expressions and comments, which esbuild keeps. A
  * single one makes V8 store the whole source with two bytes per character.
+ * @type {esbuild.Plugin}
  */
 const writeAsAscii = {
   name: 'write-as-ascii',
   setup({ initialOptions, onEnd }) {
     initialOptions.charset = 'ascii';
     initialOptions.write = false;
+    /** @param {string} character */
     const toEscape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
     onEnd(({ outputFiles = [] }) => {
       for (const { path: file, text } of outputFiles) {
@@ -149,7 +163,10 @@ const writeAsAscii = {
   },
 };
 
-/** Makes the aggregator load the MCP SDK from the file next to it. */
+/**
+ * Makes the aggregator load the MCP SDK from the file next to it.
+ * @type {esbuild.Plugin}
+ */
 const separateMcpSdk = {
   name: 'separate-mcp-sdk',
   setup({ onResolve }) {
@@ -172,6 +189,7 @@ const unusedPackages = [
 
 /** Returns the title and the Command Palette condition of each command, for the browser console's menus. */
 function manifestCommands() {
+  /** @type {{ commands: { command: string, title: string }[], menus: { commandPalette: { command: string, when: string }[] } }} */
   const { commands, menus } = JSON.parse(
     readFileSync(path.join(rootDir, 'package.json'), 'utf8'),
   ).contributes;
@@ -181,8 +199,12 @@ function manifestCommands() {
   );
 }
 
-/** Returns the build configurations of all entry points. */
+/**
+ * Returns the build configurations of all entry points.
+ * @param {Settings & { outdir: string }} settings
+ */
 function configurations({ production, tests, outdir }) {
+  /** @type {BundleOptions} */
   const common = {
     absWorkingDir: rootDir,
     bundle: true,
@@ -194,6 +216,7 @@ function configurations({ production, tests, outdir }) {
     legalComments: 'none',
     define: { 'process.env.NODE_ENV': production ? '"production"' : '"development"' },
   };
+  /** @type {BundleOptions} */
   const node = {
     ...common,
     platform: 'node',
@@ -205,6 +228,7 @@ function configurations({ production, tests, outdir }) {
   // The extension and its host tests must use the same format, because older editors create one API object per
   // format.
   const asCommonJs = { banner: {}, outExtension: { '.js': '.cjs' } };
+  /** @type {{ name: string, options: BundleOptions }[]} */
   const list = [];
   list.push({
     name: 'extension',
@@ -284,7 +308,12 @@ function configurations({ production, tests, outdir }) {
   return list;
 }
 
-/** Writes the notices for everything that esbuild bundled, and for the files that were copied. */
+/**
+ * Writes the notices for everything that esbuild bundled, and for the files that were copied.
+ * @param {{ metafile: esbuild.Metafile }[]} results
+ * @param {string} outdir
+ * @param {string[]} copied
+ */
 function writeNotices(results, outdir, copied = []) {
   const bundled = results
     .flatMap(({ metafile }) => Object.values(metafile.outputs))
@@ -296,6 +325,7 @@ function writeNotices(results, outdir, copied = []) {
 
 const iconsDir = path.join(rootDir, 'node_modules', '@vscode', 'codicons', 'dist');
 
+/** @param {string} outdir */
 function copyIcons(outdir) {
   const to = path.join(outdir, 'webview');
   mkdirSync(to, { recursive: true });
@@ -304,7 +334,11 @@ function copyIcons(outdir) {
   }
 }
 
-/** Removes chunks and tests of earlier builds, but keeps recent chunks that a running editor may still load. */
+/**
+ * Removes chunks and tests of earlier builds, but keeps recent chunks that a running editor may still load.
+ * @param {string} folder
+ * @param {Set<string>} written
+ */
 function removeStale(folder, written) {
   if (!existsSync(folder)) {
     return;
@@ -318,12 +352,17 @@ function removeStale(folder, written) {
   }
 }
 
-/** Returns the output files that load at activation: the entry point and its static imports. */
+/**
+ * Returns the output files that load at activation: the entry point and its static imports.
+ * @param {esbuild.Metafile} metafile
+ */
 function activationFiles(metafile) {
   const entry = Object.keys(metafile.outputs).find(
-    (file) => metafile.outputs[file].entryPoint === activationEntry,
+    (file) => metafile.outputs[file]?.entryPoint === activationEntry,
   );
+  /** @type {Set<string>} */
   const found = new Set();
+  /** @param {string} file */
   const visit = (file) => {
     if (found.has(file) || !metafile.outputs[file]) {
       return;
@@ -343,6 +382,7 @@ function activationFiles(metafile) {
 
 /**
  * Builds everything once, or the one configuration that `options.only` names.
+ * @param {Settings} options
  * @returns {Promise<{activationBytes: number, files: {file: string, bytes: number}[]}>}
  */
 export async function build(options = {}) {
@@ -361,9 +401,9 @@ export async function build(options = {}) {
       written.add(path.resolve(rootDir, file));
       files.push({ file: path.relative(outdir, path.resolve(rootDir, file)), bytes: output.bytes });
     }
-    if (list[index].name === 'extension') {
+    if (list[index]?.name === 'extension') {
       activationBytes = activationFiles(metafile).reduce(
-        (sum, file) => sum + metafile.outputs[file].bytes,
+        (sum, file) => sum + (metafile.outputs[file]?.bytes ?? 0),
         0,
       );
     }
@@ -377,7 +417,10 @@ export async function build(options = {}) {
   return { activationBytes, files };
 }
 
-/** Builds only the programs of the npm package. */
+/**
+ * Builds only the programs of the npm package.
+ * @param {string} outdir
+ */
 export async function buildPrograms(outdir) {
   const list = configurations({ production: true, tests: false, outdir });
   const programs = list.filter(({ name }) =>
@@ -387,6 +430,7 @@ export async function buildPrograms(outdir) {
   writeNotices(await Promise.all(programs.map(({ options }) => esbuild.build(options))), outdir);
 }
 
+/** @param {Settings} options */
 async function watch(options) {
   const outdir = path.resolve(rootDir, options.outdir ?? 'dist');
   const list = configurations({ ...options, outdir });
@@ -397,8 +441,10 @@ async function watch(options) {
   }
 }
 
+/** @param {string} text */
 const print = (text) => process.stderr.write(`${text}\n`);
 
+/** @param {string[]} args */
 async function main(args) {
   const known = /^--(dev|production|tests|watch|meta|help|outdir=.+)$/;
   const unknown = args.find((arg) => !known.test(arg));
@@ -432,9 +478,8 @@ if (process.argv[1] && path.resolve(process.argv[1]) === fileURLToPath(import.me
   try {
     await main(process.argv.slice(2));
   } catch (error) {
-    if (!error.errors) {
-      print(error.message);
-    }
+    // esbuild has already printed its own errors.
+    if (!(error instanceof Error && 'errors' in error)) print(messageOf(error));
     process.exit(1);
   }
 }

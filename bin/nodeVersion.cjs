@@ -4,11 +4,15 @@
 
 const required = require('../package.json').engines.node.replace('>=', '');
 
+/**
+ * @param {string} version
+ * @param {string} minimum
+ */
 function isOlder(version, minimum) {
   const left = version.split('.').map(Number);
   const right = minimum.split('.').map(Number);
   const differing = left.findIndex((part, index) => part !== right[index]);
-  return differing !== -1 && left[differing] < right[differing];
+  return differing !== -1 && Number(left[differing]) < Number(right[differing]);
 }
 
 if (isOlder(process.versions.node, required)) {

@@ -3,7 +3,10 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
 
-/** Runs a program built by scripts/prepare.mjs. It is missing if npm installed the package from Git with scripts disabled. */
+/**
+ * Runs a program built by scripts/prepare.mjs. It is missing if npm installed the package from Git with scripts disabled.
+ * @param {string} name
+ */
 module.exports = function startProgram(name) {
   const file = path.join(__dirname, '..', 'dist', 'programs', `${name}.js`);
   if (!fs.existsSync(file)) {

@@ -27,13 +27,13 @@ const rest = firstOther === -1 ? [] : args.slice(firstOther);
 
 if (rest.includes('--help')) {
   process.stdout.write(`${usage}\n`);
-} else if (rest.length > 0 && (named.length === 0 || !/^-|\.ts$/.test(rest[0]))) {
+} else if (rest[0] !== undefined && (named.length === 0 || !/^-|\.ts$/.test(rest[0]))) {
   announce(`Unknown suite: ${rest[0]}\n\n${usage}`);
   process.exitCode = 2;
 } else {
   await runMain(async () => {
     const names = named.length > 0 ? suiteNames.filter((name) => named.includes(name)) : defaultSuiteNames;
-    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteComponents[name])])], {
+    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteComponents[name] ?? [])])], {
       skipSlow: true,
     });
     runTypeScript('scripts/runSuites.ts', [

@@ -64,17 +64,31 @@ export function editorHost(name = 'newest') {
   return { ...host, ...editorHostPaths(host.dir) };
 }
 
-/** Returns the program paths of an editor host that is installed in this folder. */
+/**
+ * Returns the program paths of an editor host that is installed in this folder.
+ * @param {string} dir
+ */
 export function editorHostPaths(dir) {
   const vscodeDir = path.join(dir, 'node_modules', editorHostPackage, 'lib', 'vscode');
   return { vscodeDir, serverMain: path.join(vscodeDir, 'out', 'server-main.js') };
 }
 
-/** The signals that ask a program to terminate. */
+/**
+ * The signals that ask a program to terminate.
+ * @type {readonly NodeJS.Signals[]}
+ */
 export const terminationSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /** An error that the user can fix. It is printed without a stack trace. */
 export class SetupError extends Error {}
+
+/**
+ * Returns the message of a caught value.
+ * @param {unknown} error
+ */
+export function messageOf(error) {
+  return error instanceof Error ? error.message : String(error);
+}
 
 /** Redirects npm's cache if the default one is not writable, because service accounts often have no home folder. */
 function fallbackNpmCache() {
@@ -93,9 +107,11 @@ function fallbackNpmCache() {
  * agent, from which packages detect the Node version. It also removes this project's bin folder from PATH, because
  * its `node` disappears while dependencies are reinstalled.
  *
+ * @param {NodeJS.ProcessEnv} extra
  * @returns {NodeJS.ProcessEnv}
  */
 export function cleanNpmEnv(extra = {}) {
+  /** @type {NodeJS.ProcessEnv} */
   const env = {};
   for (const [name, value] of Object.entries(process.env)) {
     const dropped =
@@ -147,20 +163,33 @@ export const testV8Options = ['--min-semi-space-size=32', '--single-threaded-gc'
 /** Whether tests save screenshots for review. A failed test saves one in any case. */
 export const savesScreenshots = Boolean(process.env.PROXBOX_TEST_SCREENSHOTS);
 
-/** Formats the seconds since `startedAt`, a value of `performance.now()`. */
+/**
+ * Formats the seconds since `startedAt`, a value of `performance.now()`.
+ * @param {number} startedAt
+ */
 export function secondsSince(startedAt) {
   return `${((performance.now() - startedAt) / 1000).toFixed(1)}s`;
 }
 
-/** Prints a status line to stderr, which keeps stdout free for machine-readable output. */
+/**
+ * Prints a status line to stderr, which keeps stdout free for machine-readable output.
+ * @param {string} text
+ */
 export function announce(text) {
   process.stderr.write(`${text}\n`);
 }
 
-/** Runs a long setup step and prints a progress line every few seconds. The step's output is shown only if it fails. */
+/**
+ * Runs a long setup step and prints a progress line every few seconds. The step's output is shown only if it fails.
+ * @param {string} title
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, sharesTerminal?: boolean, detail?: () => string | undefined }} options
+ */
 export async function runStep(title, command, args, options = {}) {
   const startedAt = performance.now();
   announce(`setup: ${title} …`);
+  /** @type {Buffer[]} */
   const output = [];
   const child = spawn(command, args, {
     cwd: options.cwd ?? rootDir,
@@ -169,6 +198,7 @@ export async function runStep(title, command, args, options = {}) {
     // Use a separate process group, so that the children of npm and apt are terminated too.
     detached: !options.sharesTerminal,
   });
+  /** @param {Buffer} data */
   const keep = (data) => {
     output.push(data);
     if (output.length > 4000) {
@@ -182,7 +212,7 @@ export async function runStep(title, command, args, options = {}) {
     announce(`setup: ${title}: ${secondsSince(startedAt)}${detail ? `, ${detail}` : ''}`);
   }, 5_000);
   const stop = () => {
-    signalAll([options.sharesTerminal ? child.pid : -child.pid], 'SIGTERM');
+    if (child.pid !== undefined) signalAll([options.sharesTerminal ? child.pid : -child.pid], 'SIGTERM');
   };
   const interrupt = () => {
     announce(`setup: ${title}: interrupted; the next run will repeat this step`);
@@ -218,6 +248,9 @@ export async function runStep(title, command, args, options = {}) {
 /**
  * Runs `body` while holding a named lock for this checkout. Processes started by `body` carry a marker, so that the
  * next lock holder can kill them if this process is killed.
+ * @template T
+ * @param {string} name
+ * @param {() => T | Promise<T>} body
  */
 export async function withLock(name, body) {
   mkdirSync(cacheDir, { recursive: true });
@@ -233,14 +266,14 @@ export async function withLock(name, body) {
       writeOwner(ownerFile, marker);
       break;
     } catch (error) {
-      if (error.code !== 'EEXIST') {
+      if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'EEXIST') {
         throw error;
       }
     }
     // The owner file is briefly missing while another process acquires or releases the lock.
     const owner = readOwner(ownerFile);
     ownerlessSince = owner ? undefined : (ownerlessSince ?? Date.now());
-    if (owner ? !owner.isAlive : Date.now() - ownerlessSince > 5_000) {
+    if (ownerlessSince === undefined ? !owner?.isAlive : Date.now() - ownerlessSince > 5_000) {
       if (owner) {
         await killLeftoverProcesses(owner);
       }
@@ -269,12 +302,19 @@ export async function withLock(name, body) {
   }
 }
 
-/** Runs a script's main function and turns its failure into a readable message and exit code 1. */
+/**
+ * Runs a script's main function and turns its failure into a readable message and exit code 1.
+ * @param {() => unknown} main
+ */
 export async function runMain(main) {
   try {
     await main();
   } catch (error) {
-    announce(error instanceof SetupError ? `\n${error.message}` : String(error?.stack ?? error));
+    announce(
+      error instanceof SetupError
+        ? `\n${error.message}`
+        : String((error instanceof Error && error.stack) || error),
+    );
     process.exit(1);
   }
 }

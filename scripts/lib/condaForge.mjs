@@ -10,7 +10,12 @@ export function findMicromamba() {
   );
 }
 
-/** Installs packages into `dir`, prepared to run from `finalDir`, because conda programs embed their own path. */
+/**
+ * Installs packages into `dir`, prepared to run from `finalDir`, because conda programs embed their own path.
+ * @param {string} title
+ * @param {{ dir: string, finalDir: string }} prefix
+ * @param {readonly string[]} packages
+ */
 export async function installFromCondaForge(title, { dir, finalDir }, packages, readDownloads = () => {}) {
   // Use a temporary download folder, because the account may have no home folder.
   const downloads = `${dir}.downloads`;

@@ -3,11 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { announce, cacheDir, findBrowser, runStep, SetupError } from './base.mjs';
+import { announce, cacheDir, findBrowser, messageOf, runStep, SetupError } from './base.mjs';
 import { manualInstallInstructions } from './distributionPackages.mjs';
 import { markerName } from './processMarker.mjs';
 
-/** Whether a command is on the PATH. */
+/**
+ * Whether a command is on the PATH.
+ * @param {string} name
+ */
 export function hasCommand(name) {
   return spawnSync('sh', ['-c', `command -v ${name}`]).status === 0;
 }
@@ -16,7 +19,7 @@ function hasFonts() {
   // Only Linux is ever installed without fonts.
   if (process.platform !== 'linux') return true;
   try {
-    return readdirSync('/usr/share/fonts', { recursive: true }).some((name) =>
+    return readdirSync('/usr/share/fonts', { recursive: true, encoding: 'utf8' }).some((name) =>
       /\.(ttf|otf|ttc)$/i.test(name),
     );
   } catch {
@@ -24,7 +27,10 @@ function hasFonts() {
   }
 }
 
-/** For each package, a check for the file or command that it provides, regardless of how that was installed. */
+/**
+ * For each package, a check for the file or command that it provides, regardless of how that was installed.
+ * @type {Record<string, () => boolean>}
+ */
 const checks = {
   chromium: () => findBrowser() !== undefined,
   'chromium-headless-shell': () => findBrowser() !== undefined,
@@ -39,19 +45,26 @@ const checks = {
   python3: () => hasCommand('python3'),
 };
 
-/** Returns the packages whose installation was interrupted. */
+/**
+ * Returns the packages whose installation was interrupted.
+ * @param {readonly string[]} names
+ */
 function halfInstalled(names) {
   const { stdout } = spawnSync('dpkg-query', ['-s', ...names], { encoding: 'utf8' });
   const halfInstalledPattern = /^Package: (.+)\nStatus: .+ (?:half-installed|unpacked|half-configured)$/gm;
-  return [...(stdout ?? '').matchAll(halfInstalledPattern)].map((match) => match[1]);
+  return [...(stdout ?? '').matchAll(halfInstalledPattern)].flatMap((match) => match.slice(1));
 }
 
+/** @param {readonly string[]} required */
 function missingPackages(required) {
   const interrupted = halfInstalled(required);
-  return required.filter((name) => interrupted.includes(name) || !checks[name]());
+  return required.filter((name) => interrupted.includes(name) || !checks[name]?.());
 }
 
-/** Returns the command prefix for running as root, or undefined if root access is not available. */
+/**
+ * Returns the command prefix for running as root, or undefined if root access is not available.
+ * @param {string} names
+ */
 function rootPrefix(names) {
   if (process.getuid?.() === 0) {
     return [];
@@ -75,10 +88,21 @@ const lockTimeoutMs = 300_000;
 
 const apt = ['apt-get', '-q', '-y', '-o', 'DPkg::Lock::Timeout=300', '-o', 'Acquire::Retries=3'];
 
-/** Runs a command as root. Retries while another program, such as the daily update after boot, holds the package lock. */
+/**
+ * Runs a command as root. Retries while another program, such as the daily update after boot, holds the package lock.
+ * @param {string} title
+ * @param {readonly string[]} command
+ * @param {{ prefix: readonly string[], retryDelayMs: number }} options
+ */
 async function runAsRoot(title, command, { prefix, retryDelayMs }) {
   const startedAt = performance.now();
-  const [program, ...args] = [...prefix, 'env', 'DEBIAN_FRONTEND=noninteractive', 'LC_ALL=C', ...command];
+  const [program = 'env', ...args] = [
+    ...prefix,
+    'env',
+    'DEBIAN_FRONTEND=noninteractive',
+    'LC_ALL=C',
+    ...command,
+  ];
   for (;;) {
     try {
       await runStep(title, program, args, {
@@ -89,7 +113,7 @@ async function runAsRoot(title, command, { prefix, retryDelayMs }) {
       });
       return;
     } catch (error) {
-      if (!lockPattern.test(error.message) || performance.now() - startedAt > lockTimeoutMs) {
+      if (!lockPattern.test(messageOf(error)) || performance.now() - startedAt > lockTimeoutMs) {
         throw error;
       }
       announce(`setup: ${title}: another program is installing packages; waiting for it …`);
@@ -98,8 +122,12 @@ async function runAsRoot(title, command, { prefix, retryDelayMs }) {
   }
 }
 
-/** The options that make apt use our own package lists, once they have been downloaded. */
+/**
+ * The options that make apt use our own package lists, once they have been downloaded.
+ * @type {string[]}
+ */
 let listOptions = [];
+/** @type {Promise<void> | undefined} */
 let listDownload;
 
 /** Downloads package lists into the cache, which needs no root. The system's are empty on a fresh machine, or outdated. */
@@ -111,7 +139,10 @@ async function downloadPackageLists() {
   listOptions = options;
 }
 
-/** Installs any of these Debian packages that are missing, as root or with sudo. */
+/**
+ * Installs any of these Debian packages that are missing, as root or with sudo.
+ * @param {readonly string[]} required
+ */
 export async function setUpPackages(required, { retryDelayMs = 5_000 } = {}) {
   const missing = missingPackages(required);
   if (missing.length === 0) {
@@ -143,7 +174,11 @@ export async function setUpPackages(required, { retryDelayMs = 5_000 } = {}) {
   }
 }
 
-/** Runs `body`, and if it fails, updates the package lists and runs it once more. */
+/**
+ * Runs `body`, and if it fails, updates the package lists and runs it once more.
+ * @template T
+ * @param {() => T | Promise<T>} body
+ */
 async function withPackageLists(body) {
   try {
     return await body();
@@ -154,7 +189,10 @@ async function withPackageLists(body) {
   }
 }
 
-/** Returns the packages that apt would install for this one: itself and its missing dependencies. */
+/**
+ * Returns the packages that apt would install for this one: itself and its missing dependencies.
+ * @param {string} name
+ */
 function packagesToInstall(name) {
   const simulated = spawnSync(
     'apt-get',
@@ -168,20 +206,30 @@ function packagesToInstall(name) {
     throw new SetupError(`apt-get cannot install ${name}.\n${simulated.stderr}`);
   }
   // Skip upgrades, which list the installed version in brackets before the new one.
-  return [...simulated.stdout.matchAll(/^Inst (\S+) \(/gm)].map((match) => match[1]);
+  return [...simulated.stdout.matchAll(/^Inst (\S+) \(/gm)].flatMap((match) => match.slice(1));
 }
 
-/** Returns the packages that apt would install for this one, updating the package lists if necessary. */
+/**
+ * Returns the packages that apt would install for this one, updating the package lists if necessary.
+ * @param {string} name
+ */
 export function findPackagesToInstall(name) {
   return withPackageLists(() => packagesToInstall(name));
 }
 
-/** Whether the distribution has a package. */
+/**
+ * Whether the distribution has a package.
+ * @param {string} name
+ */
 export function isPackageAvailable(name) {
   return spawnSync('apt-cache', [...listOptions, 'show', name]).stdout?.length > 0;
 }
 
-/** Unpacks Debian packages into `dir` instead of installing them, which would start their services. */
+/**
+ * Unpacks Debian packages into `dir` instead of installing them, which would start their services.
+ * @param {readonly string[]} names
+ * @param {string} dir
+ */
 export async function unpackPackages(names, dir) {
   await withPackageLists(() =>
     runStep(`Debian packages ${names.join(' ')}`, 'apt-get', [...listOptions, '-q', 'download', ...names], {

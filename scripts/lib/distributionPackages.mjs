@@ -1,5 +1,6 @@
 // The names of the required Debian packages in other distributions, for instructions on installing them manually.
 
+/** @type {Record<string, { install: string, names: Record<string, string> }>} */
 const managers = {
   dnf: {
     install: 'dnf install',
@@ -33,6 +34,7 @@ const managers = {
   },
 };
 
+/** @type {Record<string, string>} */
 const descriptions = {
   'g++': 'a C++ compiler',
   'fonts-dejavu-core': 'a TrueType font',
@@ -43,14 +45,18 @@ const descriptions = {
   postgresql: 'PostgreSQL (or set PROXBOX_POSTGRES_BIN to the folder with initdb and postgres)',
 };
 
-/** Returns installation instructions for a machine without apt. `hasCommand` detects the package manager. */
+/**
+ * Returns installation instructions for a machine without apt. `hasCommand` detects the package manager.
+ * @param {readonly string[]} debianNames
+ * @param {(name: string) => boolean} hasCommand
+ */
 export function manualInstallInstructions(debianNames, hasCommand) {
-  const manager = Object.keys(managers).find(hasCommand);
+  const manager = Object.entries(managers).find(([name]) => hasCommand(name))?.[1];
   if (manager === undefined) {
     const list = debianNames.map((name) => descriptions[name] ?? name).join(', ');
     return `Missing packages: ${list}. Install them, then try again.`;
   }
-  const { install, names } = managers[manager];
+  const { install, names } = manager;
   const packages = debianNames.map((name) => names[name] ?? name).join(' ');
   return `Missing packages: ${packages}. Run this, then try again:\n  sudo ${install} ${packages}`;
 }

@@ -10,12 +10,19 @@ import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const projectMajor = 24;
 
-/** The folder into which setup installs Node. Its `bin` contains only `node`, because it is put first on the PATH. */
+/**
+ * The folder into which setup installs Node. Its `bin` contains only `node`, because it is put first on the PATH.
+ * @param {number} major
+ */
 const installDir = (major) => path.join(cacheDir, `node${major}`);
 
-/** Returns the Node executables of this major version that nvm has installed, newest first. */
+/**
+ * Returns the Node executables of this major version that nvm has installed, newest first.
+ * @param {number} major
+ */
 function nvmNodes(major) {
   const versions = path.join(process.env.NVM_DIR ?? path.join(homedir(), '.nvm'), 'versions', 'node');
+  /** @param {string} name */
   const minorOf = (name) => Number(name.split('.')[1]);
   return (existsSync(versions) ? readdirSync(versions) : [])
     .filter((name) => name.startsWith(`v${major}.`))
@@ -23,7 +30,10 @@ function nvmNodes(major) {
     .map((name) => path.join(versions, name, 'bin', 'node'));
 }
 
-/** Returns candidates for this major version other than the running Node, in order of preference. */
+/**
+ * Returns candidates for this major version other than the running Node, in order of preference.
+ * @param {number} major
+ */
 function otherNodes(major) {
   const inPath = (process.env.PATH ?? '')
     .split(path.delimiter)
@@ -60,7 +70,11 @@ function platformPackage() {
   return `${prefix}-${platform}-${process.arch}`;
 }
 
-/** Installs Node from conda-forge. Returns the relative path of the folder with `bin` and `include`. */
+/**
+ * Installs Node from conda-forge. Returns the relative path of the folder with `bin` and `include`.
+ * @param {string} stagingDir
+ * @param {number} major
+ */
 async function stageFromCondaForge(stagingDir, major) {
   const prefix = { dir: path.join(stagingDir, 'conda'), finalDir: path.join(installDir(major), 'conda') };
   await installFromCondaForge(`Node ${major} from conda-forge`, prefix, [`nodejs=${major}`]);
@@ -70,7 +84,11 @@ async function stageFromCondaForge(stagingDir, major) {
   return 'conda';
 }
 
-/** Installs Node from a community-maintained npm package of the official binaries, for machines without micromamba. */
+/**
+ * Installs Node from a community-maintained npm package of the official binaries, for machines without micromamba.
+ * @param {string} stagingDir
+ * @param {number} major
+ */
 async function stageFromNpm(stagingDir, major) {
   const name = platformPackage();
   await runStep(
@@ -82,7 +100,10 @@ async function stageFromNpm(stagingDir, major) {
   return path.join('node_modules', name);
 }
 
-/** Installs a Node of this major version and its headers in this checkout. */
+/**
+ * Installs a Node of this major version and its headers in this checkout.
+ * @param {number} major
+ */
 async function installNode(major) {
   const stagingDir = createStagingDir(installDir(major));
   const prefixDir = await (findMicromamba() ? stageFromCondaForge : stageFromNpm)(stagingDir, major);
@@ -103,15 +124,15 @@ async function installNode(major) {
  * headers for building native modules.
  */
 export async function setUpNode(major = projectMajor, { withHeaders = false } = {}) {
-  const isInstalled = () =>
-    findNode(major) !== undefined && (!withHeaders || findNodeHeaders(major) !== undefined);
-  if (!isInstalled()) await installNode(major);
-  if (!isInstalled()) {
+  const findInstalled = () =>
+    withHeaders && findNodeHeaders(major) === undefined ? undefined : findNode(major);
+  if (findInstalled() === undefined) await installNode(major);
+  const node = findInstalled();
+  if (node === undefined) {
     throw new SetupError(
       `Node ${major} could not be set up for ${process.platform} ${process.arch}. Install Node ${major} and run the command again with it.`,
     );
   }
-  const node = findNode(major);
   const own = path.join(installDir(major), 'bin', 'node');
   // Prefer the link: the real path's folder contains conda-forge's npm, which would shadow the user's.
   const isOwn = existsSync(own) && realpathSync(own) === realpathSync(node);

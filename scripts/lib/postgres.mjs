@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { announce, cacheDir, SetupError } from './base.mjs';
+import { announce, cacheDir, messageOf, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
 import { findPackagesToInstall, hasCommand, unpackPackages } from './debianPackages.mjs';
 import { manualInstallInstructions } from './distributionPackages.mjs';
@@ -19,13 +19,20 @@ import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const postgresDir = path.join(cacheDir, 'postgres');
 
-/** Whether other users can enter this folder and all of its parents. */
+/**
+ * Whether other users can enter this folder and all of its parents.
+ * @param {string} folder
+ * @returns {boolean}
+ */
 export function isOpenToAll(folder) {
   const parent = path.dirname(folder);
   return (statSync(folder).mode & 0o001) !== 0 && (parent === folder || isOpenToAll(parent));
 }
 
-/** Returns the bin folders of Debian's PostgreSQL packages under `root`, newest version first. */
+/**
+ * Returns the bin folders of Debian's PostgreSQL packages under `root`, newest version first.
+ * @param {string} root
+ */
 function debianBins(root) {
   const folder = path.join(root, 'usr', 'lib', 'postgresql');
   return (existsSync(folder) ? readdirSync(folder) : [])
@@ -54,6 +61,7 @@ export function findPostgres() {
 /**
  * Unpacks Debian's server with its missing libraries, and writes wrappers to `bin` that set the library path. It
  * skips LLVM, which is larger than everything else and only speeds up long queries.
+ * @param {string} stagingDir
  */
 export async function unpackDebianPostgres(stagingDir) {
   const names = await findPackagesToInstall('postgresql');
@@ -63,6 +71,7 @@ export async function unpackDebianPostgres(stagingDir) {
   const libraryPackages = names.filter((name) => /^lib(?!llvm)/.test(name));
   await unpackPackages([server, server.replace('-', '-client-'), ...libraryPackages], stagingDir);
   const [folder] = debianBins(stagingDir);
+  if (folder === undefined) throw new SetupError(`The package ${server} contains no PostgreSQL programs.`);
   rmSync(path.join(folder, '..', 'lib', 'llvmjit.so'), { force: true });
   const libraries = readdirSync(path.join(stagingDir, 'usr', 'lib'))
     .filter((name) => name.includes('-linux-'))
@@ -85,7 +94,10 @@ exec "$home/${program}" "$@"
   }
 }
 
-/** Installs PostgreSQL from conda-forge. These programs only work at their final path. */
+/**
+ * Installs PostgreSQL from conda-forge. These programs only work at their final path.
+ * @param {string} stagingDir
+ */
 async function stageFromCondaForge(stagingDir) {
   const prefix = { dir: path.join(stagingDir, 'conda'), finalDir: path.join(postgresDir, 'conda') };
   await installFromCondaForge('PostgreSQL from conda-forge', prefix, ['postgresql']);
@@ -108,7 +120,7 @@ export async function setUpPostgres() {
       commitStagingDir(stagingDir, postgresDir);
       return;
     } catch (error) {
-      announce(`setup: ${error.message}`);
+      announce(`setup: ${messageOf(error)}`);
     }
   }
   throw new SetupError(

@@ -11,13 +11,19 @@ export function nestedMarker(outer = process.env[markerName] ?? '') {
   return `${outer}/${randomUUID()}`;
 }
 
-/** Returns the fields of /proc/PID/stat from the third one on. The process name before them can contain any character. */
+/**
+ * Returns the fields of /proc/PID/stat from the third one on. The process name before them can contain any character.
+ * @param {number} pid
+ */
 function readStat(pid) {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** Returns a process's start time in ticks since boot, or undefined if it has exited or /proc is not available. */
+/**
+ * Returns a process's start time in ticks since boot, or undefined if it has exited or /proc is not available.
+ * @param {number} pid
+ */
 export function processStartTime(pid) {
   try {
     return readStat(pid)[19];
@@ -36,6 +42,7 @@ export function findOuterNpm() {
   }
 }
 
+/** @param {number} pid */
 function readProcess(pid) {
   try {
     const [state, parent] = readStat(pid);
@@ -57,7 +64,10 @@ function readProcess(pid) {
   }
 }
 
-/** Returns the PIDs of running processes that have this marker or descend from one that does, excluding this process. */
+/**
+ * Returns the PIDs of running processes that have this marker or descend from one that does, excluding this process.
+ * @param {string} marker
+ */
 export function findMarkedProcesses(marker) {
   let names;
   try {
@@ -67,8 +77,8 @@ export function findMarkedProcesses(marker) {
   }
   const rows = names
     .filter((name) => /^\d+$/.test(name))
-    .map((name) => readProcess(Number(name)))
-    .filter((row) => row !== undefined && row.pid !== process.pid);
+    .flatMap((name) => readProcess(Number(name)) ?? [])
+    .filter((row) => row.pid !== process.pid);
   const found = new Set(
     rows.filter((row) => row.marker === marker || row.marker?.startsWith(`${marker}/`)).map((row) => row.pid),
   );
@@ -85,7 +95,11 @@ export function findMarkedProcesses(marker) {
   return [...found];
 }
 
-/** Sends a signal to processes, ignoring those that have already exited. */
+/**
+ * Sends a signal to processes, ignoring those that have already exited.
+ * @param {readonly number[]} pids
+ * @param {NodeJS.Signals} signal
+ */
 export function signalAll(pids, signal) {
   for (const pid of pids) {
     try {

@@ -1,14 +1,17 @@
 // Installs the TLS proxies against which the examples in the manual are tested.
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { cacheDir, SetupError } from './base.mjs';
+import { cacheDir, messageOf, SetupError } from './base.mjs';
 import { hasCommand, unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
 const proxiesDir = path.join(cacheDir, 'proxies');
 const proxies = ['nginx', 'caddy'];
 
-/** Returns the path of a proxy: the system's, or the one that setup installed. */
+/**
+ * Returns the path of a proxy: the system's, or the one that setup installed.
+ * @param {string} name
+ */
 export function findProxy(name) {
   const folders = [
     ...(process.env.PATH ?? '').split(path.delimiter),
@@ -34,7 +37,7 @@ export async function setUpProxies() {
     await unpackPackages(missing, stagingDir);
   } catch (error) {
     throw new SetupError(
-      `Could not set up ${missing.join(' ')}. Install them manually, then try again. (${error.message})`,
+      `Could not set up ${missing.join(' ')}. Install them manually, then try again. (${messageOf(error)})`,
     );
   }
   commitStagingDir(stagingDir, proxiesDir);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { cacheDir, SetupError } from './base.mjs';
+import { cacheDir, messageOf, SetupError } from './base.mjs';
 import { findMicromamba, installFromCondaForge } from './condaForge.mjs';
 import { hasCommand, isPackageAvailable, unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
@@ -11,6 +11,7 @@ const condaDir = path.join(cacheDir, 'receivers');
 /**
  * Returns the path of `prometheus-alertmanager`, `promtool`, `ntfy` or `mailpit`: the one that setup installed, or the
  * system's. Run Alertmanager in the folder of its program, where it looks for its templates.
+ * @param {string} name
  */
 export function findReceiver(name) {
   const folders = [
@@ -24,7 +25,10 @@ export function findReceiver(name) {
     .find((file) => existsSync(file));
 }
 
-/** Debian's Alertmanager has a hard-coded template path. Patches it to a relative path of the same length. */
+/**
+ * Debian's Alertmanager has a hard-coded template path. Patches it to a relative path of the same length.
+ * @param {string} program
+ */
 function relocateAlertmanager(program) {
   const installed = '/usr/share/prometheus/alertmanager';
   const text = readFileSync(program, 'latin1').replaceAll(installed, installed.replace('/usr', './..'));
@@ -43,7 +47,7 @@ async function setUpPrometheusTools() {
     await unpackPackages([hasOwnPackage ? 'promtool' : 'prometheus'], stagingDir);
   } catch (error) {
     throw new SetupError(
-      `Could not set up prometheus-alertmanager and promtool. Install them manually, then try again. (${error.message})`,
+      `Could not set up prometheus-alertmanager and promtool. Install them manually, then try again. (${messageOf(error)})`,
     );
   }
   relocateAlertmanager(path.join(stagingDir, 'usr', 'bin', 'prometheus-alertmanager'));

@@ -13,9 +13,11 @@ const {
   EVENT_TEST_PENDING,
 } = Mocha.Runner.constants;
 
+/** @param {Record<string, unknown> | undefined} error */
 function describeError(error) {
   const { message, stack, showDiff, expected, actual } = error ?? {};
   const comparable = showDiff !== false && expected !== undefined && actual !== undefined;
+  /** @param {unknown} value */
   const text = (value) => (typeof value === 'string' ? value : Mocha.utils.stringify(value));
   return {
     message: String(message ?? error),
@@ -25,13 +27,16 @@ function describeError(error) {
 }
 
 export default class JsonLinesReporter {
+  /** @param {NodeJS.EventEmitter & { total?: number }} runner */
   constructor(runner) {
     const file = process.env.PROXBOX_TEST_REPORT;
     if (!file) {
       throw new Error('PROXBOX_TEST_REPORT is not set.');
     }
     Mocha.reporters.Base.useColors = false;
+    /** @param {object} event */
     const write = (event) => appendFileSync(file, `${JSON.stringify(event)}\n`);
+    /** @param {Mocha.Test} test */
     const of = (test) => ({ title: test.titlePath().join(' › '), durationMs: test.duration ?? 0 });
     runner.on(EVENT_RUN_BEGIN, () => write({ kind: 'begin', total: runner.total }));
     runner.on(EVENT_TEST_PASS, (test) => write({ kind: 'pass', ...of(test) }));

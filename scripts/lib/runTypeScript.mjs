@@ -21,6 +21,8 @@ const npmStart = processStartTime(npmPid);
 /**
  * Runs a TypeScript file as a child process with the project's Node, and exits with the child's exit code. The child
  * gets an IPC channel, and must stop when that channel closes.
+ * @param {string} file
+ * @param {readonly string[]} args
  */
 export function runTypeScript(file, args) {
   const node = findNode();

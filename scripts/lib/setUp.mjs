@@ -36,6 +36,17 @@ import { setUpSshd } from './sshd.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 import { slowComponents } from './suites.mjs';
 
+/** @typedef {ReturnType<typeof editorHost>} EditorHost */
+
+/**
+ * The fields that setup reads from package files, lock files and its own stamps.
+ * @typedef {object} Manifest
+ * @property {string} [version]
+ * @property {Record<string, string>} [dependencies]
+ * @property {Record<string, string>} [devDependencies]
+ * @property {Record<string, Manifest>} [packages]
+ */
+
 const defaultComponents = [
   'dependencies',
   'editor-host',
@@ -65,6 +76,10 @@ const isDebian =
   existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
 const browserPackages = [isDebian ? 'chromium-headless-shell' : 'chromium', 'fonts-dejavu-core'];
 
+/**
+ * @param {string} file
+ * @returns {Manifest | undefined}
+ */
 function readJson(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
@@ -73,7 +88,10 @@ function readJson(file) {
   }
 }
 
-/** Returns the packages that npm recorded as installed in this folder. npm writes that record last. */
+/**
+ * Returns the packages that npm recorded as installed in this folder. npm writes that record last.
+ * @param {string} dir
+ */
 function installedPackages(dir) {
   return readJson(path.join(dir, 'node_modules', '.package-lock.json'))?.packages;
 }
@@ -111,7 +129,11 @@ async function putNodeInPath() {
   }
 }
 
-/** Returns the files that an editor host requires: its programs and the locally built native modules. */
+/**
+ * Returns the files that an editor host requires: its programs and the locally built native modules.
+ * @param {string} folder
+ * @param {EditorHost} host
+ */
 function editorHostFiles(folder, host) {
   const { vscodeDir, serverMain } = editorHostPaths(folder);
   const modules = path.join(vscodeDir, 'node_modules');
@@ -126,7 +148,11 @@ function editorHostFiles(folder, host) {
   ];
 }
 
-/** Returns why the editor host in this folder is unusable, or undefined if it is complete. */
+/**
+ * Returns why the editor host in this folder is unusable, or undefined if it is complete.
+ * @param {string} folder
+ * @param {EditorHost} host
+ */
 function editorHostProblem(folder, host) {
   if (!existsSync(folder)) {
     return 'not installed';
@@ -139,7 +165,11 @@ function editorHostProblem(folder, host) {
   return missing ? `${path.relative(folder, missing)} is missing` : undefined;
 }
 
-/** Checks that the server starts and its native modules load. Returns the error, or undefined on success. */
+/**
+ * Checks that the server starts and its native modules load. Returns the error, or undefined on success.
+ * @param {string} folder
+ * @param {EditorHost} host
+ */
 function editorHostStartError(folder, host) {
   const node = findNode(host.nodeMajor);
   if (!node) {
@@ -157,14 +187,20 @@ function editorHostStartError(folder, host) {
     : `${result.stdout}${result.stderr}${natives.stderr}`.trim() || 'it does not start';
 }
 
+/** @param {string} folder */
 function megabytesIn(folder) {
   const result = spawnSync('du', ['-sm', folder], { encoding: 'utf8' });
   return result.status === 0 ? `${Number.parseInt(result.stdout, 10)} MB of about 620 MB` : undefined;
 }
 
-/** Replaces non-registry dependencies in a package or lock file with registry versions. */
+/**
+ * Replaces non-registry dependencies in a package or lock file with registry versions.
+ * @param {string} file
+ * @param {EditorHost['pins']} pins
+ */
 function pinToRegistry(file, pins) {
-  const content = readJson(file);
+  /** @type {Manifest} */
+  const content = JSON.parse(readFileSync(file, 'utf8'));
   const lists = [content, ...Object.values(content.packages ?? {})].flatMap((entry) => [
     entry.dependencies,
     entry.devDependencies,
@@ -183,6 +219,9 @@ function pinToRegistry(file, pins) {
 /**
  * Replaces the package's own install script, which downloads from outside the registry and spends minutes compiling
  * modules that are never loaded.
+ * @param {string} folder
+ * @param {EditorHost} host
+ * @param {{ install: string[], env: NodeJS.ProcessEnv }} npm
  */
 async function installEditorModules(folder, host, { install, env }) {
   const { vscodeDir } = editorHostPaths(folder);
@@ -209,8 +248,15 @@ async function installEditorModules(folder, host, { install, env }) {
   symlinkSync('node_modules', path.join(vscodeDir, 'node_modules.asar'));
 }
 
-/** Installs the editor host into this folder and builds its native modules for this Node. */
+/**
+ * Installs the editor host into this folder and builds its native modules for this Node.
+ * @param {string} stagingDir
+ * @param {EditorHost} host
+ * @param {{ node: string, headers: string | undefined }} runtime
+ */
 async function installEditorHost(stagingDir, host, { node, headers }) {
+  if (headers === undefined)
+    throw new SetupError(`The headers of ${node} are missing. Install them, then try again.`);
   const nodeDir = path.join(stagingDir, 'node');
   symlinkSync(headers, nodeDir);
   const env = cleanNpmEnv({
@@ -229,6 +275,7 @@ async function installEditorHost(stagingDir, host, { node, headers }) {
   rmSync(nodeDir);
 }
 
+/** @param {EditorHost} host */
 async function setUpEditorHost(host) {
   const stampFile = path.join(host.dir, 'complete.json');
   const problem = editorHostProblem(host.dir, host);
@@ -256,10 +303,16 @@ async function setUpEditorHost(host) {
   commitStagingDir(stagingDir, host.dir);
 }
 
-/** The editor host for each component name. */
+/**
+ * The editor host for each component name.
+ * @type {Record<string, import('./base.mjs').EditorHostName>}
+ */
 const hostOf = { 'editor-host': 'newest', 'editor-host-oldest': 'oldest' };
 
-/** The setup step for each component, in addition to its Debian packages. Without apt, the tests of missing servers are skipped. */
+/**
+ * The setup step for each component, in addition to its Debian packages. Without apt, the tests of missing servers are skipped.
+ * @type {Record<string, () => Promise<void>>}
+ */
 const steps = {
   'editor-host': () => setUpEditorHost(editorHost(hostOf['editor-host'])),
   'editor-host-oldest': () => setUpEditorHost(editorHost(hostOf['editor-host-oldest'])),
@@ -273,6 +326,7 @@ const steps = {
 /**
  * Returns the Debian packages for these components. They are installed first, so that a user without root access
  * immediately gets the complete list to install manually.
+ * @param {readonly string[]} components
  */
 function packagesFor(components) {
   const building = components.some((component) => {
@@ -293,6 +347,7 @@ function packagesFor(components) {
 export async function setUp(components = defaultComponents, { isQuiet = false, skipSlow = false } = {}) {
   const startedAt = performance.now();
   // Run the steps in parallel, because they mostly wait for the network.
+  /** @param {readonly string[]} list */
   const runSteps = (list) => Promise.all(list.map((component) => steps[component]?.()));
   const slow = components.filter((component) => slowComponents.includes(component));
   mkdirSync(cacheDir, { recursive: true });

@@ -1,7 +1,7 @@
 // Installs the OpenSSH server against which hardware discovery is tested.
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { cacheDir, SetupError } from './base.mjs';
+import { cacheDir, messageOf, SetupError } from './base.mjs';
 import { findPackagesToInstall, hasCommand, unpackPackages } from './debianPackages.mjs';
 import { commitStagingDir, createStagingDir } from './stagingDir.mjs';
 
@@ -25,7 +25,9 @@ export async function setUpSshd() {
     const missing = await findPackagesToInstall('openssh-server');
     await unpackPackages([...packages, ...missing.filter((name) => name.startsWith('lib'))], stagingDir);
   } catch (error) {
-    throw new SetupError(`The Debian packages ${packages.join(' ')} could not be unpacked. ${error.message}`);
+    throw new SetupError(
+      `The Debian packages ${packages.join(' ')} could not be unpacked. ${messageOf(error)}`,
+    );
   }
   commitStagingDir(stagingDir, sshdDir);
 }

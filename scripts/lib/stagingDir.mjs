@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
+/** @param {string} dir */
 function removeLeftovers(dir) {
   const link = `${dir}.part`;
   try {
@@ -28,6 +29,7 @@ function removeLeftovers(dir) {
  * Creates an empty npm project in which to stage `dir`. Makefiles cannot handle spaces or brackets in paths, so for
  * such paths it uses a temporary folder. A link next to `dir` lets the next run remove that folder if this run is
  * killed.
+ * @param {string} dir
  */
 export function createStagingDir(dir) {
   removeLeftovers(dir);
@@ -43,7 +45,11 @@ export function createStagingDir(dir) {
   return stagingDir;
 }
 
-/** Replaces `dir` with its staging folder. */
+/**
+ * Replaces `dir` with its staging folder.
+ * @param {string} stagingDir
+ * @param {string} dir
+ */
 export function commitStagingDir(stagingDir, dir) {
   let source = stagingDir;
   if (stagingDir !== `${dir}.part`) {
