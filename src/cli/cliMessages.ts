@@ -6,7 +6,8 @@ export const cliMessages = defineMessages('cli', {
   unexpectedArgument: "Unexpected argument '{argument}'.",
   valueMissing: '{option} requires a value. If the value starts with a dash, use {option}=VALUE.',
   configRequired: '--config FILE is required.',
-  configUnreadable: 'Cannot read the configuration file {file} ({code}).',
+  configUnreadable:
+    'Cannot read the configuration file {file} ({code}). Check the path and its permissions, or create the file with init.',
   secretUnreadable:
     'Cannot read the token or key file ({code}). Pass the path of a file, not the secret itself.',
   invalidPort: '--port must be a number from 0 to 65535.',

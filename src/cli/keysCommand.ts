@@ -1,7 +1,7 @@
 import { isUsable, type StoredKey } from '../aggregator/store/accounts/keyRepository.ts';
 import type { Store } from '../aggregator/store/store.ts';
+import { clusterListSchema } from '../contract/access/accessSchemas.ts';
 import { expandRoles, roleListSchema, roles } from '../contract/access/roles.ts';
-import { clusterListSchema } from '../contract/clusterLimit.ts';
 import {
   actorSchema,
   permissionListSchema,

@@ -1,19 +1,4 @@
-import * as z from 'zod';
-import { configSchemaMessages } from './config/configSchemaMessages.ts';
-
 /** Limits an API key to named clusters. */
-
-/** The name of a cluster in the configuration, which is its key in IDs and routes. */
-export const clusterNameSchema = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, configSchemaMessages.invalidClusterName());
-
-/** The clusters of a limited key. An empty list is rejected, because it could be read as "all" or as "none". */
-export const clusterListSchema = z
-  .array(clusterNameSchema)
-  .min(1, configSchemaMessages.emptyClusterList())
-  .max(1_000)
-  .transform((names) => [...new Set(names)]);
 
 /** Anything that can be limited to clusters. */
 export interface ClusterLimit {

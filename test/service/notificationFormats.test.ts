@@ -5,7 +5,7 @@ import { testNotification } from '../../src/aggregator/alarms/notifications/test
 import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
 import { checkChannels } from '../../src/cli/check/checkCommand.ts';
 import { checkMessages } from '../../src/cli/check/checkMessages.ts';
-import { setUpChannel } from '../../src/cli/init/setUpChannel.ts';
+import { chooseChannelType, setUpChannel } from '../../src/cli/init/setUpChannel.ts';
 import {
   digest,
   eventOf,
@@ -205,10 +205,12 @@ describe('the formats of chat and paging services', () => {
     Object.assign(process.env, variables);
     try {
       for (const [type, required] of Object.entries(settings)) {
-        const created = await setUpChannel({ channel: type, discover: false, input: false }, null);
-        assert.doesNotMatch(JSON.stringify(created?.config), /s3cret|127/);
-        const config = parseConfig({ clusters: [], notifications: { channels: [created?.config] } });
-        const [channel] = resolveConfig(config, created?.secrets ?? {}).notifications.channels;
+        const options = { channel: type, discover: false, input: false };
+        const chosen = (await chooseChannelType(options, null)) ?? assert.fail();
+        const created = await setUpChannel(chosen, options, null);
+        assert.doesNotMatch(JSON.stringify(created.config), /s3cret|127/);
+        const config = parseConfig({ clusters: [], notifications: { channels: [created.config] } });
+        const [channel] = resolveConfig(config, created.secrets).notifications.channels;
         assert.partialDeepStrictEqual(channel, {
           type,
           target: { url: receiver.origin, token: 'token' in required ? token : null },

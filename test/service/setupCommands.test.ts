@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { PassThrough } from 'node:stream';
 import { matchesDigest } from '../../src/aggregator/store/accounts/keyFormat.ts';
 import type { CheckResult } from '../../src/cli/check/checkResult.ts';
 import { loadConfig } from '../../src/cli/configFile.ts';
 import { initVariables } from '../../src/cli/init/initArguments.ts';
 import { initialize } from '../../src/cli/init/initCommand.ts';
 import { initMessages } from '../../src/cli/init/initMessages.ts';
+import { openTerminalPrompter } from '../../src/cli/init/prompter.ts';
 import { withStore } from '../../src/cli/withStore.ts';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { captureOutput, runCommand } from '../support/runCommand.ts';
@@ -97,6 +99,38 @@ describe('setting up an aggregator', () => {
       ]);
     });
 
+    const typing = (keys: string) =>
+      captureOutput(() => {
+        const input = new PassThrough();
+        const terminal = openTerminalPrompter(input);
+        const ask = (question: string) => {
+          if (input.writable) input.end(keys);
+          return terminal.ask(question);
+        };
+        return initialize(
+          { config: file, url: [first.url], discover: false, input: true },
+          { ...terminal, ask },
+        );
+      });
+
+    for (const [name, paste] of Object.entries({
+      'a table':
+        '┌─┬─┐\n│ key │ value │\n╞═╪═╡\n│ full-tokenid │ ID │\n│ info │ {} │\n│ value │ SECRET │\n└─┴─┘',
+      'an ASCII table': '+-+-+\r\n| full-tokenid | ID |\r\n+=+=+\r\n| value | SECRET |\r\n+-+-+\r\n',
+      'two values with borders': '│ ID │\nSECRET│\n',
+    }))
+      it(`accepts a token pasted as ${name}, without showing its secret`, async () => {
+        const [id = '', secret = ''] = first.token.split('=');
+        const { stderr } = await typing(`${paste.replace('ID', id).replace('SECRET', secret)}y\nnone\n`);
+        assert.ok(!stderr.includes(secret));
+        assert.equal((await check()).code, 0);
+      });
+
+    it('creates nothing after Ctrl+C, even if all questions were answered', async () => {
+      await assert.rejects(typing(`${first.token}\ny\nnone\n\x03`), { message: initMessages.canceled() });
+      assert.deepEqual(readdirSync(folder), []);
+    });
+
     it('does not send the token to a certificate that was not accepted', async () => {
       const received = () => JSON.stringify(simulator.requests.get('north')?.counts);
       const before = received();
@@ -151,16 +185,38 @@ describe('setting up an aggregator', () => {
     });
 
     it('refuses a cluster or a name that is already configured', async () => {
-      await init(trust());
+      await init([...trust(), '--no-discover']);
       const before = readFileSync(file, 'utf8');
       assert.equal((await addCluster(first, '--name', 'again')).code, 2);
-      assert.equal((await addCluster(second, '--name', 'north')).code, 2);
+      const otherNode = { ...first, ...first.endpoints.at(-1) };
+      assert.equal((await addCluster(otherNode, '--name', 'again', '--no-discover')).code, 2);
+      assert.equal((await addCluster(second, '--name', 'North')).code, 2);
       assert.equal(readFileSync(file, 'utf8'), before);
+    });
+
+    const addWebhook = () =>
+      runCommand(['add-channel', '--config', file, '--no-input', '--channel', 'webhook'], {
+        [initVariables.channelUrl]: 'https://chat.example.net/hook',
+      });
+
+    it('adds a channel to a section that has only comments, in a file from Windows', async () => {
+      writeFileSync(file, '\ufeffnotifications: # später\r\n  # channels: []\r\nclusters: []\r\n', 'utf16le');
+      assert.equal((await addWebhook()).code, 0);
+      assert.equal(loadConfig(file).notifications.channels.length, 1);
+      assert.match(readFileSync(file, 'utf8'), /# später.*# channels/s);
+    });
+
+    it('does not rewrite a secrets file that it cannot decode', async () => {
+      const secrets = path.join(folder, 'secrets');
+      writeFileSync(file, 'clusters: []\nsecretsFile: secrets');
+      writeFileSync(secrets, 'OLD=grün', 'latin1');
+      assert.equal((await addWebhook()).code, 2);
+      assert.equal(readFileSync(secrets, 'latin1'), 'OLD=grün');
     });
 
     it('gives two added channels of one type their own secrets', async () => {
       file = path.join(folder, 'own.json');
-      writeFileSync(file, '{"clusters": []}');
+      writeFileSync(file, '{"$schema": "schema.json", "clusters": []}');
       const channels = ['a', 'b'].map((name) => ({
         name,
         target: { url: `https://chat.example.net/${name}` },

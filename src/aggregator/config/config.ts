@@ -110,6 +110,8 @@ export function parseConfigText(text: string): AggregatorConfig {
     const artifacts = findPasteArtifacts(text).map(({ line, column, message }) =>
       configFileMessages.pasteArtifact({ line, column, problem: message }),
     );
+    const commentIndex = text.split('\n').findIndex((line) => /^\s*\/[/*] /.test(line));
+    if (commentIndex >= 0) artifacts.push(configFileMessages.slashComment({ line: commentIndex + 1 }));
     // The errors that follow from such characters would be misleading.
     throw artifacts.length > 0 ? new ConfigError(artifacts) : error;
   }

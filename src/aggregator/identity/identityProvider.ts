@@ -1,9 +1,10 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { OidcConfig } from '../../contract/access/accessConfig.ts';
-import { combineGrants, type Grant } from '../../contract/access/grants.ts';
+import type { Grant } from '../../contract/access/grants.ts';
 import { expandRoles } from '../../contract/access/roles.ts';
 import type { Account, Person, PersonRepository } from '../store/accounts/personRepository.ts';
 import type { KeyIdentity } from './apiKeys.ts';
+import { combineGrants } from './combineGrants.ts';
 import { CredentialVault } from './credentialVault.ts';
 import type { OidcClient, ProviderTokens } from './oidcClient.ts';
 import { SignInError } from './signInError.ts';

@@ -17,7 +17,7 @@ export const storeMessages = defineMessages('store', {
   missing:
     'No store was found at {location}. Check that the location is correct and the volume is mounted. The store is created on first start unless store.mustExist is set.',
   sqliteFailed:
-    'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it.',
+    'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it. If it is damaged, restore a backup.',
   sqliteUnsupported:
     'A SQLite store requires Node 22.16 or later (found {version}). Upgrade Node or use a PostgreSQL store.',
   postgresFailed:

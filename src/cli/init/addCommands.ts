@@ -6,7 +6,7 @@ import { extendConfig } from './extendConfig.ts';
 import { defaultConfigFile, type InitOptions, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
-import { setUpChannel } from './setUpChannel.ts';
+import { chooseChannelType, setUpChannel } from './setUpChannel.ts';
 import { setUpCluster, toClusterEntry } from './setUpCluster.ts';
 import { nextCommand } from './setupCommand.ts';
 
@@ -16,9 +16,15 @@ export async function addCluster(options: InitOptions, prompter: Prompter | null
   requireUnused(options.name, clusters);
   const cluster = await setUpCluster(options, prompter);
   const urls = cluster.endpoints.map(({ url }) => url);
-  const same = clusters.find(({ endpoints }) => endpoints.some(({ url }) => urls.includes(url)));
+  // Every cluster generates its own CA, which identifies it at any node's address.
+  const same = clusters.find(
+    ({ ca, endpoints }) =>
+      (ca !== undefined && ca.trim() === cluster.ca?.trim()) ||
+      endpoints.some(({ url }) => urls.includes(url)),
+  );
   if (same !== undefined) throw new CommandError(initMessages.clusterConfigured({ name: same.name }));
   requireUnused(cluster.name, clusters);
+  prompter?.signal?.throwIfAborted();
   extendConfig(file, ['clusters'], toClusterEntry(cluster));
   reportAdded(cluster.name, file);
   printInfo(initMessages.nextCheck({ command: nextCommand(options, 'check') }));
@@ -27,11 +33,13 @@ export async function addCluster(options: InitOptions, prompter: Prompter | null
 /** Adds a notification channel to an existing configuration. */
 export async function addChannel(options: InitOptions, prompter: Prompter | null): Promise<void> {
   const { file, notifications } = openConfig(options);
-  requireUnused(options.name ?? options.channel, notifications.channels);
-  const channel = await setUpChannel(options, prompter);
-  if (channel === null) throw new UsageError(initMessages.channelTypeRequired());
-  const { name = channel.config.name } = options;
+  requireUnused(options.name, notifications.channels);
+  const type = await chooseChannelType(options, prompter);
+  if (type === null) throw new UsageError(initMessages.channelTypeRequired());
+  const { name = type } = options;
   requireUnused(name, notifications.channels);
+  const channel = await setUpChannel(type, options, prompter);
+  prompter?.signal?.throwIfAborted();
   extendConfig(file, ['notifications', 'channels'], { ...channel, config: { ...channel.config, name } });
   reportAdded(name, file);
   printInfo(initMessages.nextTest({ command: nextCommand(options, 'test-notification', '--channel', name) }));
@@ -44,7 +52,7 @@ function openConfig({ config: file = defaultConfigFile }: InitOptions) {
 }
 
 function requireUnused(name: string | undefined, entries: readonly { readonly name: string }[]): void {
-  if (name !== undefined && entries.some((entry) => entry.name === name))
+  if (name !== undefined && entries.some((entry) => entry.name.toLowerCase() === name.toLowerCase()))
     throw new CommandError(initMessages.nameTaken({ name }));
 }
 

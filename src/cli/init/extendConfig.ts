@@ -10,9 +10,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { isSeq, parseDocument } from 'yaml';
+import { type Document, isScalar, isSeq, parseDocument } from 'yaml';
 import { parseConfigText } from '../../aggregator/config/config.ts';
-import { cliMessages } from '../cliMessages.ts';
+import { parseJson } from '../../base/parseJson.ts';
 import { CommandError, codeOf } from '../commandLine.ts';
 import { readSecretsText } from '../configFile.ts';
 import { decodeConfig } from '../decodeConfig.ts';
@@ -37,22 +37,42 @@ export function extendConfig(file: string, listPath: readonly string[], entry: N
   const secretsPath = path.resolve(path.dirname(file), secretsFile);
   if (current.secretsFile === undefined && existsSync(secretsPath))
     throw new CommandError(initMessages.secretsUnused({ file: secretsPath }));
+  requireDecoded(file, text);
+  requireDecoded(secretsPath, secretsText);
   const { config, secrets } = withUnusedVariables(entry, new Set(`${text}\n${secretsText}`.split(/\W+/)));
 
   const document = parseDocument(text);
   document.set('secretsFile', secretsFile);
-  const list = document.getIn(listPath);
-  if (isSeq(list)) list.add(document.createNode(config));
-  else if (list === undefined) document.setIn(listPath, document.createNode([config]));
-  else throw new CommandError(initMessages.listIsAlias({ key: listPath.join('.') }));
-  const extended = /\.json$/i.test(file)
-    ? `${JSON.stringify(document, null, 2)}\n`
-    : document.toString({ lineWidth: 0 });
+  appendEntry(document, listPath, config);
+  const extended =
+    parseJson(text) !== undefined
+      ? `${JSON.stringify(document, null, 2)}\n`
+      : document.toString({ lineWidth: 0 });
   parseConfigText(extended);
 
   // In this order, an interruption leaves only an unused secret.
   replaceFile(secretsPath, `${secretsText.replace(/[^\n]$/, '$&\n')}${formatSecrets(secrets)}`, file);
   replaceFile(file, extended, file);
+}
+
+/** Refuses text in another encoding, such as Latin-1, because saving it would lose characters. */
+function requireDecoded(file: string, text: string): void {
+  if (text.includes('\ufffd')) throw new CommandError(initMessages.notUtf8({ file }));
+}
+
+function appendEntry(document: Document, listPath: readonly string[], entry: object): void {
+  const [key] = listPath;
+  const section = document.get(key, true);
+  // A section that contains only comments is a null scalar.
+  if (isScalar(section)) {
+    const { comment, commentBefore } = section;
+    document.set(key, Object.assign(document.createNode({}), { comment, commentBefore, flow: false }));
+  }
+  if (!document.hasIn(listPath)) document.setIn(listPath, document.createNode([]));
+  const list = document.getIn(listPath);
+  if (!isSeq(list)) throw new CommandError(initMessages.listIsAlias({ key: listPath.join('.') }));
+  if (list.items.length === 0) list.flow = false;
+  list.add(document.createNode(entry));
 }
 
 /** Numbers the variables whose names are taken, so that no other entry gets the new secret. */
@@ -81,6 +101,6 @@ function replaceFile(file: string, text: string, configFile: string): void {
     renameSync(partialFile, target);
   } catch (error) {
     rmSync(partialFile, { force: true });
-    throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
+    throw new CommandError(initMessages.cannotSave({ file, code: codeOf(error) }));
   }
 }

@@ -1,4 +1,4 @@
-import { clusterNameSchema } from '../../contract/clusterLimit.ts';
+import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
 import { channelTypes } from '../../contract/config/notificationConfig.ts';
 import { fingerprintSchema } from '../../contract/fingerprint.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
@@ -89,7 +89,9 @@ export function readInitArguments(command: SetupCommand, args: readonly string[]
   const help = initMessages;
   const options = parseOptions<InitOptions>(createSetupCommand(command), args);
   if (options === null) return null;
-  const { name, fingerprint, caFile, actor, store } = options;
+  const { name, fingerprint, caFile, actor, store, channel } = options;
+  if (channel && ![...channelTypes, 'none'].includes(channel.toLowerCase()))
+    throw new UsageError(help.invalidChannel({ types: channelTypes.join(', ') }));
   if (name !== undefined && !clusterNameSchema.safeParse(name).success)
     throw new UsageError(help.invalidName());
   if (fingerprint !== undefined && !fingerprintSchema.safeParse(fingerprint).success)

@@ -14,7 +14,7 @@ import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
 import { defaultConfigFile, type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
-import { setUpChannel } from './setUpChannel.ts';
+import { chooseChannelType, setUpChannel } from './setUpChannel.ts';
 import { type NewCluster, setUpCluster, toClusterEntry } from './setUpCluster.ts';
 import { nextCommand } from './setupCommand.ts';
 
@@ -38,7 +38,9 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
   const files = resolveFilePaths(options, storeUrl !== null);
   await checkPrerequisites(files, storeUrl);
   const cluster = await setUpCluster(options, prompter);
-  const channel = await setUpChannel(options, prompter);
+  const type = await chooseChannelType(options, prompter);
+  const channel = type === null ? null : await setUpChannel(type, options, prompter);
+  prompter?.signal?.throwIfAborted();
   const { config, secrets } = buildFileContents(files, cluster, channel, storeUrl);
   const userName = serviceDirectory() === null ? systemUserName() : process.env.SUDO_USER;
   const actor = options.actor?.trim() ?? actorSchema.safeParse(userName).data ?? 'admin';

@@ -35,7 +35,7 @@ export const initMessages = defineMessages('cliInit', {
 
   askUrl: 'Address of a Proxmox node:',
   createToken: 'If you have no API token, create a read-only one as root on any Proxmox node:\n\n{commands}',
-  askTokenId: 'API token ID (user@realm!tokenid):',
+  askTokenId: 'API token ID (user@realm!tokenid), or the table that pveum printed:',
   askTokenSecret: 'API token secret (hidden):',
   certificate:
     "This system does not trust the certificate of {subject}, which was issued by {issuer}.\nIts SHA-256 fingerprint is {fingerprint}\nCompare it with the fingerprint shown in Proxmox under the node's System > Certificates.",
@@ -72,14 +72,18 @@ export const initMessages = defineMessages('cliInit', {
   storeInUse:
     'This database already has a store with API keys. Use an empty database, or copy the configuration of the aggregator that uses it.',
   nameTaken: 'The name {name} is already in use, so nothing was changed. Choose another one with --name.',
-  clusterConfigured: 'This cluster is already configured as {name}, so nothing was changed.',
+  clusterConfigured:
+    'This cluster is already configured as {name}, which has the same address or CA. To add another node or a cloned cluster, edit the configuration.',
   channelTypeRequired: 'No channel was added, because no type was chosen. Use --channel.',
   secretsUnused:
     '{file} exists, but the configuration does not use it. Set secretsFile to that file, or move it away.',
   listIsAlias: 'Nothing was changed, because {key} is a YAML alias. Add the entry in an editor.',
   exists:
     '{file} already exists, so nothing was changed. Use add-cluster or add-channel, or choose another path with --config or --store.',
-  canceled: 'Setup was canceled. No files were created.',
+  canceled: 'Setup was canceled. No files were changed.',
+  notUtf8: 'Nothing was changed, because {file} has characters that are not valid UTF-8. Save it as UTF-8.',
+  cannotSave:
+    'Cannot save {file} ({code}). Run the command as the owner of the configuration, and check that the disk has free space.',
   notTrusted: 'The certificate was not accepted, so the token was not sent and no files were created.',
   fingerprintRequired:
     'The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then pass it as --fingerprint, or use --ca-file.',
@@ -96,6 +100,6 @@ export const initMessages = defineMessages('cliInit', {
     '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
   invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',
   invalidUrl: 'The address must be a host name or a URL such as https://pve1.example.net:8006.',
-  invalidToken: 'The token must have the format user@realm!tokenid=secret.',
+  invalidToken: 'The token must have the format user@realm!tokenid=secret, or be the output of pveum.',
   invalidChannel: 'The channel must be one of {types} or none.',
 });

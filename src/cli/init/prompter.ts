@@ -5,16 +5,23 @@ import { initMessages } from './initMessages.ts';
 
 /** Asks the questions of the `init` command in the terminal. */
 
-/** Asks the user questions. Both methods reject with a CommandError if the user cancels. */
+/** Asks the user questions. A question rejects with a CommandError if the user cancels. */
 export interface Prompter {
   ask(question: string): Promise<string>;
   /** Like {@link ask}, but does not echo the answer. */
   askSecret(question: string): Promise<string>;
+  /** Aborted by Ctrl+C, also between two questions. */
+  readonly signal?: AbortSignal;
 }
 
+/** The lines of a table pasted from `pveum` that contain neither the token's ID nor its secret. */
+const tableFillerPattern = /^(?:[\u2500-\u257f]+$|\+[-=+]+$|[│|] (?:key|info) )/;
+
 /** Creates a prompter for the terminal. It writes to standard error, so that standard output can be redirected. */
-export function openTerminalPrompter(): Prompter & { close(): void } {
-  let isMuted = false;
+export function openTerminalPrompter(
+  input: NodeJS.ReadableStream = process.stdin,
+): Prompter & { close(): void } {
+  let isMuted = true;
   const output = new Writable({
     write(chunk, _encoding, done) {
       if (!isMuted) process.stderr.write(chunk);
@@ -22,29 +29,40 @@ export function openTerminalPrompter(): Prompter & { close(): void } {
     },
   });
   // Without a history, the up arrow cannot bring a secret back.
-  const terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 });
+  const terminal = createInterface({ input, output, terminal: true, historySize: 0 });
   // The iterator buffers lines, so that pasting several answers at once loses none.
   const lines = terminal[Symbol.asyncIterator]();
-  terminal.on('SIGINT', () => terminal.close());
+  // The rest of a paste, and input typed before the next prompt, may be a secret.
+  terminal.on('line', () => {
+    isMuted = true;
+  });
+  const interruption = new AbortController();
+  terminal.on('SIGINT', () => {
+    interruption.abort(new CommandError(initMessages.canceled()));
+    terminal.close();
+  });
   let isClosed = false;
   terminal.on('close', () => {
     isClosed = true;
   });
   const ask = async (question: string, isSecret: boolean): Promise<string> => {
-    isMuted = false;
-    terminal.setPrompt(`${question} `);
-    if (!isClosed) terminal.prompt();
     isMuted = isSecret;
-    const line = await lines.next();
-    // Keep the echo off, because input typed before the next prompt may be a secret.
+    terminal.setPrompt(`${question} `);
+    // `prompt` would also show the part of the answer that has already been entered.
+    if (isSecret) process.stderr.write(terminal.getPrompt());
+    else if (!isClosed) terminal.prompt(true);
+    let line = await lines.next();
+    while (line.done !== true && tableFillerPattern.test(line.value.trim())) line = await lines.next();
     isMuted = true;
     if (isSecret || line.done === true) process.stderr.write('\n');
     if (line.done === true) throw new CommandError(initMessages.canceled());
-    return line.value.trim();
+    // If a table was pasted without its last line break, its bottom border precedes the next answer.
+    return line.value.replace(/^(?:└.*┘|\+-[-+]+\+)/, '').trim();
   };
   return {
     ask: (question) => ask(question, false),
     askSecret: (question) => ask(question, true),
+    signal: interruption.signal,
     close: () => terminal.close(),
   };
 }

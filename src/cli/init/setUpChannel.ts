@@ -27,13 +27,12 @@ const sources: Readonly<Record<ChannelField, readonly [question: () => string, v
   to: [initMessages.askMailTo],
 };
 
-/** Sets up a channel from the options, and prompts for missing values. Returns `null` if the user wants none. */
-export async function setUpChannel(
+/** Sets up a channel from the options, and prompts for missing values. */
+export function setUpChannel(
+  type: ChannelType,
   options: InitOptions,
   prompter: Prompter | null,
-): Promise<NewChannel | null> {
-  const type = await chooseType(options, prompter);
-  if (type === null) return null;
+): Promise<NewChannel> {
   const given: Partial<Record<ChannelField, string | undefined>> = {
     from: options.mailFrom,
     to: options.mailTo?.join(','),
@@ -67,7 +66,11 @@ function readVariable(name: string): string | null {
   return process.env[name]?.trim() || null;
 }
 
-async function chooseType({ channel }: InitOptions, prompter: Prompter | null): Promise<ChannelType | null> {
+/** Returns the type from the options, or prompts for it. Returns `null` if the user wants no channel. */
+export async function chooseChannelType(
+  { channel }: InitOptions,
+  prompter: Prompter | null,
+): Promise<ChannelType | null> {
   if (channel !== undefined) return toType(channel);
   // The type of an HTTP receiver cannot be derived from its URL, and a silently missing channel would go unnoticed.
   const variable = [initVariables.channelUrl, initVariables.channelToken].find(

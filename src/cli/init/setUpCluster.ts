@@ -6,9 +6,9 @@ import { readClusterAddresses } from '../../aggregator/collect/endpoints/cluster
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { systemClock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
-import { clusterNameSchema } from '../../contract/clusterLimit.ts';
+import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
 import { type EndpointConfig, endpointConfigSchema } from '../../contract/config/aggregatorConfig.ts';
-import { formatPveToken, isPveTokenId, parsePveToken } from '../../contract/config/pveToken.ts';
+import { findPveToken, formatPveToken, parsePastedToken } from '../../contract/config/pveToken.ts';
 import { createTokenCommands } from '../../contract/config/pveumCommands.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
@@ -195,13 +195,15 @@ async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null):
   printInfo(initMessages.createToken({ commands }));
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
   return askUntilValid(async () => {
-    const id = await prompter.ask(initMessages.askTokenId());
-    return isPveTokenId(id) ? `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}` : id;
+    const answer = await prompter.ask(initMessages.askTokenId());
+    const { id } = findPveToken(answer);
+    if (id === undefined || parsePastedToken(answer) !== null) return answer;
+    return `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}`;
   }, toToken);
 }
 
 function toToken(text: string): string {
-  const token = parsePveToken(text);
+  const token = parsePastedToken(text);
   if (token === null) throw new CommandError(initMessages.invalidToken());
   return formatPveToken(token);
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { clusterListSchema } from '../clusterLimit.ts';
 import { configSchemaMessages } from '../config/configSchemaMessages.ts';
+import { clusterListSchema } from './accessSchemas.ts';
 import { roleListSchema } from './roles.ts';
 
 /** The configuration of single sign-on, sessions and TLS. */

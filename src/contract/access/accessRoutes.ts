@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientRows, openEnum } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
-import { grantSchema } from './grants.ts';
+import { grantSchema } from './accessSchemas.ts';
 
 /** The administrator's routes for sessions and people. */
 

@@ -1,7 +1,5 @@
-import * as z from 'zod';
 import { type ClusterLimit, canAccessCluster } from '../clusterLimit.ts';
-import { type Permission, permissionSchema, permissions } from '../intent/permissions.ts';
-import { lenientRows } from '../lenient.ts';
+import type { Permission } from '../intent/permissions.ts';
 
 /** Permissions that differ from cluster to cluster. */
 
@@ -9,14 +7,6 @@ import { lenientRows } from '../lenient.ts';
 export interface Grant extends ClusterLimit {
   readonly permissions: readonly Permission[];
 }
-
-export const grantSchema = z.object({
-  permissions: lenientRows(permissionSchema),
-  clusters: z
-    .array(z.string())
-    .nullable()
-    .describe('The clusters that the permissions apply to, or null for all.'),
-});
 
 /**
  * What a caller may do. `permissions` holds only those that apply to every one of `clusters`, so code that ignores
@@ -38,23 +28,4 @@ export function hasPermission(access: Granted, permission: string, cluster: stri
 /** Whether a caller has a permission in at least one cluster. */
 export function hasPermissionAnywhere(access: Granted, permission: Permission): boolean {
   return [access, ...(access.grants ?? [])].some((grant) => grant.permissions.includes(permission));
-}
-
-/** Returns the access that grants give to the clusters in which they include a permission, or `null` if there are none. */
-export function combineGrants(grants: readonly Grant[], permission: Permission = 'view'): Access | null {
-  const matching = grants.filter((grant) => grant.permissions.includes(permission));
-  if (matching.length === 0) return null;
-  const isUnlimited = matching.some((grant) => grant.clusters === null);
-  const clusters = isUnlimited ? null : [...new Set(matching.flatMap((grant) => grant.clusters ?? []))];
-  const common = permissions.filter((candidate) =>
-    (clusters ?? [null]).every((cluster) => hasPermission({ permissions: [], grants }, candidate, cluster)),
-  );
-  return { permissions: common, clusters, grants };
-}
-
-/** Limits a caller to the clusters in which they have a permission. Returns `null` if there are none. */
-export function narrowAccess<Caller extends Access>(caller: Caller, permission: Permission): Caller | null {
-  if (caller.permissions.includes(permission)) return caller;
-  const narrowed = combineGrants(caller.grants ?? [], permission);
-  return narrowed && { ...caller, ...narrowed };
 }

@@ -5,8 +5,8 @@ import {
   sessionsConfigSchema,
   tlsConfigSchema,
 } from '../access/accessConfig.ts';
+import { clusterListSchema, clusterNameSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
-import { clusterListSchema, clusterNameSchema } from '../clusterLimit.ts';
 import { fingerprintSchema } from '../fingerprint.ts';
 import { actorSchema, permissionListSchema } from '../intent/permissions.ts';
 import { objectNameSchema } from '../model/alarms/acknowledgement.ts';
@@ -252,6 +252,10 @@ export const hostConfigSchema = z.object(hostConfigFields);
 /** The aggregator's configuration file (YAML or JSON). Unknown keys are rejected with their path. */
 export const aggregatorConfigSchema = z
   .strictObject({
+    $schema: z
+      .string()
+      .optional()
+      .describe('Location of the JSON Schema, for editors. The aggregator ignores it.'),
     clusters: z.array(clusterConfigSchema).describe('The Proxmox VE clusters to monitor.'),
     apiKeys: z.array(apiKeyConfigSchema).default([]).describe('API keys in addition to those in the store.'),
     store: storeConfigSchema

@@ -3,6 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Problems in the aggregator's configuration file. */
 export const configFileMessages = defineMessages('configFile', {
   syntaxError: 'Line {line}, column {column}: Invalid YAML or JSON ({code}).',
+  slashComment: 'Line {line}: A comment must start with #.',
   tabIndent: 'Indent with spaces, not tabs.',
   duplicateKey: 'This key appears twice.',
   missingCharacter: 'A quote, bracket or comma is missing.',

@@ -54,6 +54,12 @@ export function findPveToken(text: string): Partial<PveToken> {
   };
 }
 
+/** Parses a complete token that may be surrounded by other text, such as table borders. */
+export function parsePastedToken(text: string, defaultId?: string): PveToken | null {
+  const { id = defaultId, secret } = findPveToken(text);
+  return id === undefined || secret === undefined ? parsePveToken(text) : { id, secret };
+}
+
 /** Formats a token for Proxmox's Authorization header. */
 export function formatPveToken({ id, secret }: PveToken): string {
   return `${id}=${secret}`;

@@ -1,7 +1,6 @@
 import * as z from 'zod';
-import { grantSchema } from '../access/grants.ts';
+import { clusterListSchema, grantSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
-import { clusterListSchema } from '../clusterLimit.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';

@@ -1,4 +1,10 @@
-import { findPveToken, isPveTokenId, type PveToken, parsePveToken } from '../../contract/config/pveToken.ts';
+import {
+  findPveToken,
+  isPveTokenId,
+  type PveToken,
+  parsePastedToken,
+  parsePveToken,
+} from '../../contract/config/pveToken.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps.ts';
 
@@ -15,8 +21,7 @@ export async function promptForTokenId(
   value: string,
   expectedId?: string,
 ): Promise<StepAnswer<string | PveToken>> {
-  const parse = (text: string) =>
-    completeToken(text, expectedId) ?? parsePveToken(text) ?? findPveToken(text).id;
+  const parse = (text: string) => parsePastedToken(text, expectedId) ?? findPveToken(text).id;
   const answer = await showInputStep(position, {
     prompt:
       expectedId === undefined
@@ -58,8 +63,7 @@ export async function promptForTokenSecret(
   });
   return typeof answer === 'object'
     ? {
-        value: completeToken(answer.value, id) ??
-          parsePveToken(answer.value) ?? { id, secret: unquote(answer.value) },
+        value: parsePastedToken(answer.value, id) ?? { id, secret: unquote(answer.value) },
       }
     : answer;
 }
