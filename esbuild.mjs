@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { brotliCompressSync } from 'node:zlib';
 import * as esbuild from 'esbuild';
 import { messageOf } from './scripts/lib/base.mjs';
 import { noticesFileName, thirdPartyNotices } from './scripts/lib/thirdPartyNotices.mjs';
@@ -381,6 +382,20 @@ function activationFiles(metafile) {
 }
 
 /**
+ * Fails if activation loads a library. One import of a file that also defines a schema adds 100 kB.
+ * @param {esbuild.Metafile} metafile
+ */
+function rejectLibrariesAtActivation(metafile) {
+  const library = activationFiles(metafile)
+    .flatMap((file) => Object.keys(metafile.outputs[file]?.inputs ?? {}))
+    .find((file) => file.includes('node_modules/'));
+  if (library !== undefined)
+    throw new Error(
+      `The extension loads ${library} at activation. Import it lazily, or split the file that imports it.`,
+    );
+}
+
+/**
  * Builds everything once, or the one configuration that `options.only` names.
  * @param {Settings} options
  * @returns {Promise<{activationBytes: number, files: {file: string, bytes: number}[]}>}
@@ -402,6 +417,7 @@ export async function build(options = {}) {
       files.push({ file: path.relative(outdir, path.resolve(rootDir, file)), bytes: output.bytes });
     }
     if (list[index]?.name === 'extension') {
+      if (settings.production) rejectLibrariesAtActivation(metafile);
       activationBytes = activationFiles(metafile).reduce(
         (sum, file) => sum + (metafile.outputs[file]?.bytes ?? 0),
         0,
@@ -428,6 +444,11 @@ export async function buildPrograms(outdir) {
   );
   rmSync(outdir, { recursive: true, force: true });
   writeNotices(await Promise.all(programs.map(({ options }) => esbuild.build(options))), outdir);
+  // Brotli's best level takes seconds, which is too slow for the server. The VSIX has no room for these copies.
+  for (const name of readdirSync(path.join(outdir, 'web'))) {
+    const file = path.join(outdir, 'web', name);
+    writeFileSync(`${file}.br`, brotliCompressSync(readFileSync(file)));
+  }
 }
 
 /** @param {Settings} options */

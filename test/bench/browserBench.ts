@@ -1,26 +1,25 @@
-import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import type { Page } from 'playwright-core';
-import { rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
-import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
-import { serviceKey, startService } from '../service/harness.ts';
 import type { Figure } from './figure.ts';
+import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
 const filesScript = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/'))
   .reduce((sum, { transferSize }) => sum + transferSize, 0)`;
 
-/** Measures the first load of the browser console, with an empty cache and an existing session. */
+/** Measures the first load of the packaged browser console, with an empty cache and an existing session. */
 export async function measureBrowserConsole(): Promise<Figure[]> {
-  execFileSync(process.execPath, ['esbuild.mjs', '--production'], { cwd: rootDir, stdio: 'ignore' });
-  const clusterNames = ['a', 'b', 'c', 'd', 'e'];
-  const specs = generateClusterSpecs({ clusterNames, nodes: 8, guests: 1_000, ha: 200, releases: ['9.2'] });
-  const service = await startService({ simulator: { specs } });
+  const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
+  const fleet = await startFleet({ clusters: 5, nodes: 8, guests: 1_000, ha: 200, latencyMs: 0 });
+  const service = await startServer(fleet.clusters, { store: { sqlite: path.join(folder, 'store.db') } });
   const browser = await launchBrowser();
   try {
     const load = async (page: Page): Promise<void> => {
       await page
         .locator('#clusters tbody tr')
-        .nth(clusterNames.length - 1)
+        .nth(fleet.clusters.length - 1)
         .waitFor();
       await page
         .locator('#totals')
@@ -30,7 +29,7 @@ export async function measureBrowserConsole(): Promise<Figure[]> {
     };
     const first = await browser.newPage();
     await first.goto(`${service.url}/ui/`);
-    await first.locator('input').fill(serviceKey);
+    await first.locator('input').fill(benchKey);
     await first.keyboard.press('Enter');
     await load(first);
     const page = await browser.newPage({ storageState: await first.context().storageState() });
@@ -55,5 +54,7 @@ export async function measureBrowserConsole(): Promise<Figure[]> {
   } finally {
     await browser.close();
     await service.stop();
+    await fleet.stop();
+    rmSync(folder, { recursive: true });
   }
 }

@@ -83,7 +83,10 @@ async function quorumReadIn(
       headers: { 'x-proxbox-api-key': created.stdout.trim() },
     });
     const rows = (await response.json()) as { type: string; quorate: boolean }[];
-    assert.equal((await fetch(`${url}/ui/main.js`)).status, 200);
+    const script = await fetch(`${url}/ui/main.js`, { headers: { 'accept-encoding': 'br' } });
+    const file = path.join(folder, 'node_modules', manifest.name, 'dist/programs/web/main.js');
+    assert.ok((await script.text()) === readFileSync(file, 'utf8'));
+    assert.equal(Number(script.headers.get('content-length')), readFileSync(`${file}.br`).length);
     await assertClientsAgree(folder, url, created.stdout.trim());
     return rows.find(({ type }) => type === 'quorum')?.quorate;
   } finally {

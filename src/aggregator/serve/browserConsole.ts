@@ -24,7 +24,7 @@ const contentTypes: Readonly<Record<string, string>> = {
 };
 
 const encoders = {
-  // The highest levels take ten times as long, and save only 7%.
+  // The highest level takes seconds, so the server's packages have `.br` files that were compressed in advance.
   br: (bytes: Buffer) =>
     promisify(brotliCompress)(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } }),
   gzip: (bytes: Buffer) => promisify(gzip)(bytes),
@@ -80,8 +80,10 @@ export function registerBrowserConsole(app: FastifyInstance): void {
 }
 
 async function readAsset(name: string, encoding: Encoding): Promise<Asset> {
-  const bytes = await readFile(path.join(folder, name));
-  const body = encoding === undefined ? bytes : await encoders[encoding](bytes);
+  const file = path.join(folder, name);
+  const isPrecompressed = encoding === 'br' && existsSync(`${file}.br`);
+  const bytes = await readFile(isPrecompressed ? `${file}.br` : file);
+  const body = encoding === undefined || isPrecompressed ? bytes : await encoders[encoding](bytes);
   return { body, etag: `"${createHash('sha256').update(body).digest('base64url')}"` };
 }
 
