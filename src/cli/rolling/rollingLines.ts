@@ -6,6 +6,7 @@ import { rollingLabelMessages } from '../../domain/text/rollingLabelMessages.ts'
 import {
   cephLabels,
   downtimeLabels,
+  durationText,
   guestActionText,
   messageText,
   plannedStepText,
@@ -33,7 +34,7 @@ function warningLines(warnings: readonly RollingMessage[]): string[] {
 export function previewLines(preview: RollingPreview): string[] {
   return [
     rollingTitle(preview.mode, nameText(preview.cluster)),
-    joinSentences(previewVerdict(preview), upToDateText(preview)),
+    joinSentences(previewVerdict(preview), durationText(preview), upToDateText(preview)),
     ...preview.blockers.map((blocker) => messages.problem({ text: messageText(blocker) })),
     ...warningLines(previewWarnings(preview)),
     ...preview.nodes.flatMap((node, index) => [

@@ -77,6 +77,9 @@ export const plannedNodeSchema = z.object({
 });
 export type PlannedNode = z.infer<typeof plannedNodeSchema>;
 
+const durationEstimateSchema = z.object({ min: z.number(), max: z.number() });
+export type DurationEstimate = z.infer<typeof durationEstimateSchema>;
+
 export const rollingPreviewSchema = z.object({
   /** Pass it to `POST /rolling-updates` before `expires_at`. */
   preview_id: z.string(),
@@ -91,6 +94,11 @@ export const rollingPreviewSchema = z.object({
   nodes: lenientRows(plannedNodeSchema),
   /** The nodes that are left out because they need no update. Listing them in the request's `nodes` includes them. */
   up_to_date_nodes: lenientRows(z.string()),
+  estimated_seconds: durationEstimateSchema
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('A rough range for the duration, without manual steps and the copying of local disks.'),
   /** Whether there are no blockers. */
   can_start: z.boolean().catch(false),
   blockers: lenientRows(rollingMessageSchema),

@@ -7,6 +7,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   ready: 'Ready to start. No guest downtime is expected.',
   readyWithDowntime: 'Ready to start. Downtime is expected for {count} {count:guest|guests}.',
   nothingToUpdate: 'No node needs an update.',
+  duration: 'Expect roughly {min} to {max}, plus any manual steps and local disk copies.',
   upToDateNodes: 'Up to date and left out: {nodes}.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',

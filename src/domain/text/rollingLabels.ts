@@ -1,3 +1,4 @@
+import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type {
   PlannedGuest,
@@ -135,6 +136,16 @@ export function previewVerdict(preview: RollingPreview): string {
 /** Returns the sentence that names the nodes that need no update, or `null` if there are none. */
 export function upToDateText({ up_to_date_nodes: nodes }: RollingPreview): string | null {
   return nodes.length === 0 ? null : messages.upToDateNodes({ nodes: nodes.map(nameText).join(', ') });
+}
+
+/** Returns the estimated duration of a run that can start. */
+export function durationText({
+  estimated_seconds: range,
+  can_start: canStart,
+}: RollingPreview): string | null {
+  return range === null || !canStart
+    ? null
+    : messages.duration({ min: formatDuration(range.min * 1000), max: formatDuration(range.max * 1000) });
 }
 
 /** Returns the state of a guest in a run. For an evacuated guest, it says what happened to it. */

@@ -5,6 +5,7 @@ import type { PlannedGuest, PlannedNode, RollingPreview } from '../../contract/r
 import { nameText } from '../../domain/text/labels.ts';
 import {
   cephLabels,
+  durationText,
   guestsWithDowntime,
   plannedStepText,
   previewVerdict,
@@ -88,6 +89,7 @@ function verdict(preview: RollingPreview): Banner {
     );
   const reason = joinSentences(
     nodes.length === 0 ? null : messages.scope({ count: nodes.length }),
+    durationText(preview),
     upToDateText(preview),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
     warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),

@@ -1,6 +1,6 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import { compareNatural } from '../../../base/text.ts';
-import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
+import type { DurationEstimate, PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -14,6 +14,7 @@ import {
   readOutdatedDaemons,
   reviewableChecks,
 } from './cephGate.ts';
+import { estimateDuration } from './estimateDuration.ts';
 import { criticalAlarms, healthWaitReasons, readRunOutageInputs } from './gates.ts';
 import { type LiveState, type RollingCluster, readLiveState } from './liveState.ts';
 import { type NodePlan, planNode } from './planNode.ts';
@@ -30,6 +31,7 @@ export interface PlannedRollingUpdate {
   readonly plan: RollingPlan;
   readonly nodes: PlannedNode[];
   readonly upToDateNodes: string[];
+  readonly duration: DurationEstimate | null;
   readonly shutdownPolicy: string | null;
   readonly blockers: Message[];
   readonly warnings: Message[];
@@ -63,7 +65,7 @@ export async function planRollingUpdate(
   if (liveState.facts.nodes.length < 2) {
     const plan = { ...settings, accepted: [], nodes: [] };
     const blockers = [messages.singleNode.message({ cluster: cluster.key })];
-    return { plan, nodes: [], upToDateNodes: [], shutdownPolicy, blockers, warnings: [] };
+    return { plan, nodes: [], upToDateNodes: [], duration: null, shutdownPolicy, blockers, warnings: [] };
   }
 
   const outageInputs = await readRunOutageInputs(cluster, settings);
@@ -118,7 +120,8 @@ export async function planRollingUpdate(
     steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
   }));
   const uniqueBlockers = [...new Map(blockers.map((blocker) => [blocker.text, blocker])).values()];
-  return { plan, nodes, upToDateNodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
+  const duration = estimateDuration(nodes, alwaysReboot, liveState.facts.guests);
+  return { plan, nodes, upToDateNodes, duration, shutdownPolicy, blockers: uniqueBlockers, warnings };
 }
 
 /** Makes the `noout` steps manual if the token cannot set the flag, and returns the warning about the flag. */

@@ -98,6 +98,7 @@ export class RollingService {
       shutdown_policy: shutdownPolicy,
       nodes,
       up_to_date_nodes: planned.upToDateNodes,
+      estimated_seconds: planned.duration,
       can_start: blockers.length === 0,
       blockers,
       warnings,
