@@ -14,14 +14,14 @@ export interface NamedGuest {
   readonly name?: string | null | undefined;
 }
 
-/** Writes a guest as every screen and message does: "VM 101 (web-1)". Parts that are unknown are left out. */
+/** Writes a guest as every screen and message does: "VM 101 (web-1)". Without a type, it starts with "VMID". */
 export function guestLabel({ kind, vmid, name }: NamedGuest): string {
-  const id = `${prefixes.get(kind ?? '') ?? ''}${vmid}`;
+  const id = `${prefixes.get(kind ?? '') ?? 'VMID '}${vmid}`;
   return name ? `${id} (${plainText(name, 60)})` : id;
 }
 
 /** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */
-export function sidLabel(sid: string, name: string | null): string {
-  const [, kind, vmid = plainText(sid, 60)] = /^(vm|ct):(\d+)$/.exec(sid) ?? [];
-  return guestLabel({ kind, vmid, name });
+export function sidLabel(sid: string, name: string | null = null): string {
+  const [, kind, vmid] = /^(vm|ct):(\d+)$/.exec(sid) ?? [];
+  return vmid === undefined ? plainText(sid, 60) : guestLabel({ kind, vmid, name });
 }

@@ -209,7 +209,7 @@ describe('creating and editing guests in a real extension host', () => {
       changeTextMessages.applyButton({ count: 2 }),
     );
     assert.equal(steps, 3);
-    assert.match(shown, messagePattern(planFindingMessages.guestLocked, { vmid: 111 }));
+    assert.match(shown, messagePattern(planFindingMessages.guestLocked, { guest: /VM 111.*?/ }));
     assert.deepEqual([guest(110).tags, guest(111).tags], [['audit'], ['ci']]);
     assert.deepEqual([...other.tags].sort(), [...otherTags.filter((tag) => tag !== 'ci'), 'audit'].sort());
   });
@@ -244,7 +244,7 @@ describe('creating and editing guests in a real extension host', () => {
       guest(150).config.set('name', 'theirs');
       return 'mine';
     });
-    assert.match(shown, messagePattern(planFindingMessages.changedSinceEdit, { vmid: 150 }));
+    assert.match(shown, messagePattern(planFindingMessages.changedSinceEdit, { guest: /VM 150.*?/ }));
     assert.equal(guest(150).config.get('name'), 'theirs');
   });
 

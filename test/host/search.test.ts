@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { guestLabel } from '../../src/contract/guestName.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
@@ -300,7 +301,7 @@ describe('pages and searching in a real extension host', () => {
       timelinePageMessages.tab({
         subtitle: timelinePageMessages.subtitleForGuest({
           scope: 'lab',
-          vmid: guest.vmid,
+          guest: guestLabel(guest),
           range: timelinePageMessages.lastDay(),
         }),
       }),

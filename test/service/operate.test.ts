@@ -271,7 +271,7 @@ describe('guest and node operations on a simulated cluster', () => {
       [blocked.reason, blocked.message],
       [
         'guest_running',
-        `${guestStepMessages.containerNotStopped({ vmid: 7002, status: 'running' })} ${changeServiceMessages.stepChangedNothing()}`,
+        `${guestStepMessages.containerNotStopped({ guest: 'CT 7002 (g-7002)', status: 'running' })} ${changeServiceMessages.stepChangedNothing()}`,
       ],
     );
   });

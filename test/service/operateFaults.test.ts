@@ -68,7 +68,7 @@ describe('guest operations under adverse conditions', () => {
       [
         'failed',
         'guest_locked',
-        `${preconditionMessages.guestLocked({ guest: preconditionMessages.guest({ vmid: 251 }), lock: 'backup' })} ${changeServiceMessages.stepChangedNothing()}`,
+        `${preconditionMessages.guestLocked({ guest: 'CT 251 (netbox)', lock: 'backup' })} ${changeServiceMessages.stepChangedNothing()}`,
       ],
     );
     assert.equal(service.guest(251)?.status, 'running');
@@ -80,7 +80,7 @@ describe('guest operations under adverse conditions', () => {
       async () => only({ verb: 'migrate', vmid: 251, options: { target: 'pve2' } }),
       ({ message }) =>
         message ===
-        `${migrationCheckMessages.targetBlocked({ vmid: 251, node: 'pve2', reason: localResourceMessages.nodeOffline({ node: 'pve2' }) })} ${changeServiceMessages.stepChangedNothing()}`,
+        `${migrationCheckMessages.targetBlocked({ guest: 'CT 251 (netbox)', node: 'pve2', reason: localResourceMessages.nodeOffline({ node: 'pve2' }) })} ${changeServiceMessages.stepChangedNothing()}`,
     );
     assert.equal(service.guest(251)?.status, 'running');
   });

@@ -103,7 +103,7 @@ describe('predictions over HTTP', () => {
     assert.match(
       body.reasons.join(' '),
       messagePattern(readinessMessages.resourceCannotMove, {
-        sid: 'vm:104',
+        guest: /VM 104.*?/,
         reason: predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' }),
       }),
     );
@@ -119,7 +119,7 @@ describe('predictions over HTTP', () => {
     assert.match(
       body.summary,
       messagePattern(explanationMessages.onlyAllowedNode, {
-        sid: 'vm:104',
+        guest: /VM 104.*?/,
         node: 'pve3',
         rule: /.*dongle.*/,
       }),

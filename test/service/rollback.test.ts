@@ -100,7 +100,7 @@ describe('rolling back a snapshot with two people', () => {
       missing.text,
       messagePattern(approvedActionMessages.snapshotMissing, {
         snapshot: 'yesterday',
-        vmid: 103,
+        guest: /VM 103.*?/,
         cluster: 'lab',
       }),
     );

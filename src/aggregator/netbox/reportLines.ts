@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type {
   NetBoxChange,
   NetBoxOrphan,
@@ -89,7 +90,7 @@ function orphanLines(
   withDeletion: boolean,
 ): string[] {
   return [
-    `x ${(isMarked ? syncReportMessages.markedOrphan : syncReportMessages.orphan)({ object, cluster, vmid })}`,
+    `x ${(isMarked ? syncReportMessages.markedOrphan : syncReportMessages.orphan)({ guest: guestLabel({ vmid, name: object }), cluster })}`,
     ...(withDeletion ? deletes.map((part) => `    ${syncReportMessages.alsoDeleted({ object: part })}`) : []),
     ...(withDeletion
       ? retainedAddresses.map((address) => `    ${syncReportMessages.addressKept({ address })}`)

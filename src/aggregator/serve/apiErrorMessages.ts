@@ -45,7 +45,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   websocketRequired: 'This path requires a WebSocket connection.',
 
   runNotFound: 'Run {run} was not found.',
-  wrongGuestType: 'Guest {vmid} in {cluster} is not of type {type}. No changes were made.',
+  wrongGuestType: 'VMID {vmid} in {cluster} is not of type {type}. No changes were made.',
   migrationNotFound: 'No recent migration with task ID {upid} was found on this aggregator.',
   dispatchTimedOut: 'Proxmox has not responded yet. Check run {run} for the result.',
   operationFailed: 'The operation was not performed.',

@@ -85,19 +85,17 @@ export const returnCommand = defineCommand<NodeOptions>(
   withNode,
   async (server, [node = ''], options) => {
     const cluster = await clusterOfNodes(server, [node], options.cluster);
-    const steps = returnSteps(
-      await readRecentRuns(server),
-      cluster,
-      node,
-      await readPolledGuests(server, cluster),
-    );
+    const runs = await readRecentRuns(server);
+    const guests = await readPolledGuests(server, cluster);
+    const steps = returnSteps(runs, cluster, node, guests);
+    const lines = returnLines(steps, (vmid) => guests?.find(vmid));
     if (options.dryRun || steps.length === 0) {
       printResult(options, { steps: steps.map(toWireStep) }, () =>
-        steps.length === 0 ? [operationCommandMessages.nothingToReturn({ node })] : returnLines(steps),
+        steps.length === 0 ? [operationCommandMessages.nothingToReturn({ node })] : lines,
       );
       return exitCodes.ok;
     }
-    printNotes(...returnLines(steps));
+    printNotes(...lines);
     await confirmNode(operationCommandMessages.returnTitle({ node }), node, options);
     return executeRun(server, options, (runUuid) =>
       server.operate(cluster, { runUuid, steps, concurrency: maxConcurrentMigrations }),
@@ -122,6 +120,8 @@ function confirmNode(title: string, node: string, options: NodeOptions): Promise
 async function readPolledGuests(server: ServerConnection, cluster: string): Promise<PolledGuests | null> {
   const { guests, clusters } = await readGuests(server, '', cluster);
   if (clusters.some(({ error }) => error !== null)) return null;
-  const byVmid = new Map(guests.map(({ vmid, node, reportedStatus: status }) => [vmid, { node, status }]));
+  const byVmid = new Map(
+    guests.map(({ vmid, kind, node, reportedStatus: status }) => [vmid, { kind, node, status }]),
+  );
   return { asOfSeconds: systemClock.now() / 1000 - guestListLagSeconds, find: (vmid) => byVmid.get(vmid) };
 }

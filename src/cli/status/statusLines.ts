@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
+import { alarmGuestLabel } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { ClusterStatus, FleetStatus } from './fleetStatus.ts';
 import { statusMessages } from './statusMessages.ts';
 
@@ -41,7 +42,7 @@ function describeCluster({ error, quorum, nodes, guests }: ClusterStatus): strin
 }
 
 function describeAlarm({ severity, cluster, summary, guests, acknowledgement }: FleetAlarm): string[] {
-  const names = guests.map(({ vmid, name }) => `${vmid} (${name})`);
+  const names = guests.map(alarmGuestLabel);
   const details = [
     ...(names.length === 0 ? [] : [statusMessages.guests({ guests: formatNameList(names, maxGuestNames) })]),
     ...(acknowledgement === null ? [] : [statusMessages.acknowledged({ actor: acknowledgement.by })]),

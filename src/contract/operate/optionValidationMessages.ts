@@ -38,7 +38,6 @@ export const restoreValidationMessages = defineMessages('restoreValidation', {
 
 /** Explanations of the cluster and guest states that block an operation. */
 export const preconditionMessages = defineMessages('precondition', {
-  guest: 'Guest {vmid}',
   unidentifiedGuest: 'The guest',
   noQuorum: 'The cluster has no quorum. Restore quorum first.',
   nodeOffline:

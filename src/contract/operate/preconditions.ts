@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { guestLabel, type NamedGuest } from '../guestName.ts';
 import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
 import type { OperationName } from './operationNames.ts';
 import { preconditionMessages } from './optionValidationMessages.ts';
@@ -99,9 +100,12 @@ export function operationBlocker(
 }
 
 /** Explains a blocker and names the next step. */
-export function blockerMessage(blocker: OperationBlocker, vmid: number | null): string {
-  const guest =
-    vmid === null ? preconditionMessages.unidentifiedGuest() : preconditionMessages.guest({ vmid });
+export function blockerMessage(
+  blocker: OperationBlocker,
+  subject: Omit<NamedGuest, 'vmid'> & { readonly vmid: NamedGuest['vmid'] | null },
+): string {
+  const { vmid } = subject;
+  const guest = vmid === null ? preconditionMessages.unidentifiedGuest() : guestLabel({ ...subject, vmid });
   switch (blocker.code) {
     case 'no_quorum':
       return preconditionMessages.noQuorum();

@@ -42,9 +42,10 @@ function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
   const converted =
     wireGuests.get(guests) ??
     guests
-      .map(({ id, name, isStatusUnknown }) => ({
+      .map(({ id, name, label, isStatusUnknown }) => ({
         vmid: vmidOf(id),
         name,
+        label,
         ...(isStatusUnknown && { isStatusUnknown }),
       }))
       .filter(({ vmid }) => Number.isInteger(vmid));

@@ -9,7 +9,7 @@ import type { AlarmSource } from './alarmSource.ts';
 
 /** The names by which an alarm refers to a guest. */
 export interface GuestNames {
-  /** The id and name: "105 db-01". */
+  /** The id and name: "VM 105 (db-01)". */
   readonly label: string;
   /** The name, or the id if the guest has no name: "db-01". */
   readonly name: string;

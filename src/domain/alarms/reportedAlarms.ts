@@ -1,7 +1,7 @@
 import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
 import type { AlarmDisplay, AlarmUpdate, StreamedAlarm } from '../../contract/model/alarms/alarmUpdate.ts';
+import { alarmGuestLabel } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
@@ -137,13 +137,13 @@ function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDispla
 function toGuest(
   source: AlarmSource,
   clusterId: string,
-  { vmid, name, isStatusUnknown }: StreamedAlarm['guests'][number],
+  { vmid, name, label, isStatusUnknown }: StreamedAlarm['guests'][number],
 ): AlarmGuest {
   const id = source.guestId(clusterId, vmid);
   const guest = source.guest(id);
   return {
     id,
-    ...(guest === undefined ? { label: guestLabel({ vmid, name }), name } : namesOf(guest)),
+    ...(guest === undefined ? { label: alarmGuestLabel({ vmid, name, label }), name } : namesOf(guest)),
     ...(isStatusUnknown && { isStatusUnknown }),
   };
 }

@@ -244,7 +244,11 @@ function describeUncertainStarts(predictions: readonly WhatIf[]): string | null 
   );
   const [first] = uncertain;
   if (first === undefined) return null;
-  return messages.uncertainStarts({ count: uncertain.length, sid: first.sid, reason: first.reason ?? '' });
+  return messages.uncertainStarts({
+    count: uncertain.length,
+    guest: sidLabel(first.sid, first.name),
+    reason: first.reason ?? '',
+  });
 }
 
 /** Returns the result for a cluster whose guests are still being read. */

@@ -55,5 +55,6 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   noNodeOnline: 'No node is reported as online, so the effect of a node failure cannot be predicted.',
   unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
   missingInput: 'Required data is missing.',
-  uncertainStarts: '{count} {count:guest|guests} might not be able to start on another node. {sid}: {reason}',
+  uncertainStarts:
+    '{count} {count:guest|guests} might not be able to start on another node. {guest}: {reason}',
 });

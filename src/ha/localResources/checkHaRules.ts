@@ -1,3 +1,4 @@
+import { sidLabel } from '../../contract/guestName.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
@@ -11,7 +12,9 @@ export function checkHaRules({
   if (ha == null) return [];
   const { label: rule, priorities, hasFailback, separatedResources } = ha;
   const node = target.name;
-  const sids = [...separatedResources].flatMap(([sid, partnerNode]) => (partnerNode === node ? [sid] : []));
+  const sids = [...separatedResources].flatMap(([sid, partnerNode]) =>
+    partnerNode === node ? [sidLabel(sid)] : [],
+  );
   if (sids.length > 0)
     return [finding('blocker', 'haRule', messages.negativeAffinityConflict({ node, sids: sids.join(', ') }))];
   if (priorities === null) return [];

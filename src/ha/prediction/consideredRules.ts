@@ -6,6 +6,7 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { groupRuleId } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, isRejected } from './clusterSnapshot.ts';
 import { explanationMessages } from './explanationMessages.ts';
+import { labelSids } from './guestIds.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
 /** Explains the effect of each rule and group on the placement of an HA resource. */
@@ -42,7 +43,7 @@ export function consideredRules(
             rule,
             group: null,
             matchedSids,
-            entry: { name: rule.name, kind: 'rule', ...effectOf(rule, round, sid, matchedSids) },
+            entry: { name: rule.name, kind: 'rule', ...effectOf(snapshot, rule, round, sid, matchedSids) },
           },
         ];
       }),
@@ -70,7 +71,7 @@ export function consideredRules(
                       (restricted ? explanationMessages.ruleAllowsOnly : explanationMessages.rulePrefers)(
                         params,
                       ),
-                      inheritanceNote(sid, matchedSids),
+                      inheritanceNote(snapshot, sid, matchedSids),
                     ),
                   }),
           },
@@ -81,6 +82,7 @@ export function consideredRules(
 }
 
 function effectOf(
+  snapshot: ClusterSnapshot,
   rule: HaRule,
   round: SimulatedRound,
   sid: string,
@@ -92,7 +94,7 @@ function effectOf(
   if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
   return {
     effect: affectsPlacement(rule, round) ? 'restricts' : 'satisfied',
-    text: ruleText(rule, sid, matchedSids),
+    text: ruleText(snapshot, rule, sid, matchedSids),
   };
 }
 
@@ -134,7 +136,12 @@ function restrictsNodes(
   return new Set(listedAvailable.map(({ priority }) => priority)).size > 1;
 }
 
-function ruleText(rule: HaRule, sid: string, matchedSids: readonly string[]): string {
+function ruleText(
+  snapshot: ClusterSnapshot,
+  rule: HaRule,
+  sid: string,
+  matchedSids: readonly string[],
+): string {
   const { kind, affinity, strict, nodes, resources } = rule;
   const label = checkMessages.ruleLabel({ name: rule.name });
   if (kind === 'nodeAffinity') {
@@ -142,20 +149,33 @@ function ruleText(rule: HaRule, sid: string, matchedSids: readonly string[]): st
     const [strictText, nonStrictText] =
       affinity === 'negative' ? [ruleForbids, ruleAvoids] : [ruleAllowsOnly, rulePrefers];
     const format = strict === true ? strictText : nonStrictText;
-    return joinSentences(format({ rule: label, nodes: nodesText(nodes) }), inheritanceNote(sid, matchedSids));
+    return joinSentences(
+      format({ rule: label, nodes: nodesText(nodes) }),
+      inheritanceNote(snapshot, sid, matchedSids),
+    );
   }
   const subject = matchedSids.includes(sid) ? sid : (matchedSids[0] ?? sid);
-  const others = resources.filter((other) => other !== subject).join(', ');
+  const others = labelSids(
+    snapshot,
+    resources.filter((other) => other !== subject),
+  );
   const format =
     affinity === 'negative' ? explanationMessages.ruleKeepsApart : explanationMessages.ruleKeepsTogether;
-  return format({ rule: label, sid: subject, others });
+  return format({ rule: label, guest: labelSids(snapshot, [subject]), others });
 }
 
 /** Explains why a rule applies to a resource that it does not list. Returns `null` if it does list the resource. */
-function inheritanceNote(sid: string, matchedSids: readonly string[]): string | null {
+function inheritanceNote(
+  snapshot: ClusterSnapshot,
+  sid: string,
+  matchedSids: readonly string[],
+): string | null {
   return matchedSids.includes(sid)
     ? null
-    : explanationMessages.ruleInherited({ sid, others: matchedSids.join(', ') });
+    : explanationMessages.ruleInherited({
+        guest: labelSids(snapshot, [sid]),
+        others: labelSids(snapshot, matchedSids),
+      });
 }
 
 /** Lists nodes by descending priority. Priorities are shown only if they differ. */

@@ -1,4 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { checkHaRules } from '../localResources/checkHaRules.ts';
 import type { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
@@ -43,7 +44,7 @@ export class DrainMigrations {
     const verdict = this.#checker.move(sid, to, this.#reserved);
     for (const { topic, text } of verdict.warnings)
       if (topic === 'cpu' || topic === 'qemu')
-        this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
+        this.risks.push(readinessMessages.migrationRisk({ guest: sidLabel(sid, outcome.name), risk: text }));
     const predicted = predictMigration(outcome, to, verdict, blockedOutcome);
     const hasProblem = verdict.isPossible !== true || verdict.warnings.length > 0;
     return !hasProblem || blockedOutcome === 'stays'

@@ -12,6 +12,7 @@ import {
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import type { ConsideredSource } from './consideredRules.ts';
 import { explanationMessages } from './explanationMessages.ts';
+import { labelSids } from './guestIds.ts';
 import { isInMaintenance } from './maintenanceState.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
@@ -53,7 +54,7 @@ export function evaluateNodes(
     };
     const unusable = explainUnavailable(node);
     if (unusable !== null) return { ...base, ...unusable };
-    return { ...base, ...evaluateNode(node.name, round, sid, nodeCandidates, sources) };
+    return { ...base, ...evaluateNode(snapshot, node.name, round, sid, nodeCandidates, sources) };
   });
 }
 
@@ -78,6 +79,7 @@ function explainUnavailable(node: ClusterNode): NodeVerdict | null {
 }
 
 function evaluateNode(
+  snapshot: ClusterSnapshot,
   node: string,
   round: SimulatedRound,
   sid: string,
@@ -96,7 +98,7 @@ function evaluateNode(
     return {
       verdict: 'excluded',
       reason: explanationMessages.excludedBySeparation({
-        others: others.join(', '),
+        others: labelSids(snapshot, others),
         count: others.length,
         rule: separationRuleLabel(sources),
       }),
@@ -122,7 +124,10 @@ function evaluateNode(
     );
     return {
       verdict: 'lessPreferred',
-      reason: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: colocatedNode }),
+      reason: explanationMessages.colocatedElsewhere({
+        others: labelSids(snapshot, others),
+        node: colocatedNode,
+      }),
     };
   }
   return { verdict: 'candidate', reason: explanationMessages.eligible() };

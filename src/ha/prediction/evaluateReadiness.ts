@@ -1,3 +1,4 @@
+import { guestLabel, sidLabel } from '../../contract/guestName.ts';
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
@@ -37,11 +38,16 @@ export function evaluateReadiness(
   const concerns = powerOffConcerns({ cluster }, check, facts.frozen);
   blockers.push(...concerns.blockers);
   uncertainties.push(...concerns.uncertainties);
-  for (const { sid, reason } of withOutcome('stuck')) {
+  for (const { sid, name, reason } of withOutcome('stuck')) {
     // A drain can pick another target only before maintenance mode. After that, HA keeps retrying its own choice.
     if (redirectableSids.has(sid) && drain.state === 'inUse')
-      warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
-    else blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
+      warnings.push(
+        readinessMessages.resourceNeedsDrain({ guest: sidLabel(sid, name), reason: reason ?? '' }),
+      );
+    else
+      blockers.push(
+        readinessMessages.resourceCannotMove({ guest: sidLabel(sid, name), reason: reason ?? '' }).trim(),
+      );
   }
   warnings.push(...risks, ...concerns.warnings);
   const waiting = withOutcome('waits');
@@ -68,7 +74,7 @@ export function evaluateReadiness(
   const toMove = new Set(withOutcome('moves').flatMap(({ sid }) => (migrating.has(sid) ? [] : [sid])));
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
-      warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
+      warnings.push(readinessMessages.guestLocked({ guest: guestLabel(guest), lock: guest.lock }));
   for (const target of targets) if (hasMemoryShortage(target)) warnings.push(lowMemoryWarning(target.node));
   if (quorum.remainsQuorate === true && quorum.marginAfter === 0)
     warnings.push(readinessMessages.noSpareVotes({ node }));

@@ -1,4 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { PlacementExplanation } from '../../contract/model/placementExplanation.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
@@ -12,6 +13,7 @@ import {
   type NodeCandidates,
 } from './evaluateNodes.ts';
 import { explanationMessages } from './explanationMessages.ts';
+import { labelSids } from './guestIds.ts';
 import { isInMaintenance, isMigrating } from './maintenanceState.ts';
 import { isPlacementConfigMissing, missingOrStaleInputs } from './missingInputs.ts';
 import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
@@ -37,6 +39,7 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   const inputCaveats = missingOrStaleInputs(snapshot);
   const missingInputs = [...inputCaveats, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
+  const guest = sidLabel(sid, resource?.name);
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
   const nodeCandidates = findCandidates(round, sid);
   const base = {
@@ -53,7 +56,7 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   if (resource !== undefined && isIgnored(resource))
     return {
       ...base,
-      summary: explanationMessages.ignored({ sid }),
+      summary: explanationMessages.ignored({ guest }),
       movement: 'stays',
       moveConditions: [],
       bestNode: null,
@@ -65,12 +68,12 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   if (resource === undefined || nodeCandidates === null || isUnpredictable || areRulesMissing) {
     const reason =
       resource === undefined
-        ? explanationMessages.notManaged({ sid })
+        ? explanationMessages.notManaged({ guest })
         : areRulesMissing
-          ? explanationMessages.rulesNotLoaded({ sid })
+          ? explanationMessages.rulesNotLoaded({ guest })
           : isUnpredictable
-            ? explanationMessages.ruleNotSupported({ sid })
-            : explanationMessages.stateMissing({ sid });
+            ? explanationMessages.ruleNotSupported({ guest })
+            : explanationMessages.stateMissing({ guest });
     return {
       ...base,
       summary: reason,
@@ -138,7 +141,7 @@ type Movement = Pick<PlacementExplanation, 'summary' | 'movement' | 'moveConditi
 function predictMovement(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
-  const params = { sid, node: node ?? '' };
+  const params = { guest: sidLabel(sid, resource.name), node: node ?? '' };
   const staysInPlace = (summary: string, ...moveConditions: string[]): Movement => ({
     summary,
     movement: 'stays',
@@ -173,8 +176,8 @@ function predictMovement(facts: PlacementFacts): Movement {
   }
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
     return resource.requestState === null
-      ? { summary: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', moveConditions: [] }
-      : staysInPlace(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
+      ? { summary: explanationMessages.requestStateMissing(params), movement: 'unknown', moveConditions: [] }
+      : staysInPlace(explanationMessages.notRequestedToRun({ ...params, state: resource.requestState }));
   const reason = explainCurrentNode(facts);
   const blocker = movementBlocker(snapshot);
   if (blocker !== null)
@@ -236,20 +239,20 @@ function uncertainTargets({ snapshot, resource }: PlacementFacts, round: Simulat
 function recoveryMovement({
   snapshot,
   round,
-  resource: { sid, node },
+  resource: { sid, name, node },
   nodeCandidates,
 }: PlacementFacts): Movement {
   return nodeCandidates.candidates.length === 0
     ? {
         summary: explanationMessages.noEligibleNode({
-          sid,
+          guest: sidLabel(sid, name),
           reason: explainNoEligibleNode(snapshot, sid, round),
         }),
         movement: 'later',
         moveConditions: [explanationMessages.retryOutlook()],
       }
     : {
-        summary: explanationMessages.recovering({ sid, node: node ?? '' }),
+        summary: explanationMessages.recovering({ guest: sidLabel(sid, name), node: node ?? '' }),
         movement: 'moves',
         moveConditions: [],
       };
@@ -279,7 +282,7 @@ function explainCurrentNode({ snapshot, round, resource, nodeCandidates, sources
   const node = snapshot.nodes.find(({ name }) => name === currentNode);
   const source = findNodeAffinitySource(sources);
   const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
-  const params = { sid, node: currentNode };
+  const params = { guest: sidLabel(sid, resource.name), node: currentNode };
   if (node === undefined || !round.usableNodes.includes(currentNode)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
@@ -298,7 +301,7 @@ function explainCurrentNode({ snapshot, round, resource, nodeCandidates, sources
       (other) => round.usage.used(other).current === currentNode,
     );
     if (colocated.length > 0 && choice.preferred.length > 1)
-      return explanationMessages.keptTogether({ ...params, others: colocated.join(', ') });
+      return explanationMessages.keptTogether({ ...params, others: labelSids(snapshot, colocated) });
     if (choice.allowed.length === 1) return explanationMessages.onlyAllowedNode({ ...params, rule });
     if (choice.preferred.length === 1) return explanationMessages.preferredNode({ ...params, rule });
     return explanationMessages.negativeAffinityConflict(params);

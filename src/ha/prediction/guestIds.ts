@@ -1,3 +1,4 @@
+import { sidLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 
 /** Maps between guests and their HA service IDs (SIDs). */
@@ -16,4 +17,13 @@ export function guestsBySid(guests: readonly Guest[]): ReadonlyMap<string, Guest
   const index = new Map(guests.map((guest) => [sidOf(guest), guest]));
   indexes.set(guests, index);
   return index;
+}
+
+/** Names HA resources in a sentence: "VM 101 (web-1), CT 200 (dns)". */
+export function labelSids(
+  { guests }: { readonly guests: readonly Guest[] },
+  sids: readonly string[],
+): string {
+  const bySid = guestsBySid(guests);
+  return sids.map((sid) => sidLabel(sid, bySid.get(sid)?.name)).join(', ');
 }

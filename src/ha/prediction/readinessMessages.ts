@@ -14,7 +14,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   restartMigration: 'It will restart because containers cannot be live-migrated.',
   liveMigration: 'It will be live-migrated.',
   canMigrateFirst: 'You can migrate it to {nodes} first.',
-  migrationRisk: '{sid}: {risk}',
+  migrationRisk: '{guest}: {risk}',
   migrationsAtRisk:
     'Live migration may fail for {count} {count:guest|guests} because the target node has a different CPU.',
   inError: 'HA does not move resources in the error state.',
@@ -28,14 +28,14 @@ export const readinessMessages = defineMessages('haReadiness', {
   standalone: '{node} is a standalone node. All of its guests will stop, and no other node can take over.',
   noQuorum: 'The cluster has no quorum.',
   losesQuorum: 'Without {node}, the cluster will lose quorum ({votes} of {needed} required votes).',
-  resourceCannotMove: '{sid} cannot be migrated. {reason}',
-  resourceNeedsDrain: 'Maintenance mode alone will not move {sid}, so drain the node instead. {reason}',
+  resourceCannotMove: '{guest} cannot be migrated. {reason}',
+  resourceNeedsDrain: 'Maintenance mode alone will not move {guest}, so drain the node instead. {reason}',
   resourcesCannotMove: '{count} HA {count:resource|resources} cannot be migrated. {reason}',
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
   guestsWillStop:
     'HA will not move {count} running {count:guest|guests} off {node}. Drain Node will try to migrate {count:it|them} and will shut down any guest that cannot be migrated.',
-  guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
+  guestLocked: '{guest} is locked ({lock}) and cannot be migrated until the lock is released.',
   noSpareVotes: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',
 });
@@ -46,8 +46,8 @@ export const outageRiskMessages = defineMessages('outageRisk', {
   countedAsFailed: '{node} is shutting down, so the prediction counts it as failed.',
   unconfirmed: '{nodes} could not be checked and may be shutting down.',
   quorumUnknown: 'Cannot determine whether the cluster will keep quorum without {node}.',
-  incomingMigration: 'Guest {vmid} is being migrated to {node}.',
-  outgoingMigration: 'Guest {vmid} is still being migrated away from {node}.',
-  possibleMigration: 'Guest {vmid} is being migrated, possibly to {node}.',
+  incomingMigration: 'VMID {vmid} is being migrated to {node}.',
+  outgoingMigration: 'VMID {vmid} is still being migrated away from {node}.',
+  possibleMigration: 'VMID {vmid} is being migrated, possibly to {node}.',
   activityUnknown: 'Cannot determine whether a guest is being migrated to or from {node}.',
 });

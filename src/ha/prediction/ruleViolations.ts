@@ -1,6 +1,7 @@
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { groupRuleId } from '../rules/affinityRules.ts';
 import { type ClusterSnapshot, preferredNodes } from './clusterSnapshot.ts';
+import { labelSids } from './guestIds.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
@@ -72,10 +73,18 @@ export function violatedRules(
       const distinctNodeCount = new Set(nodes).size;
       if (rule.affinity === 'positive' && distinctNodeCount > 1)
         return [
-          predictionMessages.togetherRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') }),
+          predictionMessages.togetherRuleViolated({
+            rule: rule.name,
+            sids: labelSids(snapshot, rule.resources),
+          }),
         ];
       if (rule.affinity === 'negative' && distinctNodeCount < nodes.length)
-        return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
+        return [
+          predictionMessages.apartRuleViolated({
+            rule: rule.name,
+            sids: labelSids(snapshot, rule.resources),
+          }),
+        ];
     }
     const allowed = new Set(preferredNodes(rule, snapshot.nodes).map(({ name }) => name));
     if (rule.kind === 'nodeAffinity' && rule.strict === true && nodes.some((node) => !allowed.has(node)))

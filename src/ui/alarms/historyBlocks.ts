@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { matchesWords } from '../../base/matchesWords.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { alarmGuestLabel } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
@@ -169,13 +169,13 @@ function outcomeOf(
 }
 
 function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string | null): LineFact[] {
-  const guests = entry.guests.map(({ vmid, name }) => {
+  const guests = entry.guests.map(({ vmid, name, label }) => {
     const id = model.guestId(clusterId ?? '', vmid);
     const guest = model.guest(id);
     // The VMID may have been reused since.
     return guest !== undefined && namesOf(guest).name === name
       ? { id, label: namesOf(guest).label }
-      : { id: '', label: guestLabel({ vmid, name }) };
+      : { id: '', label: alarmGuestLabel({ vmid, name, label }) };
   });
   const { summary, explanation, endedMs, active } = entry;
   const current = active === undefined ? summary : staticHeadline(active);

@@ -2,7 +2,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Labels, counts and confirmations that plans, runs and approval requests share. */
 export const changeTextMessages = defineMessages('changeText', {
-  guest: 'Guest {vmid}',
   missingVmid: 'without VMID',
   guestOnCluster: '{guest} on {cluster}',
   node: 'Node {name}',

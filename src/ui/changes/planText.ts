@@ -13,8 +13,7 @@ export function formatGuestLabel({
   vmid,
   name,
 }: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
-  const id = vmid || changeTextMessages.missingVmid();
-  return guestLabel({ kind, vmid: kind === 'unknown' ? changeTextMessages.guest({ vmid: id }) : id, name });
+  return guestLabel({ kind, vmid: vmid || changeTextMessages.missingVmid(), name });
 }
 
 /** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */

@@ -1,5 +1,6 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
@@ -14,7 +15,6 @@ import { failureState } from '../../domain/states/failureStates.ts';
 import { lastKnownState, notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
-import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
@@ -81,9 +81,7 @@ export class GuestView {
   /** For example, "VM 105 (db-01)". */
   get title(): string {
     const guest = this.#model.guest(this.id);
-    return guest === undefined
-      ? changeTextMessages.guest({ vmid: this.address?.vmid ?? '' }).trim()
-      : formatGuestLabel(guest);
+    return guest === undefined ? guestLabel({ vmid: this.address?.vmid ?? '?' }) : formatGuestLabel(guest);
   }
 
   /** Whether a model change can affect this page. */

@@ -3,7 +3,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { recordIdForSubject } from './netboxSubjects.ts';
 
-/** Returns the display name for a subject of a NetBox report, such as "105 web-1" for `vm:prod/105`. */
+/** Returns the display name for a subject of a NetBox report, such as "VM 105 (web-1)" for `vm:prod/105`. */
 export function subjectLabel(model: FleetModel, connectionId: string, subject: string): string {
   const id = recordIdForSubject(connectionId, subject) ?? '';
   const guest = model.guest(id);

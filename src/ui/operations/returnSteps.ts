@@ -1,4 +1,5 @@
 import type { IntentClient } from '../../client/intentClient.ts';
+import type { NamedGuest } from '../../contract/guestName.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
@@ -16,7 +17,7 @@ export const guestListLagSeconds = 30;
 export interface PolledGuests {
   /** Server time of the poll. Steps that ended later may not be reflected yet. */
   readonly asOfSeconds: number;
-  find(vmid: number): Pick<Guest, 'node' | 'status'> | undefined;
+  find(vmid: number): (Pick<Guest, 'node' | 'status'> & Omit<NamedGuest, 'vmid'>) | undefined;
 }
 
 /** A guest that was moved off a node, or shut down on it. */

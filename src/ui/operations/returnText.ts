@@ -1,5 +1,5 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -18,10 +18,11 @@ const maxListed = 10;
  */
 export function returnLines(
   steps: readonly OperationStep[],
+  guestOf: GuestLookup,
   colocatedGuests: readonly Guest[] = [],
 ): string[] {
   const namesOf = (operation: OperationStep['operation']): string[] =>
-    steps.filter((step) => step.operation === operation).map(stepLabel);
+    steps.filter((step) => step.operation === operation).map((step) => stepLabel(step, guestOf));
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
     if (names.length === 0) return [];
     const moreText =
@@ -43,9 +44,11 @@ export function returnLines(
   ];
 }
 
-/** Returns the VMID and name of a step's guest. */
-export function stepLabel({ vmid, name }: OperationStep): string {
-  return guestLabel({ vmid: vmid ?? '?', name });
+type GuestLookup = (vmid: number) => Pick<NamedGuest, 'kind'> | undefined;
+
+/** Names the guest of a step. */
+export function stepLabel({ vmid, name }: OperationStep, guestOf: GuestLookup): string {
+  return guestLabel({ kind: guestOf(vmid ?? 0)?.kind, vmid: vmid ?? '?', name });
 }
 
 /** Returns the other guests that HA will move to a node because a rule keeps them together with a migrated guest. */

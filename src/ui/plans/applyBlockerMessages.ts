@@ -56,9 +56,9 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   ambiguousCluster: 'Several connections have a cluster named "{cluster}". Run Plan to select one.',
   unknownCluster: 'No connected cluster is named "{cluster}". Available clusters: {clusters}.',
   noClusters: 'Cluster "{cluster}" was not found because no clusters are connected.',
-  guestCreated: 'Guest {vmid} has been created since this plan was made.',
-  guestDeleted: 'Guest {vmid} has been deleted since this plan was made.',
-  guestChanged: 'The {field} of guest {vmid} has changed from {before} to {after} since this plan was made.',
+  guestCreated: '{guest} has been created since this plan was made.',
+  guestDeleted: '{guest} has been deleted since this plan was made.',
+  guestChanged: 'The {field} of {guest} has changed from {before} to {after} since this plan was made.',
   noValue: '(none)',
   runNotStarted:
     '{error} The server has no record of the run, so no changes have been made. Plan again before you retry.',

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
@@ -8,7 +9,7 @@ import { applyBlockerMessages } from './applyBlockerMessages.ts';
 /** The states of a plan's guests by VMID; `null` for a guest that does not exist. */
 export type GuestStates = ReadonlyMap<number, GuestState | null>;
 
-interface GuestState {
+interface GuestState extends NamedGuest {
   readonly node: string | null;
   readonly name: string | null;
   readonly status: string | null;
@@ -30,7 +31,14 @@ export function captureGuestStates(
           vmid,
           guest === undefined
             ? null
-            : { node: guest.node, name: guest.name, status: guest.status, lock: guest.lock },
+            : {
+                vmid,
+                kind: guest.kind,
+                node: guest.node,
+                name: guest.name,
+                status: guest.status,
+                lock: guest.lock,
+              },
         ],
       ];
     }),
@@ -45,13 +53,14 @@ export function describeStateChange(before: GuestStates, after: GuestStates): st
   for (const [vmid, previous] of before) {
     const current = after.get(vmid) ?? null;
     if (previous === null && current === null) continue;
-    if (previous === null) return applyBlockerMessages.guestCreated({ vmid });
-    if (current === null) return applyBlockerMessages.guestDeleted({ vmid });
+    if (previous === null)
+      return applyBlockerMessages.guestCreated({ guest: guestLabel(current ?? { vmid }) });
+    if (current === null) return applyBlockerMessages.guestDeleted({ guest: guestLabel(previous) });
     const fields = ['node', 'status', 'name', 'lock'] as const;
     const changed = fields.find((field) => previous[field] !== current[field]);
     if (changed !== undefined)
       return applyBlockerMessages.guestChanged({
-        vmid,
+        guest: guestLabel(previous),
         field: changed,
         before: formatValue(previous[changed]),
         after: formatValue(current[changed]),

@@ -78,7 +78,7 @@ export const planPageMessages = defineMessages('planPage', {
   taskLogLink: 'Task log',
   copyTaskIdLink: 'Copy task ID',
   guestLink: 'Guest',
-  guestNotFound: 'Guest {vmid} was not found on {cluster}.',
+  guestNotFound: 'VMID {vmid} was not found on {cluster}.',
   thisCluster: 'this cluster',
 
   runChangesNotReported: 'The server has not reported any changes for this run yet.',

@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
@@ -94,7 +95,7 @@ function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null 
   const failing = resources.filter(({ outcome }) => isFailingOutcome(outcome));
   const [first] = failing;
   if (first === undefined) return null;
-  const guest = plainText(first.name ?? first.sid, 60);
+  const guest = sidLabel(first.sid, first.name);
   return {
     reason: joinSentences(
       messages.guest({ guest, reason: plainText(first.reason ?? '', 200) }),

@@ -55,7 +55,6 @@ export const silenceUiMessages = defineMessages('silenceUi', {
 
   node: 'node {name}',
   storage: 'storage {name}',
-  guest: 'guest {vmid}',
   allAlarms: 'all alarms',
   scope: '{cluster}: {criteria}',
   acknowledgementType: 'Acknowledgment',

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type {
   IntentionallyOffMark,
   SharedAcknowledgement,
@@ -49,14 +50,18 @@ export interface SuppressionRow {
 
 /** Describes what a silence or a mark applies to: "prod: node pve3, kind nodeLost". */
 export function scopeText(model: FleetModel, entry: ClusterEntry, criteria: SilenceCriteria): string {
-  return messages.scope({ cluster: clusterDisplayName(model, entry), criteria: criteriaText(criteria) });
+  const guest = criteria.vmid == null ? undefined : model.guest(model.guestId(entry.id, criteria.vmid));
+  return messages.scope({
+    cluster: clusterDisplayName(model, entry),
+    criteria: criteriaText(criteria, guest),
+  });
 }
 
 /** Describes the criteria of a silence without its cluster. */
-export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria): string {
+export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria, guest?: NamedGuest): string {
   const parts = [
     ...(node == null ? [] : [messages.node({ name: nameText(node) })]),
-    ...(vmid == null ? [] : [messages.guest({ vmid: String(vmid) })]),
+    ...(vmid == null ? [] : [guestLabel(guest ?? { vmid })]),
     ...(storage == null ? [] : [messages.storage({ name: nameText(storage) })]),
     ...(kind == null ? [] : [isAlarmKind(kind) ? alarmKind(kind).name : nameText(kind)]),
   ];

@@ -1,5 +1,6 @@
 import { formatAge, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/pageElements.ts';
@@ -80,7 +81,11 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
   const subject =
-    guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${formatGuestLabel(guest)}`;
+    guest === undefined
+      ? task.vmid === null
+        ? ''
+        : ` ${guestLabel({ vmid: task.vmid })}`
+      : ` ${formatGuestLabel(guest)}`;
   const taskLabel = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { ActionMenu, Banner } from '../../contract/pageElements.ts';
@@ -56,7 +57,15 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
   const subtitle =
     filter.guest === null
       ? timelinePageMessages.subtitle({ scope, range })
-      : timelinePageMessages.subtitleForGuest({ scope, vmid: filter.guest, range });
+      : timelinePageMessages.subtitleForGuest({
+          scope,
+          guest: guestLabel(
+            model.guest(model.guestId(isSingleCluster ? filter.cluster : '', filter.guest)) ?? {
+              vmid: filter.guest,
+            },
+          ),
+          range,
+        });
   const count = eventRowCount(input);
   return {
     tab: timelinePageMessages.tab({ subtitle }),

@@ -5,7 +5,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   title: 'Timeline',
   tab: 'Timeline: {subtitle}',
   subtitle: '{scope} ({range})',
-  subtitleForGuest: '{scope}, guest {vmid} ({range})',
+  subtitleForGuest: '{scope}, {guest} ({range})',
   summary: '{subtitle}: {count} {count:event|events}',
   unknownCluster: 'Unknown cluster',
   clusterCount: '{count} {count:cluster|clusters}',

@@ -21,7 +21,7 @@ import { gib, guest, rule, service, snapshotWith } from './snapshotBuilders.ts';
 
 const ruleLabel = (name: string): string => checkMessages.ruleLabel({ name });
 const homeRule = ruleLabel('home');
-const onPve3 = { sid: 'vm:103', node: 'pve3' };
+const onPve3 = { guest: 'VM 103 (guest-103)', node: 'pve3' };
 const explain = (fields: Partial<ClusterSnapshot> = {}, sid = 'vm:103') =>
   explainPlacement(snapshotWith(fields), sid);
 const nodesAs = (name: string, fields: object) =>
@@ -41,7 +41,11 @@ describe('the placement explanation', () => {
     });
     assert.equal(
       reported.summary,
-      explanationMessages.alreadyRunning({ sid: 'vm:103', node: 'pve2', candidates: 'pve1, pve2 and pve3' }),
+      explanationMessages.alreadyRunning({
+        guest: 'VM 103 (guest-103)',
+        node: 'pve2',
+        candidates: 'pve1, pve2 and pve3',
+      }),
     );
     assert.deepEqual([reported.movement, reported.moveConditions, reported.bestNode], ['stays', [], 'pve3']);
     assert.deepEqual(
@@ -206,16 +210,23 @@ describe('the placement explanation', () => {
     });
     assert.equal(
       reported.summary,
-      explanationMessages.keptTogether({ sid: 'vm:103', node: 'pve2', others: 'vm:102' }),
+      explanationMessages.keptTogether({
+        guest: 'VM 103 (guest-103)',
+        node: 'pve2',
+        others: 'VM 102 (guest-102)',
+      }),
     );
     assert.deepEqual(
       reported.nodes.map(({ verdict, reason: why }) => [verdict, why]),
       [
-        ['lessPreferred', explanationMessages.colocatedElsewhere({ others: 'vm:102', node: 'pve2' })],
+        [
+          'lessPreferred',
+          explanationMessages.colocatedElsewhere({ others: 'VM 102 (guest-102)', node: 'pve2' }),
+        ],
         ['candidate', explanationMessages.eligible()],
         [
           'excluded',
-          explanationMessages.excludedBySeparation({ others: 'vm:104', count: 1, rule: ruleLabel('far') }),
+          explanationMessages.excludedBySeparation({ others: 'VM 104', count: 1, rule: ruleLabel('far') }),
         ],
       ],
     );
@@ -233,7 +244,7 @@ describe('the placement explanation', () => {
     });
     assert.equal(
       partner.rules[1]?.text,
-      `${explanationMessages.ruleAllowsOnly({ rule: ruleLabel('gpu'), nodes: 'pve2' })} ${explanationMessages.ruleInherited({ sid: 'vm:103', others: 'vm:102' })}`,
+      `${explanationMessages.ruleAllowsOnly({ rule: ruleLabel('gpu'), nodes: 'pve2' })} ${explanationMessages.ruleInherited({ guest: 'VM 103 (guest-103)', others: 'VM 102 (guest-102)' })}`,
     );
   });
 
@@ -286,7 +297,7 @@ describe('the placement explanation', () => {
       [stuck.summary, stuck.bestNode, stuck.movement],
       [
         explanationMessages.noEligibleNode({
-          sid: 'vm:103',
+          guest: 'VM 103 (guest-103)',
           reason: predictionMessages.ruleAllowsOnly({ rule: 'home', nodes: 'pve3' }),
         }),
         null,

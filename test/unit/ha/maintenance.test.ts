@@ -118,7 +118,10 @@ describe('maintenance readiness', () => {
       node: 'pve4',
       reason: localResourceMessages.passthroughBlocksMigration({ device: 'hostpci0' }),
     });
-    assert.equal(blocked.reasons[0], readinessMessages.resourceCannotMove({ sid: 'vm:103', reason }));
+    assert.equal(
+      blocked.reasons[0],
+      readinessMessages.resourceCannotMove({ guest: 'VM 103 (guest-103)', reason }),
+    );
     assert.equal(blocked.resources[0]?.outcome, 'stuck');
     const draining = checker(passed, {
       nodes: five().nodes.map((node) => (node.name === 'pve3' ? { ...node, haState: 'maintenance' } : node)),
@@ -189,7 +192,7 @@ describe('maintenance readiness', () => {
       const reported = maintenanceReadiness(five(fields), 'pve3');
       assert.deepEqual(
         [reported.verdict, reported.reasons],
-        ['blocked', [readinessMessages.resourceCannotMove({ sid: 'vm:103', reason: why })]],
+        ['blocked', [readinessMessages.resourceCannotMove({ guest: 'VM 103 (guest-103)', reason: why })]],
       );
       assert.deepEqual(
         reported.resources.map(({ outcome }) => outcome),
@@ -296,7 +299,7 @@ describe('maintenance readiness', () => {
     const locked = maintenanceReadiness(five({ guests: [guest(103, 'pve3', { lock: 'backup' })] }), 'pve3');
     assert.deepEqual(
       [locked.verdict, locked.reasons],
-      ['attention', [readinessMessages.guestLocked({ sid: 'vm:103', lock: 'backup' })]],
+      ['attention', [readinessMessages.guestLocked({ guest: 'VM 103 (guest-103)', lock: 'backup' })]],
     );
     const moving = five({
       guests: [guest(103, 'pve3', { lock: 'migrate' })],

@@ -29,6 +29,14 @@ describe('the message catalogs', () => {
     );
   });
 
+  it('leave the naming of guests to guestLabel', () => {
+    const offenders = messages().filter(({ template }) => /\b(?:guest|VM|CT) \{vmid\}/i.test(template));
+    assert.deepEqual(
+      offenders.map(({ code }) => code),
+      [],
+    );
+  });
+
   it('contain no malformed placeholder', () => {
     const malformed = messages().filter(({ template }) =>
       parseTemplate(template).some((part) => typeof part === 'string' && /[{}]/.test(part)),

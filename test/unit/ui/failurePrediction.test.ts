@@ -180,7 +180,7 @@ describe('node failure tolerance', () => {
       withLocalResources(null).explanation,
       messagePattern(failureToleranceMessages.uncertainStarts, {
         count: 1,
-        sid: 'vm:103',
+        guest: /VM 103.*?/,
         reason: new RegExp(`.*${messagePattern(localResourceMessages.configNotLoaded).source}`),
       }),
     );

@@ -120,10 +120,10 @@ describe('a guest that was destroyed', () => {
       ]),
     );
     assert.deepEqual([...new Set(table.rows.map(({ groups }) => groups?.subject))].sort(), [
-      '103 (old-web)',
-      '900 (old-db)',
+      'VMID 103 (old-web)',
+      'VMID 900 (old-db)',
     ]);
-    assert.ok(strips.some(({ label }) => label === '900 (old-db)'));
+    assert.ok(strips.some(({ label }) => label === 'VMID 900 (old-db)'));
   });
 });
 
@@ -406,7 +406,7 @@ describe('timeline page', () => {
       page.guests.map(({ value, label }) => [value, label]),
       [
         ['', timelinePageMessages.allGuests()],
-        ['101', '101 (db-01)'],
+        ['101', 'VMID 101 (db-01)'],
       ],
     );
     assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod', tab: 'ha' });

@@ -1,6 +1,7 @@
 import { formatDuration, formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { alarmGuestLabel } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { type IncidentEvent, type Notification, offlineTotals } from '../../store/records/incident.ts';
 import { limitedIntervalMs } from './alarmRateLimit.ts';
 import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
@@ -50,10 +51,7 @@ export function notificationText(notification: Notification): NotificationText {
 
 /** Formats the affected guests of an alarm: "101 (web-1), 102 (db-1) and 3 more". */
 export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): string {
-  const names = guests.map(({ vmid, name }) =>
-    name === String(vmid) ? name : messages.guest({ vmid, name: plainText(name, 64) }),
-  );
-  return formatNameList(names, maxNames);
+  return formatNameList(guests.map(alarmGuestLabel), maxNames);
 }
 
 /**

@@ -19,7 +19,6 @@ export const notificationTextMessages = defineMessages('notificationText', {
   moreAlarms:
     '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" to list the current alarms.',
 
-  guest: '{vmid} ({name})',
   guests: 'Affected guests: {guests}',
   nextStep: 'Next step: {nextStep}',
   since: 'Since: {time}',

@@ -22,14 +22,14 @@ export const applyResultMessages = defineMessages('applyResult', {
   vmidTakenByOtherGuest: 'Proxmox reported: {error}. VMID {vmid} belongs to another guest ({name}).',
   unnamed: 'unnamed',
   leftoverGuest:
-    'Proxmox reported: {error}. Guest {vmid} now exists on {node}. It may be incomplete or belong to another user. Check the guest and its tasks before you try again.',
+    'Proxmox reported: {error}. {guest} now exists on {node}. It may be incomplete or belong to another user. Check the guest and its tasks before you try again.',
   leftoverLockedGuest:
-    'Proxmox reported: {error}. Guest {vmid} exists on {node}, but is incomplete and locked ({lock}). Remove it once its tasks have finished, then try again.',
+    'Proxmox reported: {error}. {guest} exists on {node}, but is incomplete and locked ({lock}). Remove it once its tasks have finished, then try again.',
   leftoverUnknown:
-    'Proxmox reported: {error}. Cannot check whether guest {vmid} was partially created: {readError}. Check {node} before you try again.',
-  ownerUnreadable: 'Cannot verify that guest {vmid} was created by this change: {error}.',
-  nameMismatch: 'Guest {vmid} is named {actual} instead of {expected}, so another user may have created it.',
-  stillLocked: 'Guest {vmid} is still locked ({lock}).',
+    'Proxmox reported: {error}. Cannot check whether {guest} was partially created: {readError}. Check {node} before you try again.',
+  ownerUnreadable: 'Cannot verify that {guest} was created by this change: {error}.',
+  nameMismatch: 'VMID {vmid} is named {actual} instead of {expected}, so another user may have created it.',
+  stillLocked: '{guest} is still locked ({lock}).',
 
   changed: 'Changed {keys}.',
   pendingRestart: '{keys} will take effect the next time the guest starts.',
@@ -52,11 +52,11 @@ export const applyResultMessages = defineMessages('applyResult', {
 
   interrupted: 'The aggregator stopped while this change was in progress.',
   secretNotComparable: 'Cannot verify {keys} because the value may contain a secret.',
-  interruptedNotApplied: 'The change to {keys} was not applied to guest {vmid}. Create a new plan.',
-  interruptedNotCreated: 'Guest {vmid} was not created. Create a new plan.',
-  guestUnreadable: 'Cannot read the state of guest {vmid}.',
-  creatorUnknown: 'Guest {vmid} exists, but the task that created it cannot be identified.',
-  existenceUnreadable: 'Cannot check whether guest {vmid} exists: {error}.',
+  interruptedNotApplied: 'The change to {keys} was not applied to {guest}. Create a new plan.',
+  interruptedNotCreated: '{guest} was not created. Create a new plan.',
+  guestUnreadable: 'Cannot read the state of {guest}.',
+  creatorUnknown: '{guest} exists, but the task that created it cannot be identified.',
+  existenceUnreadable: 'Cannot check whether {guest} exists: {error}.',
   changeNotRecorded: 'No details were recorded for this change.',
   stepNotStarted: 'The run was interrupted before this step started. Try again.',
   changeNotStarted: 'The run was interrupted before this change started. Create a new plan.',

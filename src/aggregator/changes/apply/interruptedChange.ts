@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -28,6 +29,7 @@ export async function interruptedChangeResult(
     reason: taskRunnerMessages.aggregatorStopped(),
     sent: { sentMs: startedMs ?? 0, earlierTasks: null },
   } as const;
+  const guest = guestLabel({ ...diff.payload, kind: diff.kind });
   const verifySettings = async (mayHaveBeenSent: boolean): Promise<ChangeResult> => {
     if (keys.length === 0)
       return interruptedUnknownResult(
@@ -42,13 +44,10 @@ export async function interruptedChangeResult(
       async verify() {
         const result = await readSettings(api, diff, keys, null);
         return result.missing.length === keys.length
-          ? notAppliedResult(
-              applyResultMessages.interruptedNotApplied({ vmid: diff.payload.vmid, keys: keys.join(', ') }),
-            )
+          ? notAppliedResult(applyResultMessages.interruptedNotApplied({ guest, keys: keys.join(', ') }))
           : settingsResult(result, null);
       },
-      unverifiedResult: () =>
-        interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
+      unverifiedResult: () => interruptedUnknownResult(applyResultMessages.guestUnreadable({ guest })),
     };
     // The settings may have been sent long after the step began, so the search timeout is measured from now.
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
@@ -66,11 +65,11 @@ export async function interruptedChangeResult(
       async verify(call, waitState) {
         if (hasTask) return creation.verify(call, waitState);
         return (await isVmidFree(api, vmid))
-          ? notAppliedResult(applyResultMessages.interruptedNotCreated({ vmid }))
-          : interruptedUnknownResult(applyResultMessages.creatorUnknown({ vmid }));
+          ? notAppliedResult(applyResultMessages.interruptedNotCreated({ guest }))
+          : interruptedUnknownResult(applyResultMessages.creatorUnknown({ guest }));
       },
       unverifiedResult: (_call, reason) =>
-        interruptedUnknownResult(applyResultMessages.existenceUnreadable({ vmid, error: reason })),
+        interruptedUnknownResult(applyResultMessages.existenceUnreadable({ guest, error: reason })),
     },
     upid === null ? interrupted : { state: 'accepted', upid, isAdopted: false },
     {

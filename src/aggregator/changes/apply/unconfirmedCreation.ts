@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
@@ -51,7 +52,10 @@ export async function checkOwnership(api: ClusterApi, diff: ParsedDiff): Promise
     ({ values } = await readGuestConfig(api, node, diff.kind, vmid));
   } catch (error) {
     const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return applyResultMessages.ownerUnreadable({ vmid, error: reason });
+    return applyResultMessages.ownerUnreadable({
+      guest: guestLabel({ vmid, kind: diff.kind }),
+      error: reason,
+    });
   }
   const name = values.name ?? values.hostname ?? null;
   if (name !== desired)
@@ -60,7 +64,9 @@ export async function checkOwnership(api: ClusterApi, diff: ParsedDiff): Promise
       actual: name ?? applyResultMessages.unnamed(),
       expected: desired ?? applyResultMessages.unnamed(),
     });
-  return values.lock === undefined ? null : applyResultMessages.stillLocked({ vmid, lock: values.lock });
+  return values.lock === undefined
+    ? null
+    : applyResultMessages.stillLocked({ guest: guestLabel({ vmid, kind: diff.kind }), lock: values.lock });
 }
 
 /** The guest that a change was meant to create. */
@@ -96,8 +102,13 @@ export async function failedCreationResult(
       'partial',
       'error',
       values.lock === undefined
-        ? applyResultMessages.leftoverGuest({ error: reason, vmid, node })
-        : applyResultMessages.leftoverLockedGuest({ error: reason, vmid, node, lock: values.lock }),
+        ? applyResultMessages.leftoverGuest({ error: reason, guest: guestLabel({ vmid, kind }), node })
+        : applyResultMessages.leftoverLockedGuest({
+            error: reason,
+            guest: guestLabel({ vmid, kind }),
+            node,
+            lock: values.lock,
+          }),
       'proxmox_error',
     );
   } catch (error) {
@@ -105,7 +116,12 @@ export async function failedCreationResult(
     return changeResult(
       'unknown',
       'error',
-      applyResultMessages.leftoverUnknown({ error: reason, vmid, node, readError: error.message }),
+      applyResultMessages.leftoverUnknown({
+        error: reason,
+        guest: guestLabel({ vmid, kind }),
+        node,
+        readError: error.message,
+      }),
     );
   }
 }

@@ -25,31 +25,31 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   selfApprovalRevoked: 'This request was approved by its requester, but self-approval is no longer allowed.',
 
   notCreated: 'No request was created.',
-  guestMissing: 'Guest {vmid} does not exist in {cluster}.',
-  guestMismatch: 'Guest {vmid} in {cluster} is {actualKind} on {actualNode}, not {kind} on {node}.',
-  alreadyRequested: 'Guest {vmid} in {cluster} already has an open {action} request ({id}).',
-  otherRequestOpen: 'Guest {vmid} in {cluster} already has an open request.',
+  guestMissing: 'VMID {vmid} does not exist in {cluster}.',
+  guestMismatch: '{guest} in {cluster} is {actualKind} on {actualNode}, not {kind} on {node}.',
+  alreadyRequested: '{guest} in {cluster} already has an open {action} request ({id}).',
+  otherRequestOpen: '{guest} in {cluster} already has an open request.',
   requestUnknown: 'Request {id} does not exist.',
   concurrentChange: 'Request {id} was modified by another operation. Its state is now "{state}".',
   targetMismatch: 'Request {id} is for the {expected}, not the {actual}. Nothing was changed.',
-  deletionTarget: 'deletion of {kind} {vmid} on {node}',
-  rollbackTarget: 'rollback of {kind} {vmid} on {node} to snapshot {snapshot}',
-  restoreTarget: 'restore of {kind} {vmid} on {node} from {backup}',
-  restoreTargetWithoutBackup: 'restore of {kind} {vmid} on {node}',
-  rollbackTargetWithoutSnapshot: 'rollback of {kind} {vmid} on {node}',
-  deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
+  deletionTarget: 'deletion of {guest} on {node}',
+  rollbackTarget: 'rollback of {guest} on {node} to snapshot {snapshot}',
+  restoreTarget: 'restore of {guest} on {node} from {backup}',
+  restoreTargetWithoutBackup: 'restore of {guest} on {node}',
+  rollbackTargetWithoutSnapshot: 'rollback of {guest} on {node}',
+  deletionTargetWithSnapshot: 'deletion of {guest} on {node} (snapshot {snapshot})',
   expiredBeforeApproval: 'Request {id} expired before it was approved.',
   expiredBeforeExecution: 'Request {id} was approved, but expired before it was executed.',
   rejectedOnExpiry: 'Expired requests are rejected automatically.',
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',
   changedSinceRequest:
-    'Guest {vmid} in {cluster} has changed since the request was created ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
-  changedSinceApproval: 'Guest {vmid} in {cluster} has changed since the request was approved.',
+    '{guest} in {cluster} has changed since the request was created ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
+  changedSinceApproval: '{guest} in {cluster} has changed since the request was approved.',
   newSnapshots: 'The approval does not cover these snapshots: {names}.',
   startedSinceApproval: 'The guest was started on {names} after the approval.',
   activityUnreadable:
-    'Cannot read the snapshots and starts of guest {vmid} in {cluster}: {error}. No action was taken. Resolve this problem and try again.',
+    'Cannot read the snapshots and starts of {guest} in {cluster}: {error}. No action was taken. Resolve this problem and try again.',
   startsOnOfflineNode:
     'the guest may have run on {node}, which is offline. A new request does not depend on that node',
   tooManyTasks: '{node} lists too many tasks since the approval, so a new request is required',
@@ -58,20 +58,20 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:
-    'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest is reachable.',
+    'Cannot read the state of {guest} in {cluster}: {error}. No action was taken. Try again when the guest is reachable.',
   significantDifferences:
     'These settings have changed since the request was created: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
   minorDifferences:
     'These settings have changed since the request was created: {keys}. Review the differences before you decide.',
-  guestMoved: 'Guest {vmid} in {cluster} moved from {from} to {to}.',
+  guestMoved: '{guest} in {cluster} moved from {from} to {to}.',
   guestMovedNote: 'The guest moved from {from} to {to}.',
   reviewAgain: 'Review the request again.',
   vmidReused: 'VMID {vmid} in {cluster} now belongs to another guest.',
-  guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request was created.',
+  guestRestored: '{guest} in {cluster} was rolled back or restored after the request was created.',
   tagMissing:
-    'CT {vmid} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
+    '{guest} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
   quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
-  guestLocked: 'Guest {vmid} in {cluster} is locked ({lock}).',
+  guestLocked: '{guest} in {cluster} is locked ({lock}).',
   waitForLock: 'Wait for the lock to be released.',
   haEffectUnknown: 'The effect on HA is unknown.',
 
@@ -84,7 +84,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   auditLogUnavailable: 'Request {id} was not executed because the audit journal could not be written.',
   rejectedByProxmox: 'Proxmox rejected the request: {error}.',
   executionFailed:
-    'The {action} of guest {vmid} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',
+    'The {action} of {guest} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',
 
   snapshotNeeded:
     'Snapshot {snapshot} is required by rollback request {id} from {requester}. Execute or reject that request first.',

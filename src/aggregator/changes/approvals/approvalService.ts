@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type {
   ConfirmedTarget,
   RequestComparison,
@@ -121,7 +122,7 @@ export class ApprovalService {
         409,
         'guest_changed',
         approvalRequestMessages.changedSinceRequest({
-          vmid: record.vmid,
+          guest: guestLabel(record),
           cluster: record.cluster,
           keys: changed.join(', '),
         }),

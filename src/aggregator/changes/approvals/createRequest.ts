@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestAction, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
@@ -70,7 +71,7 @@ export async function checkNewRequest(
       'target_mismatch',
       [
         approvalRequestMessages.guestMismatch({
-          vmid: request.vmid,
+          guest: guestLabel({ vmid: request.vmid }),
           cluster: cluster.key,
           actualKind: live.snapshot.kind,
           actualNode: live.node,
@@ -92,7 +93,7 @@ export async function checkNewRequest(
     );
     blocker ??= missingPrivilege ?? null;
   } catch (error) {
-    throw error instanceof HttpFailure ? guestUnreadable(cluster, request.vmid, error) : error;
+    throw error instanceof HttpFailure ? guestUnreadable(cluster, request, error) : error;
   }
   if (blocker !== null)
     throw new ChangeRejectedError(
@@ -158,7 +159,7 @@ export async function createRequest(
       return pendingTags.add(open, cluster, actor);
     }
     await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
-    const guest = { vmid: request.vmid, cluster: cluster.key };
+    const guest = { guest: guestLabel(open ?? request), cluster: cluster.key };
     const conflict =
       open === null
         ? approvalRequestMessages.otherRequestOpen(guest)

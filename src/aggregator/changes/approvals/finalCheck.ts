@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -36,7 +37,7 @@ export async function checkBeforeExecution(
   const live = await guests.requireSameGuest(record, cluster);
   const action = actionOf(record);
   const notPerformed = action.notPerformedText;
-  const guest = { vmid: record.vmid, cluster: record.cluster };
+  const guest = { guest: guestLabel(record), cluster: record.cluster };
   if (live.quorate !== true)
     throw new ChangeRejectedError(
       409,
@@ -69,7 +70,7 @@ export async function checkBeforeExecution(
   try {
     blocker = await action.blocker(record, live, cluster);
   } catch (error) {
-    throw error instanceof HttpFailure ? guestUnreadable(cluster, record.vmid, error) : error;
+    throw error instanceof HttpFailure ? guestUnreadable(cluster, record, error) : error;
   }
   if (blocker !== null)
     throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${notPerformed}`);

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
@@ -27,10 +28,10 @@ export function replacementReason(
     if (!isSameMachine) return reusedText;
     return mayBeRolledBack
       ? null
-      : approvalRequestMessages.guestRestored({ vmid: record.vmid, cluster: record.cluster });
+      : approvalRequestMessages.guestRestored({ guest: guestLabel(record), cluster: record.cluster });
   }
   return record.kind === 'lxc' && record.tagged === 1 && !parseTags(live.tags).includes(pendingTag)
-    ? approvalRequestMessages.tagMissing({ vmid: record.vmid, cluster: record.cluster })
+    ? approvalRequestMessages.tagMissing({ guest: guestLabel(record), cluster: record.cluster })
     : null;
 }
 

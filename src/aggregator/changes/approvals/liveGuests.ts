@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import type { LatestBackup, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -24,22 +25,30 @@ import { systemEntry } from './historyEntries.ts';
 /** Returns the 502 error for a guest that cannot be read. */
 export function guestUnreadable(
   cluster: IntentCluster,
-  vmid: number,
+  guest: NamedGuest,
   error: HttpFailure,
 ): ChangeRejectedError {
   return new ChangeRejectedError(
     502,
     'cluster_unreachable',
-    approvalRequestMessages.guestUnreadable({ vmid, cluster: cluster.key, error: error.message }),
+    approvalRequestMessages.guestUnreadable({
+      guest: guestLabel(guest),
+      cluster: cluster.key,
+      error: error.message,
+    }),
   );
 }
 
-function throwActivityUnreadable({ vmid, cluster }: ApprovalRequestRecord, error: unknown): never {
+function throwActivityUnreadable(record: ApprovalRequestRecord, error: unknown): never {
   if (!(error instanceof HttpFailure)) throw error;
   throw new ChangeRejectedError(
     502,
     'cluster_unreachable',
-    approvalRequestMessages.activityUnreadable({ vmid, cluster, error: error.message }),
+    approvalRequestMessages.activityUnreadable({
+      guest: guestLabel(record),
+      cluster: record.cluster,
+      error: error.message,
+    }),
   );
 }
 
@@ -81,7 +90,7 @@ export class LiveGuests {
       return 'isDeleted' in live ? null : live;
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      throw guestUnreadable(cluster, vmid, error);
+      throw guestUnreadable(cluster, { kind, vmid }, error);
     }
   }
 
@@ -100,7 +109,7 @@ export class LiveGuests {
       if (!(error instanceof HttpFailure)) throw error;
       return {
         liveState: 'unknown',
-        message: guestUnreadable(cluster, record.vmid, error).detail,
+        message: guestUnreadable(cluster, record, error).detail,
         ...emptyDetails,
         last_backup: await findBackupElsewhere(cluster, record.vmid, probe),
       };
@@ -108,7 +117,10 @@ export class LiveGuests {
     if ('isDeleted' in live)
       return {
         liveState: 'deleted',
-        message: changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: record.cluster }),
+        message: changeServiceMessages.guestNoLongerExists({
+          guest: guestLabel(record),
+          cluster: record.cluster,
+        }),
         ...emptyDetails,
       };
     const changes = snapshotChanges(record.snapshot, live.snapshot);
@@ -191,7 +203,7 @@ export class LiveGuests {
         409,
         reasonCodes.guestDeleted,
         [
-          changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: cluster.key }),
+          changeServiceMessages.guestNoLongerExists({ guest: guestLabel(record), cluster: cluster.key }),
           notPerformed,
           approvalRequestMessages.rejectRequest(),
         ].join(' '),
@@ -215,7 +227,7 @@ export class LiveGuests {
         'guest_moved',
         [
           approvalRequestMessages.guestMoved({
-            vmid: record.vmid,
+            guest: guestLabel(record),
             cluster: cluster.key,
             from: record.node,
             to: live.node,

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestPreview } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -18,9 +19,16 @@ export async function previewRequest(
     readLastBackup(cluster.api, guest.vmid, live.facts),
     live.lock === null
       ? action.blocker(subject, live, cluster)
-      : { code: 'guest_locked', message: approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }) },
+      : {
+          code: 'guest_locked',
+          message: approvalRequestMessages.guestLocked({
+            cluster: cluster.key,
+            guest: guestLabel(guest),
+            lock: live.lock,
+          }),
+        },
   ]).catch((error: unknown) => {
-    throw error instanceof HttpFailure ? guestUnreadable(cluster, guest.vmid, error) : error;
+    throw error instanceof HttpFailure ? guestUnreadable(cluster, guest, error) : error;
   });
   return {
     ...guest,

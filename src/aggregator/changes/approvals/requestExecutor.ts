@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
@@ -367,7 +368,7 @@ export class RequestExecutor {
         'proxmox_error',
         approvalRequestMessages.executionFailed({
           action: action.label,
-          vmid: record.vmid,
+          guest: guestLabel(record),
           cluster: record.cluster,
           error: reason,
         }),

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ConfirmedTarget, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -58,7 +59,7 @@ export function requireTarget(record: ApprovalRequestRecord, target: ConfirmedTa
 }
 
 function describeTarget({ action = 'destroy', snapshot, backup, kind, vmid, node }: ConfirmedTarget): string {
-  const guest = { kind, vmid, node };
+  const guest = { guest: guestLabel({ kind, vmid }), node };
   if (action === 'restore')
     return backup === undefined
       ? approvalRequestMessages.restoreTargetWithoutBackup(guest)

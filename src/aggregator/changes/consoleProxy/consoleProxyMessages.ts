@@ -7,7 +7,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   nodeOffline:
     'Node {node} in {cluster} is offline, so its shell is not available. Use its physical console or remote management interface.',
   guestUnknown:
-    "Guest {vmid} was not found in {cluster}. It may have been removed, or the cluster's API token may lack VM.Audit on it.",
+    "VMID {vmid} was not found in {cluster}. It may have been removed, or the cluster's API token may lack VM.Audit on it.",
   guestReplaced:
     '{guest} has been renamed since you selected it (previously {name}). Refresh and verify that it is the correct guest.',
   guestTemplate: '{guest} is a template and has no console.',

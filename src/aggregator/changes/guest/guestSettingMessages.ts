@@ -36,9 +36,9 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     '{disk} is {size} GiB, and Proxmox cannot shrink disks. Enter at least {size}, or omit the size.',
 
   nameKept:
-    'Guest {vmid} will keep the name {name} because its NetBox name "{netBoxName}" is not valid in Proxmox.',
+    '{guest} will keep the name {name} because its NetBox name "{netBoxName}" is not valid in Proxmox.',
   cpusNotDivisible:
-    '{cpus} vCPUs cannot be divided evenly among the {sockets} sockets of guest {vmid}. Choose a multiple of {sockets}.',
+    '{cpus} vCPUs cannot be divided evenly among the {sockets} sockets of {guest}. Choose a multiple of {sockets}.',
   hiddenPassword: 'set (hidden)',
   hiddenUserData: 'user data (hidden)',
 

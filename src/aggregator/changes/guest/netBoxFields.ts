@@ -1,4 +1,5 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
@@ -40,7 +41,11 @@ export function resolveNetBoxFields(
       findings.push({
         code: reasonCodes.nameUnchanged,
         verdict: 'warning',
-        message: guestSettingMessages.nameKept({ vmid: payload.vmid, name: currentName, netBoxName }),
+        message: guestSettingMessages.nameKept({
+          guest: guestLabel({ kind: diff.kind, vmid: payload.vmid }),
+          name: currentName,
+          netBoxName,
+        }),
         field: 'name',
       });
   }
@@ -52,7 +57,11 @@ export function resolveNetBoxFields(
       findings.push({
         code: reasonCodes.coresAmbiguous,
         verdict: 'blocked',
-        message: guestSettingMessages.cpusNotDivisible({ cpus, sockets, vmid: payload.vmid }),
+        message: guestSettingMessages.cpusNotDivisible({
+          cpus,
+          sockets,
+          guest: guestLabel({ kind: diff.kind, vmid: payload.vmid }),
+        }),
         field: 'cores',
       });
   }

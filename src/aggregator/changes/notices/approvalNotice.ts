@@ -45,7 +45,7 @@ function toNotice(request: PendingApprovalRequest): Notice {
       reason === null || reason === '' ? null : messages.requestReason({ reason }),
     ),
     nextStep: messages.approvalNextStep(),
-    guests: [{ vmid, name: name ?? String(vmid) }],
+    guests: [{ vmid, name: name ?? String(vmid), label: guest }],
     sinceMs: request.created_at_ms,
     acknowledgement: null,
   };

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { readBackups, readStorages } from '../../../pve/clusterRecords.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 import { pveFlag, pveText } from '../../../pve/values.ts';
@@ -37,7 +38,7 @@ export async function readCompression(api: ClusterApi, node: string, storage: st
  */
 export async function findBackupLimit(
   api: ClusterApi,
-  { node, kind, vmid }: GuestSubject,
+  { node, kind, vmid, name }: GuestSubject,
   storage: string,
   isProtectionRequested = false,
 ): Promise<StepBlocker | null> {
@@ -55,9 +56,16 @@ export async function findBackupLimit(
   return isProtected
     ? {
         code: 'protected_backup_limit',
-        message: guestStepMessages.protectedBackupLimit({ vmid, storage, limit }),
+        message: guestStepMessages.protectedBackupLimit({
+          guest: guestLabel({ kind, vmid, name }),
+          storage,
+          limit,
+        }),
       }
-    : { code: 'backup_limit', message: guestStepMessages.backupLimit({ vmid, storage, limit }) };
+    : {
+        code: 'backup_limit',
+        message: guestStepMessages.backupLimit({ guest: guestLabel({ kind, vmid, name }), storage, limit }),
+      };
 }
 
 /** Without pruning, vzdump allows as many backups as the sum of the `keep-*` values. */

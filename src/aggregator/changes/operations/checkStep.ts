@@ -137,7 +137,7 @@ export async function checkStep(
     if (error instanceof NodeOfflineError)
       return rejectStep(
         'node_offline',
-        blockerMessage({ code: 'node_offline', node: error.node }, step.subject.vmid),
+        blockerMessage({ code: 'node_offline', node: error.node }, step.subject),
       );
     if (!(error instanceof HttpFailure)) throw error;
     return rejectStep(
@@ -196,7 +196,7 @@ async function commonBlocker(
     isQuorate,
     ...(await operation.subjectKind.conditions?.(subject, api)),
   });
-  if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
+  if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
   const requirements = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,
     paths: [path] as const,

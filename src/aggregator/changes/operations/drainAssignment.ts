@@ -1,4 +1,6 @@
+import { formatNameList } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { guestLabel, type NamedGuest, sidLabel } from '../../../contract/guestName.ts';
 import type { DrainStep } from '../../../contract/operate/drain.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { checkPlacement, summarize } from '../../../ha/localResources/checkPlacement.ts';
@@ -125,7 +127,7 @@ export class DrainAssignment {
       if (guest === undefined || target === undefined) continue;
       const ha = this.#rules.constraints(partner, this.#nodeBySid);
       const found = findingsOf(target, { reserved, ha }).filter(({ topic }) => topic !== 'haPartner');
-      findings.push(...found.flatMap((partnerFinding) => asPartnerFinding(guest.vmid, partnerFinding)));
+      findings.push(...found.flatMap((partnerFinding) => asPartnerFinding(guest, partnerFinding)));
       reserveTarget(reserved, target.query);
       partners.set(partner, target.query);
     }
@@ -196,20 +198,21 @@ export class DrainAssignment {
     for (const partner of partners.keys())
       this.#partnerDecisions.set(partner, {
         ...decision,
-        reason: decision.reason && messages.migratesWithPartner({ sid, reason: decision.reason }),
+        reason:
+          decision.reason && messages.migratesWithPartner({ guest: sidLabel(sid), reason: decision.reason }),
       });
     return decision;
   }
 }
 
 /** Restates a finding about a guest for another guest that HA keeps together with it. */
-function asPartnerFinding(vmid: number, found: PlacementFinding): PlacementFinding[] {
+function asPartnerFinding(guest: NamedGuest, found: PlacementFinding): PlacementFinding[] {
   const { level, topic, text: reason } = found;
   if (level === 'note' || topic === 'nodeState') return [];
   // The topic decides whether missing information is a risk, and whether maintenance mode lifts a blocker.
   return level === 'blocker' && topic !== 'haFailback'
-    ? [finding(level, 'haPartner', messages.partnerBlocked({ vmid, reason }))]
-    : [{ ...found, text: messages.partnerAtRisk({ vmid, reason }) }];
+    ? [finding(level, 'haPartner', messages.partnerBlocked({ guest: guestLabel(guest), reason }))]
+    : [{ ...found, text: messages.partnerAtRisk({ guest: guestLabel(guest), reason }) }];
 }
 
 /** Whether a blocker depends on other guests or is lifted by maintenance mode, and so does not justify a shutdown. */
@@ -237,7 +240,22 @@ function canRelocate({ query, findings }: Candidate): boolean {
 
 /** Explains why no node can take a guest. A reason that applies to several nodes is stated once. */
 function explainBlockers(candidates: readonly Candidate[]): string {
-  const firstBlockers = candidates.flatMap(({ findings }) => blockersOf(findings).slice(0, 1));
+  const groups = new Map<string, { blocker: PlacementFinding; others: string[] }>();
+  for (const { node, findings } of candidates) {
+    const [blocker] = blockersOf(findings);
+    if (blocker === undefined) continue;
+    const withoutNode = blocker.text.replaceAll(node, '');
+    const group = groups.get(withoutNode);
+    if (group === undefined) groups.set(withoutNode, { blocker, others: [] });
+    else if (group.blocker.text !== blocker.text) group.others.push(node);
+  }
+  const firstBlockers = [...groups.values()].map(({ blocker, others }) => ({
+    ...blocker,
+    text: joinSentences(
+      blocker.text,
+      others.length === 0 ? null : messages.sameForNodes({ nodes: formatNameList(others, 4) }),
+    ),
+  }));
   const isNodeState = ({ topic }: PlacementFinding): number => Number(topic === 'nodeState');
   firstBlockers.sort((a, b) => isNodeState(a) - isNodeState(b));
   return summarize([...new Map(firstBlockers.map((blocker) => [blocker.text, blocker])).values()]);

@@ -112,7 +112,7 @@ export async function assessDrain(
         kind,
         action,
         target: null,
-        reason: guestBlocker(vmid, found)?.message ?? null,
+        reason: guestBlocker(guest, found)?.message ?? null,
       };
     }
     return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid)) };

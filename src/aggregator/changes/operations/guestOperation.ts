@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type {
   GuestCall,
@@ -67,11 +68,11 @@ export function applicabilityBlocker(
   }: GuestOperationDeclaration,
   guest: GuestSubject,
 ): StepBlocker | null {
-  const { kind, vmid, isTemplate, status } = guest;
+  const { kind, isTemplate, status } = guest;
   if (kind === 'lxc' && containerRejection !== undefined)
     return { code: reasonCodes.containerUnsupported, message: containerRejection };
   if (isTemplate && supportsTemplates !== true)
-    return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
+    return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ guest: guestLabel(guest) }) };
   const isAllowed =
     status === null ||
     ((allowedStates?.includes(status) ?? true) && !(excludedStates?.includes(status) ?? false));
@@ -79,7 +80,7 @@ export function applicabilityBlocker(
     ? null
     : {
         code: reasonCodes.invalidGuestState,
-        message: guestStepMessages.wrongState({ vmid, status: String(status) }),
+        message: guestStepMessages.wrongState({ guest: guestLabel(guest), status: String(status) }),
       };
 }
 

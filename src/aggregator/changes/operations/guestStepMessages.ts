@@ -2,14 +2,14 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Blockers, recovery hints and option choices of the operations on a guest. */
 export const guestStepMessages = defineMessages('guestStep', {
-  isTemplate: 'Guest {vmid} is a template.',
-  wrongState: 'Guest {vmid} is {status}.',
+  isTemplate: '{guest} is a template.',
+  wrongState: '{guest} is {status}.',
   leftLocked: 'See the task log, then unlock the guest in Proxmox before you try again.',
-  shuttingDown: 'Guest {vmid} is shutting down. Wait for it to stop, then start it.',
+  shuttingDown: '{guest} is shutting down. Wait for it to stop, then start it.',
   pausedAgain:
     'It was paused again, because it still cannot write to a disk. Free space on its storage or repair it, and then resume the guest.',
-  pausedCannotStart: 'Guest {vmid} is paused. Resume it instead.',
-  pausedCannotShutDown: 'Guest {vmid} is paused and cannot shut down. Resume or stop it.',
+  pausedCannotStart: '{guest} is paused. Resume it instead.',
+  pausedCannotShutDown: '{guest} is paused and cannot shut down. Resume or stop it.',
   startAfterFailedReboot: 'Start the guest again.',
 
   noBackupStorage: 'The API token cannot see any backup storage on node {node}.',
@@ -20,25 +20,25 @@ export const guestStepMessages = defineMessages('guestStep', {
 
   backupCanceled: 'No backup was created.',
   backupLimit:
-    'Guest {vmid} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, or choose another storage.',
+    '{guest} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, or choose another storage.',
   protectedBackupLimit:
-    'Guest {vmid} has reached the limit of {limit} protected {limit:backup|backups} on {storage}. Delete one in Proxmox, or choose another storage.',
+    '{guest} has reached the limit of {limit} protected {limit:backup|backups} on {storage}. Delete one in Proxmox, or choose another storage.',
   stopModeBlockedByHa:
-    'Proxmox cannot stop guest {vmid} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
+    'Proxmox cannot stop {guest} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
 
   cloneCanceled: 'Check the storage for disks left behind by the unfinished clone.',
-  linkedCloneNeedsTemplate: 'Guest {vmid} is not a template, so it cannot be used for a linked clone.',
+  linkedCloneNeedsTemplate: '{guest} is not a template, so it cannot be used for a linked clone.',
   cloneOfRunningContainer:
-    'CT {vmid} is running, and Proxmox cannot clone a running container. Shut it down first.',
+    '{guest} is running, and Proxmox cannot clone a running container. Shut it down first.',
 
   diskMoveCanceled: 'The disk was not moved. Check the target storage for a partial copy.',
   containerNotStopped:
-    'CT {vmid} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
-  diskUnknown: 'Guest {vmid} has no disk {disk}.',
+    '{guest} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
+  diskUnknown: '{guest} has no disk {disk}.',
   diskShared:
-    'Disk {disk} of guest {vmid} is owned by or shared with another guest. Moving it would delete the original, so the keep_original option is required.',
+    'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so the keep_original option is required.',
   diskInSnapshot:
-    'Snapshot {snapshot} of guest {vmid} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
+    'Snapshot {snapshot} of {guest} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
   storageNotForDisks: 'Node {node} has no storage named {storage} that allows guest disks.',
   noDisks: 'The guest has no disks with a known size.',
   diskOnStorage: '{size} on {storage}',
@@ -54,15 +54,14 @@ export const guestStepMessages = defineMessages('guestStep', {
 
   snapshotNameReserved: 'Proxmox reserves the snapshot name {name}. Choose another name.',
   containerSnapshotMemory: 'Container snapshots cannot include RAM.',
-  snapshotExists: 'Guest {vmid} already has a snapshot named {name}. Choose another name.',
-  snapshotsUnsupported:
-    'The storage used by guest {vmid} does not support snapshots. Create a backup instead.',
+  snapshotExists: '{guest} already has a snapshot named {name}. Choose another name.',
+  snapshotsUnsupported: 'The storage used by {guest} does not support snapshots. Create a backup instead.',
   noSnapshots: 'The guest has no snapshots.',
   snapshotTimeUnknown: 'time unknown',
   snapshotAge: '{age} ago',
   snapshotWithMemory: 'includes RAM',
   formatWithoutSnapshots:
-    'VM {vmid} cannot have snapshots because of the format of {disks}. In Proxmox, use Move Storage to convert to qcow2, or create a backup instead.',
+    '{guest} cannot have snapshots because of the format of {disks}. In Proxmox, use Move Storage to convert to qcow2, or create a backup instead.',
   tpmFormatWithoutSnapshots:
-    'VM {vmid} cannot have snapshots because of the format of {disks}. A TPM state in qcow2 needs Proxmox VE 9.1. Move it to ZFS, LVM-thin or Ceph, or create a backup instead.',
+    '{guest} cannot have snapshots because of the format of {disks}. A TPM state in qcow2 needs Proxmox VE 9.1. Move it to ZFS, LVM-thin or Ceph, or create a backup instead.',
 });

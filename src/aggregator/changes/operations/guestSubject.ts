@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import { guestPermission } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
@@ -71,7 +72,7 @@ export async function readGuestSubject(
 /** Guests as subjects. They are identified by VMID, which is unique in a cluster and survives migrations. */
 export const guests: SubjectKind<GuestSubject> = {
   permission: guestPermission,
-  label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
+  label: ({ kind, vmid, name }) => (vmid === null ? null : guestLabel({ kind, vmid, name })),
   read: async (api, { vmid }, isOffline) => (vmid === null ? null : readGuestSubject(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
     const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;

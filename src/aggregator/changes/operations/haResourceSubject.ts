@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveHaResource } from '../../../pve/haConfig.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
@@ -7,7 +8,6 @@ import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { disarmStateOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
-import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as the subject of an HA operation, whether or not HA manages it yet. */
@@ -77,7 +77,7 @@ async function readHaResourceSubject(api: ClusterApi, vmid: number): Promise<HaR
 /** HA resources as subjects, identified by VMID. */
 export const haResources: SubjectKind<HaResourceSubject> = {
   permission: 'manage_ha',
-  label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
+  label: ({ kind, vmid, name }) => (vmid === null ? null : guestLabel({ kind, vmid, name })),
   read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readHaResourceSubject(api, vmid)),
   conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({
     disarmed: disarmStateOf(ha),

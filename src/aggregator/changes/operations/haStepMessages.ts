@@ -15,18 +15,18 @@ export const haStepMessages = defineMessages('haStep', {
 
   added: 'Added to HA.',
   alreadyManaged: 'Already managed by HA.',
-  templateNotAllowed: 'Guest {vmid} is a template and cannot be managed by HA.',
+  templateNotAllowed: '{guest} is a template and cannot be managed by HA.',
   removed: 'Removed from HA.',
   stateSet: 'HA state set to "{state}".',
   stateAlreadySet: 'The HA state is already "{state}".',
   settingsChanged: 'HA settings updated.',
   settingsUnchanged: 'The HA settings already have these values.',
-  guestNotManaged: 'Guest {vmid} is not managed by HA. Add it to HA first.',
+  guestNotManaged: '{guest} is not managed by HA. Add it to HA first.',
   resourceNotManaged: '{sid} is not managed by HA. Add it to HA first.',
   notRunning: 'The guest is not running.',
-  ignored: 'HA is set to ignore guest {vmid}. Migrate it without HA.',
-  busy: 'An HA operation is already in progress for guest {vmid} ({state}), so a new request would be ignored. Wait for the operation to finish.',
-  guestNoLongerExists: 'Guest {vmid} no longer exists. Remove it from HA.',
+  ignored: 'HA is set to ignore {guest}. Migrate it without HA.',
+  busy: 'An HA operation is already in progress for {guest} ({state}), so a new request would be ignored. Wait for the operation to finish.',
+  guestNoLongerExists: 'VMID {vmid} no longer exists. Remove it from HA.',
 
   disarmUnsupported:
     'HA cannot be disarmed on this cluster. Disarming requires pve-ha-manager 5.1.3 or later.',

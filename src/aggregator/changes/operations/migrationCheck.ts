@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { sidLabel } from '../../../contract/guestName.ts';
 import { localResourceMessages } from '../../../ha/localResources/localResourceMessages.ts';
 import {
   finding,
@@ -128,8 +129,10 @@ export function reportedBlockers(
     ...optionalBlocker(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
       migrationCheckMessages.targetLacksMappedDevice({ devices, node }),
     ),
-    ...optionalBlocker(separatedSids, 'haRule', (sids) =>
-      localResourceMessages.negativeAffinityConflict({ sids, node }),
+    ...optionalBlocker(
+      separatedSids.map((sid) => sidLabel(sid)),
+      'haRule',
+      (sids) => localResourceMessages.negativeAffinityConflict({ sids, node }),
     ),
     ...(blocking.length > separatedSids.length
       ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]

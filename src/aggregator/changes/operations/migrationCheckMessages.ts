@@ -2,19 +2,19 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Reasons why a guest cannot migrate, and details of migration targets and drain plans. */
 export const migrationCheckMessages = defineMessages('migrationCheck', {
-  alreadyMigrating: 'Guest {vmid} is already migrating. Wait for the migration to finish.',
-  haAlreadyMoving: 'HA is already moving guest {vmid}. Wait for it to finish.',
-  otherRunMigrating: 'Guest {vmid} is already being migrated by another operation.',
-  guestBlocked: 'Guest {vmid} cannot be migrated. {reason}',
-  targetBlocked: 'Guest {vmid} cannot be migrated to {node}. {reason}',
+  alreadyMigrating: '{guest} is already migrating. Wait for the migration to finish.',
+  haAlreadyMoving: 'HA is already moving {guest}. Wait for it to finish.',
+  otherRunMigrating: '{guest} is already being migrated by another operation.',
+  guestBlocked: '{guest} cannot be migrated. {reason}',
+  targetBlocked: '{guest} cannot be migrated to {node}. {reason}',
   canceled: 'A partial copy of the local disks may remain on the target node. Check its storage.',
   startFailedOnTarget: 'HA could not start the guest on {node}.',
   leftStopped:
     'The guest was running before the migration but is now stopped. Fix the problem, then start the guest.',
 
-  partnerBlocked: 'HA would also migrate guest {vmid}, which cannot be moved to that node. {reason}',
-  partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
-  migratesWithPartner: 'HA will migrate it along with {sid}. {reason}',
+  partnerBlocked: 'HA would also migrate {guest}, which cannot be moved to that node. {reason}',
+  partnerAtRisk: 'HA would also migrate {guest}. {reason}',
+  migratesWithPartner: 'HA will migrate it along with {guest}. {reason}',
   localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
   mappedDevices:
     'The guest cannot be live-migrated because it uses a mapped device ({devices}). Shut down the guest first.',
@@ -30,6 +30,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',
   targetsNotReported: 'Proxmox did not report which nodes the guest can migrate to.',
+  sameForNodes: 'The same applies to {nodes}.',
   noOtherNode: 'No other nodes are available.',
   relocateOrShutDown:
     'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',

@@ -1,3 +1,4 @@
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { blockerMessage } from '../../../contract/operate/preconditions.ts';
 import { checkPlacement } from '../../../ha/localResources/checkPlacement.ts';
 import {
@@ -101,20 +102,24 @@ const guestBlockerCodes: ReadonlyMap<PlacementTopic, string> = new Map([
 ]);
 
 /** Returns what prevents any migration of a guest, or `null` if nothing does. */
-export function guestBlocker(vmid: number, { lock, targets }: MigrationAssessment): StepBlocker | null {
-  if (lock === 'migrate') return alreadyMigratingBlocker(vmid);
+export function guestBlocker(guest: NamedGuest, { lock, targets }: MigrationAssessment): StepBlocker | null {
+  if (lock === 'migrate') return alreadyMigratingBlocker(guest);
   if (lock !== null)
-    return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
+    return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, guest) };
   for (const { topic, text: reason } of targets.flatMap((target) => blockersOf(findingsOf(target)))) {
     const code = guestBlockerCodes.get(topic);
-    if (code !== undefined) return { code, message: migrationCheckMessages.guestBlocked({ vmid, reason }) };
+    if (code !== undefined)
+      return { code, message: migrationCheckMessages.guestBlocked({ guest: guestLabel(guest), reason }) };
   }
   return null;
 }
 
 /** Returns the blocker for a guest that another migration has locked. */
-export function alreadyMigratingBlocker(vmid: number): StepBlocker {
-  return { code: 'guest_locked', message: migrationCheckMessages.alreadyMigrating({ vmid }) };
+export function alreadyMigratingBlocker(guest: NamedGuest): StepBlocker {
+  return {
+    code: 'guest_locked',
+    message: migrationCheckMessages.alreadyMigrating({ guest: guestLabel(guest) }),
+  };
 }
 
 /** Checks the running guests that HA would migrate along with this one. Returns their blockers by target. */
@@ -132,7 +137,7 @@ async function readPartnerFindings(
     for (const query of await readMigrationQueries(probe, { ...guest, node: guest.node }, others, null)) {
       const blocker = blockersOf(checkPlacement(query)).find(({ topic }) => topic !== 'nodeState');
       if (blocker === undefined) continue;
-      const text = migrationCheckMessages.partnerBlocked({ vmid, reason: blocker.text });
+      const text = migrationCheckMessages.partnerBlocked({ guest: guestLabel(guest), reason: blocker.text });
       const { name } = query.target;
       byTarget.set(name, [...(byTarget.get(name) ?? []), finding('blocker', 'haPartner', text)]);
     }

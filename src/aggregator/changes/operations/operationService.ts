@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
@@ -210,7 +211,7 @@ export class OperationService {
         throw new ChangeRejectedError(
           404,
           reasonCodes.guestDeleted,
-          changeServiceMessages.guestNoLongerExists({ vmid, cluster: cluster.key }),
+          changeServiceMessages.guestNoLongerExists({ guest: guestLabel({ vmid }), cluster: cluster.key }),
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
@@ -221,7 +222,7 @@ export class OperationService {
         }),
       );
     } catch (error) {
-      throw error instanceof HttpFailure ? guestUnreadable(cluster, vmid, error) : error;
+      throw error instanceof HttpFailure ? guestUnreadable(cluster, { vmid }, error) : error;
     }
   }
 

@@ -2,7 +2,6 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Rejections and results that are common to all operations, and those of node operations. */
 export const operationStepMessages = defineMessages('operationStep', {
-  guestLabel: 'guest {vmid}',
   nodeLabel: 'node {node}',
   unnamedSubject: 'the target',
   guestStatus: 'The guest is {state} on {node}.',

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../contract/operate/guest/guestOperationMessages.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -84,14 +85,23 @@ function withMigrationLock(
     if (migrationTargetOf(item) === null || vmid === null) return executeItem(item, control);
     const holder = await control.withStoreRetry(() => claims.claimMigration(cluster.key, vmid, item));
     if (holder !== null) {
+      const guest = { ...item, vmid };
       const { code, message } =
         item.op === 'migrate'
-          ? alreadyMigratingBlocker(vmid)
-          : { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
+          ? alreadyMigratingBlocker(guest)
+          : {
+              code: 'ha_busy',
+              message: migrationCheckMessages.haAlreadyMoving({ guest: guestLabel(guest) }),
+            };
       // Retry only for a drain or the same target. Otherwise, the guest would be migrated a second time.
       const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameTarget
-        ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
+        ? failItem(
+            item,
+            clock,
+            otherRunReason,
+            migrationCheckMessages.otherRunMigrating({ guest: guestLabel(guest) }),
+          )
         : failItem(item, clock, code, `${message} ${changeServiceMessages.stepChangedNothing()}`);
     }
     const result = await executeItem(item, control);

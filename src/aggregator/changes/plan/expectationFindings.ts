@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { bootOrderOf } from '../guest/bootDisk.ts';
@@ -40,7 +41,7 @@ export function expectationFindings(
         blocked(
           'changed_since_edit',
           planFindingMessages.changedSinceEdit({
-            vmid,
+            guest: guestLabel({ kind, vmid }),
             fields: changedFields.join(', '),
           }),
           'expect',

@@ -83,7 +83,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   existingVolume: '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox.',
   notBackedUp: 'Backups will not include {disk}. To include it, set the backup option to true.',
   notReplicable:
-    '{disk}: guest {vmid} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
+    '{disk}: {guest} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
   storageUnknown: 'Node {node} has no storage named {storage}.',
   storageUnavailable: 'Storage {storage} is not available on {node}.',
   storageNotForVmDisks: 'Storage {storage} does not allow VM disks. Its content types are {content}.',
@@ -107,34 +107,34 @@ export const planFindingMessages = defineMessages('planFinding', {
   rootVolumeMissing:
     'A container with mount points also needs an explicit root disk. Set storage and disk_gb.',
 
-  templateMissing: 'Template {vmid} does not exist, or it is not visible to the API token.',
-  templateNodeUnknown: 'Proxmox did not report which node template {vmid} is on.',
-  templateUnreadable: 'Cannot read template {vmid}: {error}.',
-  notATemplate: 'Guest {vmid} is not a template. Convert it first.',
+  templateMissing: 'No template has VMID {vmid}, or it is not visible to the API token.',
+  templateNodeUnknown: 'Proxmox did not report which node template {guest} is on.',
+  templateUnreadable: 'Cannot read template {guest}: {error}.',
+  notATemplate: '{guest} is not a template. Convert it first.',
   templateLocked:
-    'Template {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
+    'Template {guest} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
   linkedCloneUnsupported:
-    'The storage of template {vmid} does not support linked clones. Remove full_clone to create a full clone.',
+    'The storage of template {guest} does not support linked clones. Remove full_clone to create a full clone.',
   templateOnLocalStorage:
-    '{disk} of template {vmid} is on {storage}, which is local to {source} and not accessible from {node}. Create the guest on {source}.',
+    '{disk} of template {guest} is on {storage}, which is local to {source} and not accessible from {node}. Create the guest on {source}.',
   cloneTargetNotShared:
     'Cloning to another node requires shared storage, but {storage} is local to {node}. Create the guest on {source}, or choose a shared storage.',
   cloneStorageMissingOnSource:
-    'Storage {storage} is not available on {source}, where template {vmid} is located. Choose a storage that is available on both nodes.',
+    'Storage {storage} is not available on {source}, where template {guest} is located. Choose a storage that is available on both nodes.',
   templateDiskAmbiguous:
-    'Cannot determine which disk of template {vmid} the size applies to. Specify the size under disks.',
+    'Cannot determine which disk of template {guest} the size applies to. Specify the size under disks.',
   diskFromTemplate:
     '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
   guestMissing:
-    'Guest {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
-  wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node field.',
-  guestUnreadable: 'Cannot read the state of guest {vmid}: {error}.',
-  configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
+    'VMID {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
+  wrongNode: '{guest} is on {actual}, not {node}. Correct or remove the node field.',
+  guestUnreadable: 'Cannot read the state of {guest}: {error}.',
+  configUnreadable: 'Cannot read the configuration of {guest}: {error}.',
   diskAmbiguous:
-    'Cannot apply disk_gb because guest {vmid} has no disk in its boot order. Specify the size under disks.',
-  guestLocked: 'Guest {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
-  updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
+    'Cannot apply disk_gb because {guest} has no disk in its boot order. Specify the size under disks.',
+  guestLocked: '{guest} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
+  updatesTemplate: '{guest} is a template. Future clones will inherit the change.',
   templateDiskNotResizable:
     'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop: 'Cannot change {keys} while the guest is {status}. Shut it down, then create a new plan.',
@@ -142,14 +142,12 @@ export const planFindingMessages = defineMessages('planFinding', {
     'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',
   changedSinceEdit:
-    'Guest {vmid} has changed since you started editing it ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
+    '{guest} has changed since you started editing it ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
   coresBelowVcpus:
     '{guest} will fail to start because its vCPU count ({vcpus}) exceeds the new total number of cores ({total}). Reduce its vCPU count in Proxmox.',
   alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',
-  guest: 'Guest {vmid}',
-  template: 'Template {vmid}',
   memoryBelowBalloon:
     '{guest} has a minimum memory (balloon) of {balloon} MiB, which exceeds the new memory size. Lower the minimum in Proxmox first.',
   protectedVolumes:
@@ -168,11 +166,11 @@ export const planFindingMessages = defineMessages('planFinding', {
 
   requiresApproval: 'Applying this change creates a deletion request, which must be approved separately.',
   deletionAlreadyRequested: 'Deletion request {id} is already open for this guest.',
-  otherRequestOpen: 'Guest {vmid} has an open {action} request ({id}). That request must be closed first.',
-  guestProtected: 'Guest {vmid} is protected from removal. Disable its protection in Proxmox first.',
-  deletesTemplate: 'Guest {vmid} is a template. Any linked clones depend on it.',
-  stopBeforeDeletion: 'Guest {vmid} is {status}. It must be stopped before the request can be executed.',
-  lockedBeforeDeletion: 'Guest {vmid} is locked ({lock}) and cannot be deleted until the lock is released.',
+  otherRequestOpen: '{guest} has an open {action} request ({id}). That request must be closed first.',
+  guestProtected: '{guest} is protected from removal. Disable its protection in Proxmox first.',
+  deletesTemplate: '{guest} is a template. Any linked clones depend on it.',
+  stopBeforeDeletion: '{guest} is {status}. It must be stopped before the request can be executed.',
+  lockedBeforeDeletion: '{guest} is locked ({lock}) and cannot be deleted until the lock is released.',
   haEffectUnknown: 'The effect on HA is unknown. Try again when the HA configuration can be read.',
   guestOnNode: '{name} on {node}',
 

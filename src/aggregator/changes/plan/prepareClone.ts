@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
@@ -76,7 +77,7 @@ export async function prepareClone(
   if (template.node === null)
     return blockedClone(
       'template_node_unknown',
-      planFindingMessages.templateNodeUnknown({ vmid: templateVmid }),
+      planFindingMessages.templateNodeUnknown({ guest: guestLabel(template) }),
     );
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
   try {
@@ -85,19 +86,22 @@ export async function prepareClone(
     const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return blockedClone(
       'template_unreadable',
-      planFindingMessages.templateUnreadable({ vmid: templateVmid, error: reason }),
+      planFindingMessages.templateUnreadable({ guest: guestLabel(template), error: reason }),
     );
   }
   // The resource list lacks the template flag for a node that reports no metrics.
   if (!template.template && config.values.template !== '1')
-    return blockedClone('template_not_a_template', planFindingMessages.notATemplate({ vmid: templateVmid }));
+    return blockedClone(
+      'template_not_a_template',
+      planFindingMessages.notATemplate({ guest: guestLabel(template) }),
+    );
   const findings: PlanFinding[] = [];
   const lock = config.values.lock ?? template.lock;
   if (lock !== null)
     findings.push(
       blocked(
         'template_locked',
-        planFindingMessages.templateLocked({ vmid: templateVmid, lock }),
+        planFindingMessages.templateLocked({ guest: guestLabel(template), lock }),
         'template_vmid',
       ),
     );
@@ -108,7 +112,7 @@ export async function prepareClone(
     findings.push(
       blocked(
         'linked_clone_not_supported',
-        planFindingMessages.linkedCloneUnsupported({ vmid: templateVmid }),
+        planFindingMessages.linkedCloneUnsupported({ guest: guestLabel(template) }),
         'full_clone',
       ),
     );
@@ -132,7 +136,7 @@ export async function prepareClone(
           'template_not_reachable',
           planFindingMessages.templateOnLocalStorage({
             disk: key,
-            vmid: templateVmid,
+            guest: guestLabel(template),
             storage,
             source: template.node,
             node: payload.node,
@@ -159,7 +163,7 @@ export async function prepareClone(
       blocked(
         'storage_unknown',
         planFindingMessages.cloneStorageMissingOnSource({
-          vmid: templateVmid,
+          guest: guestLabel(template),
           source: template.node,
           storage: payload.storage,
         }),
@@ -204,7 +208,7 @@ export async function prepareClone(
     findings.push(
       blocked(
         reasonCodes.diskAmbiguous,
-        planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }),
+        planFindingMessages.templateDiskAmbiguous({ guest: guestLabel(template) }),
         'disk_gb',
       ),
     );
@@ -247,12 +251,7 @@ export async function prepareClone(
     ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
     ...(await machineFindings(probe, payload.node, config.values.machine)),
     ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
-    ...existingSettingFindings(
-      kind,
-      planFindingMessages.template({ vmid: templateVmid }),
-      config.values,
-      overrides,
-    ),
+    ...existingSettingFindings(kind, guestLabel(template), config.values, overrides),
     ...(await tagFindings(config.values.tags, overrides.tags, probe)),
   );
   const calls: PreparedCall[] = [

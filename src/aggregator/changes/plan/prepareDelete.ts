@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
@@ -42,7 +43,10 @@ export async function prepareDelete(
     return blockedChange(
       [
         ...nodeFindings(facts, node, false),
-        blocked('guest_unreadable', planFindingMessages.guestUnreadable({ vmid, error: reason })),
+        blocked(
+          'guest_unreadable',
+          planFindingMessages.guestUnreadable({ guest: guestLabel(guest), error: reason }),
+        ),
       ],
       'unreadable',
       guest.name,
@@ -61,7 +65,7 @@ export async function prepareDelete(
         : blocked(
             'other_request_open',
             planFindingMessages.otherRequestOpen({
-              vmid,
+              guest: guestLabel(guest),
               action: actionOf(openRequest).label,
               id: openRequest.id,
             }),
@@ -71,13 +75,15 @@ export async function prepareDelete(
     ...(await missingPrivilegeFindings([privilegeRequirementOf(guardedActions.destroy, vmid)], probe)),
   );
   if (config.values.protection === '1')
-    findings.push(blocked('guest_protected', planFindingMessages.guestProtected({ vmid })));
+    findings.push(
+      blocked('guest_protected', planFindingMessages.guestProtected({ guest: guestLabel(guest) })),
+    );
   if (guest.template || config.values.template === '1') {
     const clones = await probe.linkedClones({ vmid, kind: diff.kind, node, config: config.values });
     findings.push(
       clones.length === 0
-        ? warning('guest_is_template', planFindingMessages.deletesTemplate({ vmid }))
-        : blocked('template_in_use', linkedClonesText(vmid, clones)),
+        ? warning('guest_is_template', planFindingMessages.deletesTemplate({ guest: guestLabel(guest) }))
+        : blocked('template_in_use', linkedClonesText(guest, clones)),
     );
   }
   if (current.status !== 'stopped')
@@ -85,14 +91,16 @@ export async function prepareDelete(
       warning(
         'guest_not_stopped',
         planFindingMessages.stopBeforeDeletion({
-          vmid,
+          guest: guestLabel(guest),
           status: current.status ?? changeServiceMessages.unknownState(),
         }),
       ),
     );
   const lock = config.values.lock ?? current.lock;
   if (lock !== null)
-    findings.push(warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ vmid, lock })));
+    findings.push(
+      warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ guest: guestLabel(guest), lock })),
+    );
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
   if (ha === null) findings.push(blocked('ha_unknown', planFindingMessages.haEffectUnknown()));
   // Prefer the name in the configuration. The resource list lags by up to 10s after a creation or rename.

@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
@@ -60,7 +61,11 @@ export function findGuest(
   if (guest.node !== node)
     return blocked(
       'toctou_mismatch',
-      planFindingMessages.wrongNode({ vmid, actual: guest.node ?? planFindingMessages.unknownNode(), node }),
+      planFindingMessages.wrongNode({
+        guest: guestLabel(guest),
+        actual: guest.node ?? planFindingMessages.unknownNode(),
+        node,
+      }),
       'node',
       guest.node,
     );
@@ -90,7 +95,7 @@ export async function prepareUpdate(
         ...findings,
         blocked(
           'guest_unreadable',
-          planFindingMessages.configUnreadable({ vmid: payload.vmid, error: reason }),
+          planFindingMessages.configUnreadable({ guest: guestLabel(guest), error: reason }),
         ),
       ],
       'unreadable',
@@ -109,7 +114,7 @@ export async function prepareUpdate(
     findings.push(
       blocked(
         reasonCodes.diskAmbiguous,
-        planFindingMessages.diskAmbiguous({ vmid: payload.vmid }),
+        planFindingMessages.diskAmbiguous({ guest: guestLabel(guest) }),
         'disk_gb',
       ),
     );
@@ -123,9 +128,13 @@ export async function prepareUpdate(
   );
   const lock = state.live.lock ?? guest.lock;
   if (lock !== null && lock !== undefined)
-    findings.push(blocked('guest_locked', planFindingMessages.guestLocked({ vmid: payload.vmid, lock })));
+    findings.push(
+      blocked('guest_locked', planFindingMessages.guestLocked({ guest: guestLabel(guest), lock })),
+    );
   if (guest.template)
-    findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
+    findings.push(
+      warning('guest_is_template', planFindingMessages.updatesTemplate({ guest: guestLabel(guest) })),
+    );
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   const {
     changes,
@@ -176,9 +185,7 @@ export async function prepareUpdate(
       ? cpuFindings(facts, node, { ...state.next, ...params })
       : []),
   );
-  findings.push(
-    ...existingSettingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
-  );
+  findings.push(...existingSettingFindings(kind, guestLabel(guest), state.next, params));
   findings.push(...stopFindings(requested, offlineKeys, status, state.live));
   if (alreadyPending.length > 0)
     findings.push(
@@ -283,7 +290,11 @@ async function replicationFindings(
   return unreplicable.map(({ key, storage }) =>
     blocked(
       'disk_not_replicable',
-      planFindingMessages.notReplicable({ disk: key, vmid, storage: String(storage) }),
+      planFindingMessages.notReplicable({
+        disk: key,
+        guest: guestLabel(facts.guests.get(vmid) ?? { vmid }),
+        storage: String(storage),
+      }),
       'disks',
     ),
   );

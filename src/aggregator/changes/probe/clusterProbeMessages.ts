@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Reasons why a live read from Proxmox gave no usable data. They follow a colon in a longer message. */
 export const clusterProbeMessages = defineMessages('clusterProbe', {
-  guestHidden: 'guest {vmid} exists but is not visible; the API token may lack VM.Audit on it',
+  guestHidden: 'VMID {vmid} exists but is not visible; the API token may lack VM.Audit on it',
   invalidClusterStatus: 'the cluster status or resource list has an unexpected format',
   invalidGuestConfig: 'the configuration of {kind}/{vmid} has an unexpected format',
   invalidGuestStatus: 'the status of {kind}/{vmid} has an unexpected format',

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -46,6 +47,6 @@ export async function linkedClones(
 }
 
 /** Explains that a template cannot be deleted while it has linked clones. */
-export function linkedClonesText(vmid: number, clones: readonly number[]): string {
-  return changeServiceMessages.templateHasClones({ vmid, clones: clones.join(', ') });
+export function linkedClonesText(template: NamedGuest, clones: readonly number[]): string {
+  return changeServiceMessages.templateHasClones({ guest: guestLabel(template), clones: clones.join(', ') });
 }

@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
@@ -46,16 +47,22 @@ export async function newGuestFindings(
   if (keys !== '') findings.push(warning('disks_not_in_backup', notInBackupMessage({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
-  if (listEntry.vmid !== null && facts.guests.has(listEntry.vmid) && options.disconnect_network !== true) {
+  const original = listEntry.vmid === null ? undefined : facts.guests.get(listEntry.vmid);
+  if (original !== undefined && options.disconnect_network !== true) {
     const addresses = staticAddresses(config.values).join(', ');
     if (addresses !== '')
       findings.push(
-        warning('duplicate_address', restoreMessages.duplicateAddress({ addresses, vmid: listEntry.vmid })),
+        warning(
+          'duplicate_address',
+          restoreMessages.duplicateAddress({ addresses, guest: guestLabel(original) }),
+        ),
       );
     if (options.keep_mac_addresses === true)
-      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ vmid: listEntry.vmid })));
+      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ guest: guestLabel(original) })));
     else if (addresses === '' && listEntry.kind === 'qemu')
-      findings.push(note('static_address_kept', restoreMessages.staticAddressKept({ vmid: listEntry.vmid })));
+      findings.push(
+        note('static_address_kept', restoreMessages.staticAddressKept({ guest: guestLabel(original) })),
+      );
   }
   if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
   if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));

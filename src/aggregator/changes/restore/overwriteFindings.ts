@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parseSize } from '../../../pve/guestHardware.ts';
 import { storageOf, volumesOf } from '../guest/volumes.ts';
@@ -33,6 +34,7 @@ export async function overwriteFindings(
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { kind, config } = guest;
+  const params = { guest: guestLabel({ kind, vmid, name: config.name ?? config.hostname }) };
   if (backup.listEntry.vmid !== vmid)
     return [
       blocked(
@@ -41,11 +43,9 @@ export async function overwriteFindings(
       ),
     ];
   if (backup.listEntry.kind !== kind)
-    return [blocked('backup_type_mismatch', restoreMessages.guestTypeMismatch({ vmid }))];
-  if (config.protection === '1')
-    return [blocked('guest_protected', restoreMessages.guestProtected({ vmid }))];
-  if (config.template === '1')
-    return [blocked('guest_is_template', restoreMessages.guestIsTemplate({ vmid }))];
+    return [blocked('backup_type_mismatch', restoreMessages.guestTypeMismatch(params))];
+  if (config.protection === '1') return [blocked('guest_protected', restoreMessages.guestProtected(params))];
+  if (config.template === '1') return [blocked('guest_is_template', restoreMessages.guestIsTemplate(params))];
 
   // Only a VM's old disks are freed before the new ones are allocated.
   const freedBytes = new Map<string, number>();

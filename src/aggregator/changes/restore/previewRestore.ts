@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { RestorePreview, RestorePreviewRequest } from '../../../contract/operate/restore.ts';
@@ -36,7 +37,7 @@ export async function previewRestore(
     throw new ChangeRejectedError(
       409,
       reasonCodes.guestDeleted,
-      changeServiceMessages.guestNoLongerExists({ vmid: owner, cluster: key }),
+      changeServiceMessages.guestNoLongerExists({ guest: guestLabel({ vmid: owner }), cluster: key }),
     );
   const nodesWithAccess = locations.map(({ node }) => node).sort();
   const node =

@@ -53,21 +53,20 @@ export const restoreMessages = defineMessages('restore', {
     'The backup does not contain {keys}. These volumes will be empty in the restored container.',
   privileged: 'The container is privileged. Its root user is also root on the node.',
   duplicateAddress:
-    'The backup contains a static IP address ({addresses}) that guest {vmid} may still be using. Disconnect the network or change the address before you start the restored guest.',
+    'The backup contains a static IP address ({addresses}) that {guest} may still be using. Disconnect the network or change the address before you start the restored guest.',
   duplicateMac:
-    'Guest {vmid} may still be using the same MAC addresses. Do not run both guests on the same network.',
+    '{guest} may still be using the same MAC addresses. Do not run both guests on the same network.',
   staticAddressKept:
-    'The restored VM will keep any static IP addresses of VM {vmid}. Disconnect its network to avoid a conflict.',
+    'The restored VM will keep any static IP addresses of {guest}. Disconnect its network to avoid a conflict.',
   onbootOff: 'Start at boot will be turned off.',
   restoredAsTemplate: 'This is a backup of a template, so it will be restored as a template.',
 
   vmidMismatch: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
   guestTypeMismatch:
-    'The backup and guest {vmid} are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
-  guestProtected:
-    'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
+    'The backup and {guest} are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
+  guestProtected: '{guest} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
   guestIsTemplate:
-    'Guest {vmid} is a template, and linked clones may depend on its disks. Restore the backup to a new VMID instead.',
+    '{guest} is a template, and linked clones may depend on its disks. Restore the backup to a new VMID instead.',
 
   targetLabel: 'VMID {vmid}',
   vmidFree: 'VMID {vmid} is not in use.',

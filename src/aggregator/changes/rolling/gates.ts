@@ -1,4 +1,5 @@
 import type { Message } from '../../../base/messageCatalog.ts';
+import { sidLabel } from '../../../contract/guestName.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { OutageCheck, OutageRisk } from '../../../contract/model/nodeOutage.ts';
 import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
@@ -172,7 +173,9 @@ function haWaitReasons({ liveState: { haRows, facts } }: GateInput): WaitReason[
   });
   const busyMessages = services.flatMap(({ sid, state, crm_state: crmState }) => {
     const unsettled = [crmState, state].find((value) => value !== null && !settledHaStates.has(value));
-    return unsettled == null ? [] : messages.haBusy.message({ sid: sid ?? '', state: unsettled });
+    if (unsettled == null) return [];
+    const params = { sid: sid ?? '', guest: sidLabel(sid ?? ''), state: unsettled };
+    return messages.haBusy.message(params);
   });
   const isMasterReady = master === 'active' || master === 'idle';
   return [...(isMasterReady ? [] : [messages.haMasterNotReady.message()]), ...lrms, ...busyMessages].map(

@@ -20,8 +20,8 @@ export const gateMessages = defineMessages('rollingGate', {
   haMasterNotReady: 'HA has no active master.',
   lrmNotReady: 'The local resource manager on {node} is not ready. Its status is "{status}".',
   lrmSilent: 'HA has not reported from {node} yet.',
-  haBusy: 'HA is still processing {sid} (state: {state}).',
-  newAlarm: 'A new critical alarm was raised for {subject}: {summary}',
+  haBusy: 'HA is still processing {guest} (state: {state}).',
+  newAlarm: 'A critical alarm is active for {subject}: {summary}',
   taskRunning: 'A task of type "{type}" is running on {node}.',
   packagesIncomplete:
     'The installation of {packages} on {node} has not finished. If it was interrupted, run "dpkg --configure -a" on the node.',
@@ -87,7 +87,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   previewExpired: 'The preview has expired or belongs to another cluster. Request a new preview.',
   blocked: 'The rolling update cannot start. {reasons}',
   consentRequired:
-    'The rolling update must shut down {count:guest|guests} {vmids}. Allow the shutdown, or migrate or stop {count:it|them} and request a new preview.',
+    'The rolling update must shut down {count:VMID|VMIDs} {vmids}. Allow the shutdown, or migrate or stop {count:it|them} and request a new preview.',
   runUnknown: 'Rolling update {uuid} was not found.',
   otherNodeInProgress:
     'A rolling update started by {actor} is in progress on {node}, so two nodes could be down at once. Pause or cancel the rolling update first.',
@@ -164,7 +164,7 @@ export const rollingMessages = defineMessages('rolling', {
   guestMayHaveMoved: '{guest} might not have been migrated back to {node}.',
   guestStopped: '{guest} on {node} is not running.',
   guestStateChanged: '{guest} on {node} was {before} before the run, and is now {status}.',
-  guestRemoved: 'Guest {vmid} was on {node} before the run, and no longer exists.',
+  guestRemoved: 'VMID {vmid} was on {node} before the run, and no longer exists.',
   guestsUnchecked:
     'The cluster could not be read, so its guests were not compared with the start of the run.',
   nodeGuestsUnchecked: 'The state of the guests on {node} could not be read.',

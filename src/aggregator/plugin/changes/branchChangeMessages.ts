@@ -23,19 +23,18 @@ export const branchChangeMessages = defineMessages('branchChange', {
   vmidMissing: 'The change does not include a VMID.',
   noClusterMatches: 'No registered cluster matches VMID {vmid}.',
   multipleClustersMatch: 'VMID {vmid} could be in any of these clusters: {clusters}.',
-  nameMismatch: 'Guest {vmid} in {cluster} is named {actualName}, not {expectedName}.',
-  guestNotInCluster: 'Guest {vmid} was not found in {cluster}. Run Full Update in NetBox, then try again.',
+  nameMismatch: 'VMID {vmid} in {cluster} is named {actualName}, not {expectedName}.',
+  guestNotInCluster: 'VMID {vmid} was not found in {cluster}. Run Full Update in NetBox, then try again.',
   guestNotInNetBox:
-    'NetBox has no virtual machine for guest {vmid} in {cluster}. Run Full Update in NetBox, then try again.',
+    'NetBox has no virtual machine for VMID {vmid} in {cluster}. Run Full Update in NetBox, then try again.',
   vmidNotRecorded:
     'NetBox has no VMID for {vm}. If the guest exists, run Full Update. If its creation failed, delete the virtual machine and add it again in a new branch.',
   vmidConflict: 'NetBox has more than one VMID for {vm}. Run Full Update, then try again.',
   uuidChanged:
-    'The UUID of guest {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
+    'The UUID of VMID {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
   nameChanged:
-    'The name of guest {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
-  guestUnreadable:
-    'Guest {vmid} in {cluster} cannot be read: {reason}. Try again when its node is reachable.',
+    'The name of VMID {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
+  guestUnreadable: 'VMID {vmid} in {cluster} cannot be read: {reason}. Try again when its node is reachable.',
   multipleVmsMatch:
     'NetBox has several virtual machines named {vm} with the same VMID ({clusters}), and the plugin does not identify which one changed. Change them in separate branches.',
   noCluster: 'no cluster',
@@ -82,6 +81,6 @@ export const branchChangeMessages = defineMessages('branchChange', {
   vmidNotSaved:
     'VMID {vmid} could not be recorded in NetBox ({reason}). Adopt the virtual machine in the next sync.',
   partsNotAdopted:
-    'The disks and interfaces of guest {vmid} could not be adopted in NetBox ({reason}). Adopt them in the next sync.',
+    'The disks and interfaces of VMID {vmid} could not be adopted in NetBox ({reason}). Adopt them in the next sync.',
   deletedByMerge: 'Deleted in NetBox by merging the branch {branch}',
 });

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { OrphanedVm } from '../../../netbox/reconcile/plan.ts';
 import { computeSweepCode } from '../../netbox/orphanConfirmation.ts';
 import type { StageRequest } from './stageRequest.ts';
@@ -67,7 +68,7 @@ export function unmarkedOrphans(orphans: readonly OrphanedVm[]): OrphanedVm[] {
 }
 
 function namesOf(guests: readonly OrphanedVm[]): string {
-  return guests.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
+  return guests.map(({ label, vmid }) => guestLabel({ vmid, name: label })).join(', ');
 }
 
 function keyOf({ netbox, cluster }: Requester): string {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { guestLabel } from '../../guestName.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 
@@ -33,6 +34,7 @@ export const fleetAlarmSchema = z.object({
     z.object({
       vmid: z.number(),
       name: z.string(),
+      label: z.string().optional().catch(undefined).describe('For display, such as `VM 101 (web-1)`.'),
       isStatusUnknown: z
         .boolean()
         .optional()
@@ -48,3 +50,8 @@ export const fleetAlarmSchema = z.object({
     .describe('The acknowledgment or silence that covers the alarm.'),
 });
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;
+
+/** Names a guest of an alarm. Alarms from earlier releases have no label, and repeat the VMID as a missing name. */
+export function alarmGuestLabel({ vmid, name, label }: FleetAlarm['guests'][number]): string {
+  return label ?? guestLabel({ vmid, name: name === String(vmid) ? null : name });
+}

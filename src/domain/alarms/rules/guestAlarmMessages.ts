@@ -19,6 +19,6 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   internalError: 'paused by an internal error',
   causeOfGuests: '{names}: {cause}',
   paused: 'paused',
-  lockBlocks: 'Guest {vmid} is locked ({lock}), so it cannot be started, backed up or migrated.',
+  lockBlocks: '{guest} is locked ({lock}), so it cannot be started, backed up or migrated.',
   unlock: 'If no task is using the guest, run "{command}" on {node}.',
 });

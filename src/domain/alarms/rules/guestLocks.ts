@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { nameText } from '../../text/labels.ts';
 import type { Alarm } from '../alarm.ts';
@@ -17,7 +18,9 @@ export function describeLocks(
   if (locked.length === 0) return null;
   return {
     explanation: locked
-      .map(({ vmid, lock }) => guestAlarmMessages.lockBlocks({ vmid, lock: plainText(lock ?? '', 40) }))
+      .map((guest) =>
+        guestAlarmMessages.lockBlocks({ guest: guestLabel(guest), lock: plainText(guest.lock ?? '', 40) }),
+      )
       .join(' '),
     nextStep: locked
       .map(({ vmid, kind, node, lock }) =>

@@ -67,7 +67,8 @@ async function confirmSteps(
   steps: readonly OperationStep[],
 ): Promise<readonly OperationStep[]> {
   const title = operationCommandMessages.returnTitle({ node });
-  const lines = returnLines(steps, findColocatedGuests(context.model, clusterId, node, steps));
+  const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
+  const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));
   const choice = await confirmOnCluster(
     context,
     clusterId,
@@ -79,7 +80,12 @@ async function confirmSteps(
   );
   if (choice !== 'choose') return choice === 'confirm' ? steps : [];
   const picked = await context.host.pickMany(
-    steps.map((step) => ({ label: stepLabel(step), description: step.operation, picked: true, step })),
+    steps.map((step) => ({
+      label: stepLabel(step, guestOf),
+      description: step.operation,
+      picked: true,
+      step,
+    })),
     { title, placeHolder: operationCommandMessages.deselectGuests() },
   );
   if (picked === undefined || picked.length === 0) return [];

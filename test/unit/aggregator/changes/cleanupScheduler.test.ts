@@ -59,7 +59,7 @@ describe('the cleanup scheduler', () => {
         record.error ?? '',
         messagePattern(approvedActionMessages.resultUnknown, {
           action: approvedActionMessages.deletion(),
-          vmid: 105,
+          guest: /VM 105.*?/,
           cluster: 'lab',
         }),
       );

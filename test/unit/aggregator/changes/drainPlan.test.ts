@@ -20,6 +20,19 @@ describe('a drain plan', () => {
   const operations = (plan: Awaited<ReturnType<typeof planDrain>>) =>
     plan?.steps.map(({ vmid, action: operation, target }) => [vmid, operation, target]);
 
+  it('states a reason that rules out several nodes once, and names them all', async () => {
+    const cluster = three();
+    const rejection = { unavailable_storages: ['fast'] };
+    cluster.set('/nodes/pve1/qemu/107/migrate', {
+      ...free,
+      allowed_nodes: [],
+      not_allowed_nodes: { pve2: rejection, pve3: rejection },
+    });
+    const plan = (await assessDrain(cluster.api, 'pve1', new FakeClock(), null))?.plan;
+    const reason = plan?.steps.find(({ vmid }) => vmid === 107)?.reason ?? '';
+    assert.deepEqual(reason.match(/fast|pve\d/g)?.sort(), ['fast', 'pve2', 'pve3'], reason);
+  });
+
   it('reads the cluster once, and only the migration targets per guest', async () => {
     const cluster = three();
     cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });

@@ -161,7 +161,7 @@ describe('an intent change interrupted by a crash', () => {
     assert.deepEqual([item.outcome, item.reason], ['refused', 'interrupted']);
     assert.match(
       item.message ?? '',
-      messagePattern(applyResultMessages.interruptedNotCreated, { vmid: 140 }),
+      messagePattern(applyResultMessages.interruptedNotCreated, { guest: /VM 140.*?/ }),
     );
   });
 });

@@ -372,7 +372,7 @@ describe('a plan', () => {
         message ?? '',
         messagePattern(planFindingMessages.otherRequestOpen, {
           id: 42,
-          vmid: 105,
+          guest: /VM 105.*?/,
           action: approvedActionMessages.rollback(),
         }),
       );

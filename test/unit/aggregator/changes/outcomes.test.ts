@@ -168,7 +168,11 @@ describe('the outcome of a change', () => {
     assert.deepEqual([left.outcome, left.status], ['partly_done', 'failed']);
     assert.match(
       left.message ?? '',
-      messagePattern(applyResultMessages.leftoverLockedGuest, { vmid: 140, node: 'pve1', lock: 'create' }),
+      messagePattern(applyResultMessages.leftoverLockedGuest, {
+        guest: /VM 140.*?/,
+        node: 'pve1',
+        lock: 'create',
+      }),
     );
   });
 
@@ -350,7 +354,7 @@ describe('the outcome of a destroy', () => {
     assert.deepEqual([result.state, result.outcome], ['failed', 'partly_done']);
     assert.match(
       result.text,
-      messagePattern(approvedActionMessages.configRemains, { vmid: 105, node: 'pve1' }),
+      messagePattern(approvedActionMessages.configRemains, { guest: /VM 105.*?/, node: 'pve1' }),
     );
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
     assert.ok(entry);

@@ -42,7 +42,7 @@ describe('starting a guest that is still running', () => {
     assert.equal(await start.isInDesiredState(running(false), {}, api, null), false);
     assert.deepEqual(await start.blocker(running(false), {}, api), {
       code: 'guest_stopping',
-      message: guestStepMessages.shuttingDown({ vmid: 101 }),
+      message: guestStepMessages.shuttingDown({ guest: 'VM 101' }),
     });
   });
 });

@@ -49,7 +49,7 @@ describe('a destroy whose response is lost', () => {
       record.error ?? '',
       messagePattern(approvedActionMessages.resultUnknown, {
         action: approvedActionMessages.deletion(),
-        vmid: 105,
+        guest: /VM 105.*?/,
         cluster: 'lab',
       }),
     );

@@ -241,7 +241,7 @@ describe('IntentSession', () => {
     assert.match(
       opened.session.blockers()[0]?.text ?? '',
       messagePattern(applyBlockerMessages.guestChanged, {
-        vmid: 101,
+        guest: /VM 101.*?/,
         field: 'node',
         before: 'pve1',
         after: 'pve3',

@@ -129,7 +129,7 @@ describe('guest page', () => {
     const view = new GuestView(model, 'guest:demo.prod/101');
     assert.deepEqual(view.address, { connectionId: 'demo', cluster: 'prod', vmid: 101 });
     assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', vmLabel(101, 'guest-101')]);
-    assert.equal(new GuestView(model, 'guest:demo.prod/999').title, changeTextMessages.guest({ vmid: 999 }));
+    assert.equal(new GuestView(model, 'guest:demo.prod/999').title, 'VMID 999');
     assert.equal(new GuestView(model, 'nonsense').address, null);
   });
 
@@ -147,7 +147,7 @@ describe('guest page', () => {
     assert.ok(part !== null);
     assert.match(
       part.summary,
-      messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:101', node: 'pve1' }),
+      messagePattern(explanationMessages.alreadyRunning, { guest: /VM 101.*?/, node: 'pve1' }),
     );
     assert.equal(part.movement.code, placementViewMessages.stays.code);
     assert.deepEqual(

@@ -22,7 +22,7 @@ describe('the NetBox drift report', () => {
         'vm:prod/105: memory 4096 → 8192',
         `vm:prod/106: ${netboxViewMessages.missingInNetBox()}`,
         `old-web: ${netboxViewMessages.possibleMatch({ origin: 'entered by hand' })}`,
-        `110 (scratch): ${netboxViewMessages.deletedInProxmox()}`,
+        `VMID 110 (scratch): ${netboxViewMessages.deletedInProxmox()}`,
       ],
     );
   });

@@ -104,7 +104,7 @@ describe('bringing guests back', () => {
       followers.map(({ vmid }) => vmid),
       [102, 103],
     );
-    assert.match(returnLines(steps, followers).join('\n'), /101.*102.*103/s);
+    assert.match(returnLines(steps, () => undefined, followers).join('\n'), /101.*102.*103/s);
     assert.deepEqual(
       ['pve1', 'pve2'].map((node) => isInMaintenance(model, 'cluster:c0.prod', node)),
       [true, false],

@@ -6,8 +6,8 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   rollback: 'rollback',
   notDeleted: 'The guest was not deleted.',
   notRolledBack: 'The guest was not rolled back.',
-  privilegePurpose: 'the {action} of guest {vmid}',
-  resultUnknown: 'The result of the {action} of guest {vmid} in {cluster} is unknown: {reason}.',
+  privilegePurpose: 'the {action} of VMID {vmid}',
+  resultUnknown: 'The result of the {action} of {guest} in {cluster} is unknown: {reason}.',
   checkBeforeRetry:
     'Check the guest, its disks and its tasks on {node} in Proxmox before you create a new request.',
   responseLost: 'no response was received ({error})',
@@ -16,9 +16,8 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   guestStillListed: 'The cluster still lists the guest.',
   vmidReused: 'VMID {vmid} now appears to belong to another guest.',
 
-  guestProtected:
-    'Guest {vmid} in {cluster} is protected from removal. Disable its protection in Proxmox first.',
-  guestNotStopped: 'Guest {vmid} in {cluster} is {status}. Stop it first.',
+  guestProtected: '{guest} in {cluster} is protected from removal. Disable its protection in Proxmox first.',
+  guestNotStopped: '{guest} in {cluster} is {status}. Stop it first.',
   deleted: 'The guest was deleted.',
   deletedWithWarnings: 'The guest was deleted with {count} {count:warning|warnings}.',
   disksMayRemain: 'Some disks may remain. See the task log.',
@@ -29,20 +28,20 @@ export const approvedActionMessages = defineMessages('approvedAction', {
     'The guest was deleted, but the task failed. Proxmox reported: {error}. Check the task log for leftover resources.',
   deletionIncomplete: 'The deletion is still running or stopped partway.',
   configRemains:
-    'Proxmox reported: {error}. The disks of guest {vmid} were deleted, but its configuration remains on {node}. Remove the guest in Proxmox.',
+    'Proxmox reported: {error}. The disks of {guest} were deleted, but its configuration remains on {node}. Remove the guest in Proxmox.',
   disksUnknown: 'The aggregator cannot determine which disks still exist.',
   allDisksDeleted:
-    'Proxmox reported: {error}. All disks of guest {vmid} on {node} were deleted ({deleted}), but its configuration remains. Remove the guest in Proxmox.',
+    'Proxmox reported: {error}. All disks of {guest} on {node} were deleted ({deleted}), but its configuration remains. Remove the guest in Proxmox.',
   someDisksDeleted:
-    'Proxmox reported: {error}. Some disks of guest {vmid} on {node} were deleted ({deleted}). The others ({remaining}) and its configuration remain. Remove the guest in Proxmox.',
+    'Proxmox reported: {error}. Some disks of {guest} on {node} were deleted ({deleted}). The others ({remaining}) and its configuration remain. Remove the guest in Proxmox.',
 
-  snapshotMissing: 'Guest {vmid} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
+  snapshotMissing: '{guest} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
   snapshotRecreated:
-    'Snapshot {snapshot} of guest {vmid} in {cluster} was recreated after this request was submitted. Reject this request and create a new one.',
+    'Snapshot {snapshot} of {guest} in {cluster} was recreated after this request was submitted. Reject this request and create a new one.',
   snapshotIncomplete:
-    'Snapshot {snapshot} of guest {vmid} in {cluster} is incomplete ({state}). Choose another snapshot.',
+    'Snapshot {snapshot} of {guest} in {cluster} is incomplete ({state}). Choose another snapshot.',
   snapshotNotLatest:
-    '{disk} of guest {vmid} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
+    '{disk} of {guest} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
   dataLost: 'All data written to the disks since the snapshot will be lost.',
   runningWillRestart: 'The running guest will be powered off without a clean shutdown, then started again.',
   runningWillResume:
@@ -56,7 +55,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   rolledBack: 'The guest was rolled back.',
   rollbackIncomplete: 'The rollback is still running or stopped partway.',
   partlyRolledBack:
-    'Proxmox reported: {error}. Guest {vmid} is {status} and locked (rollback), and some of its disks may have been rolled back to {snapshot}. Unlock it in Proxmox and roll back again.',
+    'Proxmox reported: {error}. {guest} is {status} and locked (rollback), and some of its disks may have been rolled back to {snapshot}. Unlock it in Proxmox and roll back again.',
   failedAfterRollback: 'The guest was rolled back, but a later step failed: {error}.',
   guestRunning: 'The guest is running.',
   guestStatus: 'The guest is {status}.',

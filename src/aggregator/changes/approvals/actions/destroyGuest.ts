@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveTaskLogLine } from '../../../../pve/tasks.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
@@ -34,25 +35,29 @@ export const destroyGuest: GuardedAction = {
 
   findTarget: () => Promise.resolve(null),
 
-  async requestBlocker({ cluster, vmid, kind, node }, live, { api }) {
+  async requestBlocker(subject, live, { api }) {
+    const { cluster, vmid, kind, node } = subject;
     const { config } = live.snapshot;
     if (config.protection === '1')
       return {
         code: 'guest_protected',
-        message: approvedActionMessages.guestProtected({ vmid, cluster }),
+        message: approvedActionMessages.guestProtected({ guest: guestLabel(subject), cluster }),
       };
     const clones = await linkedClones(api, { vmid, kind, node, config });
-    return clones.length === 0 ? null : { code: 'template_in_use', message: linkedClonesText(vmid, clones) };
+    return clones.length === 0
+      ? null
+      : { code: 'template_in_use', message: linkedClonesText(subject, clones) };
   },
 
-  blocker({ cluster, vmid }, live) {
+  blocker(subject, live) {
+    const { cluster } = subject;
     return Promise.resolve(
       live.status === 'stopped'
         ? null
         : {
             code: 'guest_not_stopped',
             message: approvedActionMessages.guestNotStopped({
-              vmid,
+              guest: guestLabel(subject),
               cluster,
               status: live.status ?? changeServiceMessages.unknownState(),
             }),
@@ -105,7 +110,7 @@ export const destroyGuest: GuardedAction = {
         ? unknown(approvedActionMessages.deletionIncomplete())
         : {
             outcome: deriveOutcome('partial', 'error'),
-            message: approvedActionMessages.configRemains({ error: reason, vmid, node }),
+            message: approvedActionMessages.configRemains({ error: reason, guest: guestLabel(record), node }),
           };
     if (replacementReason(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (evidence.kind === 'task_lost') return unknown();
@@ -113,7 +118,7 @@ export const destroyGuest: GuardedAction = {
       const disks = await checkRemainingVolumes(api, live);
       if (disks === null) return unknown(approvedActionMessages.disksUnknown());
       const { deleted, remaining } = disks;
-      const params = { error: reason, vmid, node, deleted: deleted.join(', ') };
+      const params = { error: reason, guest: guestLabel(record), node, deleted: deleted.join(', ') };
       if (deleted.length > 0)
         return {
           outcome: deriveOutcome('partial', 'error'),

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import type {
   RequestAction,
   RequestTarget,
@@ -111,15 +112,16 @@ export type ActionSubject = Pick<ApprovalRequestRecord, 'cluster' | 'vmid' | 'ki
 
 /** Returns an unknown result whose message says where to check. `reason` is a clause, and `detail` a whole sentence. */
 export function unknownResult(
-  { vmid, cluster, node }: ApprovalRequestRecord,
+  record: ApprovalRequestRecord,
   { label }: Pick<GuardedAction, 'label'>,
   reason: string,
   detail?: string,
 ): ActionResult {
+  const { cluster, node } = record;
   return {
     outcome: deriveOutcome('unknown', 'noReply'),
     message: [
-      approvedActionMessages.resultUnknown({ action: label, vmid, cluster, reason }),
+      approvedActionMessages.resultUnknown({ action: label, guest: guestLabel(record), cluster, reason }),
       ...(detail === undefined ? [] : [detail]),
       approvedActionMessages.checkBeforeRetry({ node }),
     ].join(' '),

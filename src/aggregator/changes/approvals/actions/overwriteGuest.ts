@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import type { RequestBackup } from '../../../../contract/intent/approvalRequest.ts';
 import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -104,12 +105,19 @@ export const overwriteGuest: GuardedAction = {
     const { vmid, node, target } = subject;
     if (live.status !== 'stopped') {
       const status = live.status ?? changeServiceMessages.unknownState();
-      const message = approvedActionMessages.guestNotStopped({ vmid, cluster: subject.cluster, status });
+      const message = approvedActionMessages.guestNotStopped({
+        guest: guestLabel(subject),
+        cluster: subject.cluster,
+        status,
+      });
       return { code: 'guest_not_stopped', message };
     }
     const haState = haStateOf(live.facts, vmid);
     if (haState === 'started' || haState === 'enabled')
-      return { code: 'ha_would_start', message: overwriteMessages.haWouldStart({ vmid }) };
+      return {
+        code: 'ha_would_start',
+        message: overwriteMessages.haWouldStart({ guest: guestLabel(subject) }),
+      };
     const { backup, findings } = await inspect(subject, live, cluster);
     const blocker = firstBlocker(findings);
     if (blocker === null && backup !== null)
@@ -170,7 +178,8 @@ export const overwriteGuest: GuardedAction = {
       outcome: deriveOutcome('partial', 'error'),
       message,
     });
-    if (live === null) return partialResult(overwriteMessages.guestRemoved({ error, vmid }));
+    if (live === null)
+      return partialResult(overwriteMessages.guestRemoved({ error, vmid, guest: guestLabel(record) }));
     // Proxmox empties the configuration of a VM before it deletes a disk, but empties a container's configuration only
     // afterward.
     const isIntact = approvalFingerprint(live.snapshot) === approvedStateOf(record).fingerprint;
@@ -181,7 +190,8 @@ export const overwriteGuest: GuardedAction = {
       };
     if (evidence.kind !== 'task_failed') return unknownResult(record, overwriteGuest, error);
     const hasSettings = ['rootfs', 'boot', 'smbios1'].some((key) => key in live.snapshot.config);
-    if (!isIntact && !hasSettings) return partialResult(overwriteMessages.disksLost({ error, vmid }));
+    if (!isIntact && !hasSettings)
+      return partialResult(overwriteMessages.disksLost({ error, guest: guestLabel(record) }));
     // A worker that was killed may have been deleting disks, or may have finished.
     if (!isIntact || live.lock !== null || error.startsWith('unexpected status'))
       return unknownResult(record, overwriteGuest, error);

@@ -6,7 +6,7 @@ export const overwriteMessages = defineMessages('overwrite', {
   notOverwritten: 'The guest was not overwritten.',
   backupChanged:
     'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
-  haWouldStart: 'HA would start guest {vmid} during the restore. Set its HA state to stopped first.',
+  haWouldStart: 'HA would start {guest} during the restore. Set its HA state to stopped first.',
 
   excludedVolumeDeleted: '{key} ({volume}) is not in the backup and will be deleted with all its data.',
   excludedDiskDetached: '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',
@@ -20,7 +20,7 @@ export const overwriteMessages = defineMessages('overwrite', {
     'Pending changes will be discarded, and the notes will be replaced. If the backup contains firewall rules, they will replace the current rules.',
 
   guestRemoved:
-    'The restore failed: {error}. Proxmox removed guest {vmid}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
+    'The restore failed: {error}. Proxmox removed {guest}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
   disksLost:
-    'The restore failed: {error}. Proxmox had already deleted the disks and settings of guest {vmid}. Check the task log, then restore another backup.',
+    'The restore failed: {error}. Proxmox had already deleted the disks and settings of {guest}. Check the task log, then restore another backup.',
 });

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
@@ -50,11 +51,11 @@ export const rollBackGuest: GuardedAction = {
 
   /** Checks that the snapshot is still the requested one, because its name may have been reused. */
   async blocker(subject, _live, { api }) {
-    const { cluster, vmid, target } = subject;
+    const { cluster, target } = subject;
     const snapshotName = target?.name ?? '';
     const snapshots = await readSnapshots(api, subject);
     const found = snapshots.find(({ name }) => name === snapshotName);
-    const params = { snapshot: snapshotName, vmid, cluster };
+    const params = { snapshot: snapshotName, guest: guestLabel(subject), cluster };
     if (found === undefined)
       return { code: reasonCodes.snapshotDeleted, message: approvedActionMessages.snapshotMissing(params) };
     if (target?.taken_at != null && found.snaptime !== target.taken_at)
@@ -74,8 +75,7 @@ export const rollBackGuest: GuardedAction = {
         code: 'snapshot_not_newest',
         message: approvedActionMessages.snapshotNotLatest({
           disk: blockingDisk.key,
-          vmid,
-          cluster,
+          ...params,
           storage: storageOf(blockingDisk),
           newer: newer.map(({ name }) => name).join(', '),
         }),
@@ -140,7 +140,7 @@ export const rollBackGuest: GuardedAction = {
             outcome: deriveOutcome('partial', 'error'),
             message: approvedActionMessages.partlyRolledBack({
               error: reason,
-              vmid,
+              guest: guestLabel(record),
               status: live.status ?? changeServiceMessages.unknownState(),
               snapshot: target?.name ?? '',
             }),

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
 import { findBackupLimit, readCompression } from '../backupSettings.ts';
@@ -29,7 +30,7 @@ export const backup = guestOperation(declaration, {
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',
-          message: guestStepMessages.stopModeBlockedByHa({ vmid: guest.vmid }),
+          message: guestStepMessages.stopModeBlockedByHa({ guest: guestLabel(guest) }),
         }
       : findBackupLimit(api, guest, storage, isProtected)),
 

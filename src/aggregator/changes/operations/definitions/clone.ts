@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { clone as declaration } from '../../../../contract/operate/guest/clone.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -39,12 +40,12 @@ export const clone = guestOperation(declaration, {
     if (linked === true && !guest.isTemplate)
       return {
         code: reasonCodes.notATemplate,
-        message: guestStepMessages.linkedCloneNeedsTemplate({ vmid }),
+        message: guestStepMessages.linkedCloneNeedsTemplate({ guest: guestLabel(guest) }),
       };
     if (kind === 'lxc' && guest.status === 'running')
       return {
         code: 'guest_running',
-        message: guestStepMessages.cloneOfRunningContainer({ vmid }),
+        message: guestStepMessages.cloneOfRunningContainer({ guest: guestLabel(guest) }),
       };
     const [{ values: existingConfig }, newid] = await Promise.all([
       readGuestConfig(api, node, kind, vmid),

@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
 import type { HaResourceOperationOptions } from '../../../../contract/operate/haOperations.ts';
@@ -63,9 +64,9 @@ async function isInRequestedState(resource: HaResourceSubject, api: ClusterApi):
   return requested === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
 
-function notManagedBlocker({ entry, vmid }: HaResourceSubject): StepBlocker | null {
-  return entry === null
-    ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
+function notManagedBlocker(resource: HaResourceSubject): StepBlocker | null {
+  return resource.entry === null
+    ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ guest: guestLabel(resource) }) }
     : null;
 }
 
@@ -90,8 +91,13 @@ export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'a
   findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
   isInDesiredState: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isInRequestedState(resource, api),
-  blocker: ({ isTemplate, vmid }) =>
-    isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
+  blocker: (resource) =>
+    resource.isTemplate
+      ? {
+          code: 'guest_is_template',
+          message: haStepMessages.templateNotAllowed({ guest: guestLabel(resource) }),
+        }
+      : null,
   async call({ sid, vmid }, { state, ...settings }, { api }) {
     // Default to the current power state, because HA would otherwise start or stop the guest.
     const isRunning = state === undefined && (await readGuestSubject(api, vmid))?.status !== 'stopped';
@@ -133,7 +139,7 @@ export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions
     notManagedBlocker(resource) ??
     (state === 'disabled' || resource.haState !== 'error'
       ? null
-      : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource.vmid) }),
+      : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource) }),
   call: ({ sid }, { state }) => ({
     method: 'PUT',
     path: `/cluster/ha/resources/${sid}`,
@@ -208,11 +214,11 @@ function haMoveOperation(
       const notManaged = notManagedBlocker(resource);
       if (notManaged !== null) return notManaged;
       if (entry !== null && requestedStateOf(entry) === 'ignored')
-        return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
+        return { code: 'ha_ignored', message: haStepMessages.ignored({ guest: guestLabel(resource) }) };
       if (isHaInTransition(haState))
         return {
           code: 'ha_busy',
-          message: haStepMessages.busy({ vmid, state: String(haState) }),
+          message: haStepMessages.busy({ guest: guestLabel(resource), state: String(haState) }),
         };
       const guest = await readGuestSubject(api, vmid);
       return guest === null

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../../../base/format.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { migrate as declaration } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
@@ -36,16 +37,19 @@ export const migrate = guestOperation(declaration, {
     lockRecoveryHint(declaration, guest) ?? moveRecoveryHint(guest, sent),
 
   async blocker(guest, { target }, api) {
-    const { vmid, lock } = guest;
+    const { lock } = guest;
     if (lock !== null)
-      return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
+      return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, guest) };
     const haState = await readHaState(guest, api);
     if (haState === 'migrate' || haState === 'relocate')
-      return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
+      return {
+        code: 'ha_busy',
+        message: migrationCheckMessages.haAlreadyMoving({ guest: guestLabel(guest) }),
+      };
     const stateBlocker = applicabilityBlocker(declaration, guest);
     if (stateBlocker !== null) return stateBlocker;
     const assessment = await assessMigration(api, guest, { target });
-    const blocker = guestBlocker(vmid, assessment);
+    const blocker = guestBlocker(guest, assessment);
     if (blocker !== null) return blocker;
     const [candidate] = assessment.targets;
     if (candidate === undefined)
@@ -54,7 +58,7 @@ export const migrate = guestOperation(declaration, {
     return isPossible === false
       ? {
           code: 'target_not_allowed',
-          message: migrationCheckMessages.targetBlocked({ vmid, node: target, reason }),
+          message: migrationCheckMessages.targetBlocked({ guest: guestLabel(guest), node: target, reason }),
         }
       : null;
   },
@@ -75,7 +79,7 @@ export const migrate = guestOperation(declaration, {
         freeMemoryBytes: freeMemoryAfter(target.query),
       }));
       return {
-        unavailableReason: guestBlocker(guest.vmid, assessment)?.message ?? null,
+        unavailableReason: guestBlocker(guest, assessment)?.message ?? null,
         choices: rankTargets(targets).map(({ node, findings, freeMemoryBytes }) => {
           const warnings = findings.filter(isRiskOrUnknown);
           const hasReplica = findings.some(({ level, topic }) => level === 'note' && topic === 'replica');

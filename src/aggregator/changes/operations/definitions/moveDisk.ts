@@ -1,6 +1,7 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { formatBytes } from '../../../../base/format.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { moveDisk as declaration } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { parseGuestHardware } from '../../../../pve/guestHardware.ts';
@@ -69,12 +70,12 @@ async function readSnapshotVolumes(
 }
 
 /** Proxmox can only move the volumes of a stopped container. */
-function runningContainerBlocker({ kind, status, vmid }: GuestSubject): StepBlocker | null {
+function runningContainerBlocker({ kind, status, vmid, name }: GuestSubject): StepBlocker | null {
   return kind === 'lxc' && status !== 'stopped'
     ? {
         code: 'guest_running',
         message: guestStepMessages.containerNotStopped({
-          vmid,
+          guest: guestLabel({ kind, vmid, name }),
           status: status ?? changeServiceMessages.unknownState(),
         }),
       }
@@ -132,7 +133,7 @@ export const moveDisk = guestOperation(declaration, {
     if (disk === undefined)
       return {
         code: 'disk_unknown',
-        message: guestStepMessages.diskUnknown({ vmid: guest.vmid, disk: key }),
+        message: guestStepMessages.diskUnknown({ guest: guestLabel(guest), disk: key }),
       };
     if (
       keepsOriginal !== true &&
@@ -140,14 +141,14 @@ export const moveDisk = guestOperation(declaration, {
     )
       return {
         code: 'disk_shared',
-        message: guestStepMessages.diskShared({ disk: key, vmid: guest.vmid }),
+        message: guestStepMessages.diskShared({ disk: key, guest: guestLabel(guest) }),
       };
     const snapshot =
       keepsOriginal === true ? undefined : (await readSnapshotVolumes(api, guest)).get(disk.volume);
     if (snapshot !== undefined)
       return {
         code: 'disk_in_snapshot',
-        message: guestStepMessages.diskInSnapshot({ snapshot, vmid: guest.vmid, disk: key }),
+        message: guestStepMessages.diskInSnapshot({ snapshot, guest: guestLabel(guest), disk: key }),
       };
     const { choices } = await listTargets(api, guest);
     return choices.some(({ value }) => value === storage)

@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import * as declarations from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
@@ -100,10 +101,10 @@ export const start = guestOperation(declarations.start, {
         ? null
         : {
             code: 'guest_stopping',
-            message: guestStepMessages.shuttingDown({ vmid: guest.vmid }),
+            message: guestStepMessages.shuttingDown({ guest: guestLabel(guest) }),
           };
     return guest.status === 'paused'
-      ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ vmid: guest.vmid }) }
+      ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ guest: guestLabel(guest) }) }
       : applicabilityBlocker(declarations.start, guest);
   },
 });
@@ -116,7 +117,7 @@ export const shutdown = guestOperation(declarations.shutdown, {
     if (guest.status === 'paused')
       return {
         code: 'guest_paused',
-        message: guestStepMessages.pausedCannotShutDown({ vmid: guest.vmid }),
+        message: guestStepMessages.pausedCannotShutDown({ guest: guestLabel(guest) }),
       };
     return isStopped(guest) ? null : applicabilityBlocker(declarations.shutdown, guest);
   },

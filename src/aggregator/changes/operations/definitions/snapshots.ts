@@ -1,4 +1,5 @@
 import { formatAge } from '../../../../base/format.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import * as declarations from '../../../../contract/operate/guest/snapshots.ts';
 import { orNull } from '../../../../http/orNull.ts';
@@ -24,7 +25,7 @@ export const snapshot = guestOperation(declarations.snapshot, {
     ),
 
   async blocker(guest, { name, with_memory: includesMemory }, api) {
-    const { vmid, kind } = guest;
+    const { kind } = guest;
     const stateBlocker = applicabilityBlocker(declarations.snapshot, guest);
     if (stateBlocker !== null) return stateBlocker;
     if (reservedNames[kind].test(name))
@@ -41,14 +42,14 @@ export const snapshot = guestOperation(declarations.snapshot, {
     if (existing.some((candidate) => candidate.name === name))
       return {
         code: 'snapshot_exists',
-        message: guestStepMessages.snapshotExists({ vmid, name }),
+        message: guestStepMessages.snapshotExists({ guest: guestLabel(guest), name }),
       };
     return isSupported === false
       ? {
           code: 'snapshot_not_supported',
           message:
             (await orNull(formatProblem(guest, new ClusterProbe(api)))) ??
-            guestStepMessages.snapshotsUnsupported({ vmid }),
+            guestStepMessages.snapshotsUnsupported({ guest: guestLabel(guest) }),
         }
       : null;
   },
@@ -56,7 +57,7 @@ export const snapshot = guestOperation(declarations.snapshot, {
 
 /** Names the VM disks whose storage would support snapshots in another format; `null` if there are none. */
 async function formatProblem(
-  { node, kind, vmid }: GuestSubject,
+  { node, kind, vmid, name }: GuestSubject,
   probe: ClusterProbe,
 ): Promise<string | null> {
   if (kind === 'lxc') return null;
@@ -75,7 +76,7 @@ async function formatProblem(
   const needsOtherStorage = disks.includes('tpmstate') && !(await probe.supportsQcow2Tpm(node));
   return (
     needsOtherStorage ? guestStepMessages.tpmFormatWithoutSnapshots : guestStepMessages.formatWithoutSnapshots
-  )({ vmid, disks });
+  )({ guest: guestLabel({ kind, vmid, name }), disks });
 }
 
 export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {

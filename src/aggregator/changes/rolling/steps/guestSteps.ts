@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
 import { summarize } from '../../../../ha/localResources/checkPlacement.ts';
 import type { PlacementFinding } from '../../../../ha/localResources/placementQuery.ts';
 import { assessMigration, blockersOf, findingsOf } from '../../operations/migrationTargets.ts';
@@ -176,7 +177,7 @@ async function replan({ cluster, state, node }: StepContext, vmids: readonly num
     if (planned === undefined || (planned.action === 'migrate' && planned.target === previous?.target)) {
       // The cluster's resource list can be ten seconds behind the node.
       const guest = undetermined.find((other) => other.vmid === vmid) ?? previous;
-      const params = guest === undefined ? { guest: String(vmid), vmid } : guestParams(guest);
+      const params = guest === undefined ? { guest: guestLabel({ vmid }), vmid } : guestParams(guest);
       return pauseIfPersistent(
         previewMessages.guestTargetUnknown.message({
           ...params,
