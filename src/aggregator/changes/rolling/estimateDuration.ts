@@ -16,7 +16,7 @@ export function estimateDuration(
   // Only a live migration copies memory.
   const bytes = guests
     .flatMap(({ vmid, downtime }) => (downtime === 'none' ? (facts.get(vmid) ?? []) : []))
-    .reduce((sum, guest) => sum + (guest.memoryUsedBytes ?? guest.memoryBytes ?? 0), 0);
+    .reduce((sum, guest) => sum + (guest.memoryUsedBytes || guest.memoryBytes || 0), 0);
   const estimate = (speed: typeof fast, reboots: number): number => {
     const oneWay = guests.length * speed.operationSeconds + bytes / speed.bytesPerSecond;
     const seconds = nodes.length * speed.checkSeconds + reboots * speed.rebootSeconds + 2 * oneWay;
