@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { testNotification } from '../../src/aggregator/alarms/notifications/testNotification.ts';
-import { leaseMs } from '../../src/aggregator/store/records/outboxStore.ts';
+import { leaseMs, maxMissedOutageAgeMs } from '../../src/aggregator/store/records/outboxStore.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const [event] = testNotification('ops', 1_000).events;
@@ -46,6 +46,31 @@ describeOnEngines('the outbox', (stores) => {
     await outbox.release('ops', 'b');
     const last = await outbox.claim('ops', 'a');
     assert.deepEqual([last?.incidents, last?.outbox, last?.failure], [[], [entry(10)], null]);
+  });
+
+  it('keeps the latest missed outage of an alarm for a limited time', async () => {
+    const { outbox, clock } = await stores.fresh();
+    const outages = [1, 2].map((firstReadMs) => ({
+      alarm: incident.alarm,
+      firstReadMs,
+      lastReadMs: clock.now(),
+    }));
+    await outbox.reportMissedOutages('ops', outages);
+    assert.deepEqual(await outbox.readMissedOutages('ops'), outages.slice(1));
+    assert.deepEqual(await outbox.readMissedOutages('other'), []);
+    await outbox.reportMissedOutages(
+      'ops',
+      outages.map((outage) => ({ ...outage, lastReadMs: clock.now() - maxMissedOutageAgeMs - 1 })),
+    );
+    assert.deepEqual(await outbox.readMissedOutages('ops'), []);
+  });
+
+  it('counts all outages as handled until the last write of a sender that did not record them', async () => {
+    const { outbox } = await stores.fresh();
+    await outbox.claim('ops', 'a');
+    await outbox.save('ops', 'a', changes);
+    const { handledOutages, savedAtMs } = await outbox.readSender('ops');
+    assert.deepEqual(handledOutages, [{ cluster: null, node: null, untilMs: savedAtMs }]);
   });
 
   it('deletes only channels that are neither configured nor held', async () => {

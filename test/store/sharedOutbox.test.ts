@@ -14,7 +14,12 @@ import { nullLogger } from '../../src/base/logger.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { type FakeAggregator, FakeFleet, nodeAlarm } from '../support/notifications/fakeFleet.ts';
+import {
+  clusterWideAlarm,
+  type FakeAggregator,
+  FakeFleet,
+  nodeAlarm,
+} from '../support/notifications/fakeFleet.ts';
 import { channelConfig, RecordingChannel } from '../support/notifications/recordingChannel.ts';
 
 const heartbeat = {
@@ -105,6 +110,71 @@ describe('aggregators that share a store', () => {
     await show(2, nodeAlarm('pve3'));
     await show(20);
     assert.deepEqual(channel.lines, incident);
+  });
+
+  for (const victim of ['neither', 'the sender', 'the standby'])
+    it(`report an outage that only the standby has seen, if ${victim} is then killed`, async () => {
+      const [first, second] = [await start(), await start()];
+      const stall = first.stallPolling();
+      await show(10, nodeAlarm('pve3'));
+      await show(3);
+      if (victim === 'the sender') first.kill();
+      if (victim === 'the standby') second.kill();
+      stall.dispose();
+      await show(30);
+      assert.deepEqual(channel.lines, incident);
+      first.kill();
+      await start();
+      await show(700);
+      assert.deepEqual(channel.lines, incident);
+    });
+
+  it('report an outage that the standby has last read before the sender stopped', async () => {
+    const [first, second] = [await start(), await start()];
+    first.stallPolling();
+    await show(2, nodeAlarm('pve3'));
+    const stall = second.stallPolling();
+    await show(10);
+    first.kill();
+    await show(10);
+    stall.dispose();
+    await show(30);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  for (const isTakenOver of [false, true])
+    it(`report an outage that ends while its cluster is loading, ${isTakenOver ? 'with' : 'without'} a takeover`, async () => {
+      fleet.isIncomplete = true;
+      const first = await start();
+      if (isTakenOver) await start().then(first.kill);
+      await show(4, nodeAlarm('pve3'));
+      assert.deepEqual(channel.lines, []);
+      await show(30);
+      assert.deepEqual(channel.lines, incident);
+    });
+
+  it('do not report an outage again that the standby has seen from the isolated node', async () => {
+    const [first] = [await start(), await start()];
+    await show(2, nodeAlarm('pve3'));
+    const stall = first.stallPolling();
+    await show(10, clusterWideAlarm('quorumLost'));
+    await show(2);
+    stall.dispose();
+    await show(30);
+    first.kill();
+    await show(30);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  it('do not report a silenced outage that only the standby has seen', async () => {
+    const [first] = [await start(), await start()];
+    const stall = first.stallPolling();
+    const acknowledgement = { by: 'alice', atMs: clock.now(), comment: null, expiresAtMs: null };
+    await show(10, nodeAlarm('pve3', { acknowledgement }));
+    await show(2);
+    stall.dispose();
+    await show(30);
+    assert.deepEqual(channel.lines, []);
   });
 
   it('keep the departures of a flapping node in one incident across takeovers and a restart', async () => {

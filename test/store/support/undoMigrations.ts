@@ -21,6 +21,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'notification_channels',
     'notification_gaps',
     'notification_incidents',
+    'notification_missed_outages',
     'notification_outbox',
     'alarm_occurrences',
     'alarm_rule_states',

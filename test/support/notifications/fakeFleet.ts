@@ -55,6 +55,8 @@ export class FakeFleet {
   /** Whether the absence of an alarm proves its end. */
   isReadable = true;
   isProgressing = true;
+  /** Whether the guests and HA are still on their first load. */
+  isIncomplete = false;
   removedCluster: string | null = null;
   requests: readonly PendingApprovalRequest[] = [];
   /** The number of aggregators that keep the fleet polled. */
@@ -94,7 +96,7 @@ export class FakeFleet {
     };
     const alarms: AlarmFeed = {
       all: () => [...(stalled?.alarms ?? this.#alarms), ...ownAlarms],
-      isIncomplete: () => false,
+      isIncomplete: () => this.isIncomplete,
       statusReadAtMs: () => stalled?.atMs ?? clock.now(),
       canConfirmEnd: ({ cluster }) => cluster === null || this.isReadable,
       setServerAlarms: (_, own) => {

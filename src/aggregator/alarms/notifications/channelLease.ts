@@ -10,6 +10,7 @@ import {
   type SenderState,
 } from '../../store/records/outboxStore.ts';
 import { ChannelLedger } from './channelLedger.ts';
+import type { ObservedOutages } from './missedOutages.ts';
 
 /** The lease that lets only one aggregator at a time send a channel's notifications. */
 
@@ -21,6 +22,8 @@ export interface ChannelLeaseOptions {
   readonly logger: Logger;
   /** Returns the clusters whose alarms this process would send through the channel. */
   readonly clusters: () => readonly string[];
+  /** A standby passes the outages that the sender has missed through the store. */
+  readonly outages: Pick<ObservedOutages, 'missed' | 'addEnded'>;
   readonly onStoreError?: ((error: unknown) => void) | undefined;
   /** Called when a sender without the lease has acquired it, just before the stored incidents are added to its ledger. */
   readonly onWillMerge?: (stored: ChannelState) => void;
@@ -141,11 +144,13 @@ export class ChannelLease {
   }
 
   async #standBy(): Promise<void> {
-    const { store, channel, clusters, clock } = this.#options;
+    const { store, channel, clusters, outages, clock } = this.#options;
     const sender = await store.readSender(channel);
     this.#sender = sender;
     this.#gaps = clusters().filter((cluster) => sender.clusters?.includes(cluster) === false);
     await store.reportGaps(channel, this.#gaps);
+    if (this.#ledger === null)
+      await store.reportMissedOutages(channel, outages.missed(sender.handledOutages));
     this.#confirm();
     if (this.#ledger === null) return;
     const stored = new Set((await store.readRecords(channel)).incidents.map(({ key }) => key));
@@ -167,7 +172,8 @@ export class ChannelLease {
     if (!isAbandoned || this.#ledger !== null) return;
     const empty = { incidents: [], outbox: [] };
     const records = sender === null ? empty : await store.readRecords(channel).catch(() => empty);
-    this.#startSending({ ...records, failure: null, savedAtMs: this.#sender?.savedAtMs ?? null });
+    const { savedAtMs = null, handledOutages = [] } = this.#sender ?? {};
+    this.#startSending({ ...records, failure: null, savedAtMs, handledOutages });
   }
 
   #startSending(state: ChannelState): void {
@@ -181,17 +187,19 @@ export class ChannelLease {
   }
 
   async #renew(ledger: ChannelLedger): Promise<void> {
-    const { store, channel, owner, logger } = this.#options;
+    const { store, channel, owner, outages, logger } = this.#options;
     const clusters = this.#options.clusters();
     if (await ledger.save((changes) => store.save(channel, owner, { ...changes, clusters }))) {
       this.#gaps = (await store.readGaps(channel)).filter((cluster) => !clusters.includes(cluster));
+      for (const outage of await store.readMissedOutages(channel)) outages.addEnded(outage);
       return this.#confirm();
     }
     this.#isHolder = false;
     // The new sender cannot resolve what this one has announced while it was cut off from the store.
     if (!this.#isStoreFailing || ledger.unsavedIncidents.length === 0) this.#ledger = null;
     // Keep reporting the failure, because a takeover does not resolve it.
-    this.#sender = { hasLease: true, failure: ledger.failure, savedAtMs: null, clusters: null };
+    const { failure, handledOutages } = ledger;
+    this.#sender = { hasLease: true, failure, handledOutages, savedAtMs: null, clusters: null };
     logger.info('another process has taken over a channel', { channel });
   }
 

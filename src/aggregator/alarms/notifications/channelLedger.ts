@@ -1,4 +1,10 @@
-import type { ChannelFailure, Incident, IncidentEvent, OutboxEntry } from '../../store/records/incident.ts';
+import type {
+  ChannelFailure,
+  HandledOutage,
+  Incident,
+  IncidentEvent,
+  OutboxEntry,
+} from '../../store/records/incident.ts';
 import type { ChannelChanges, ChannelState } from '../../store/records/outboxStore.ts';
 
 /** The in-memory copy of a notification channel's open incidents and unsent events. */
@@ -9,6 +15,7 @@ const maxOutboxEntries = 10_000;
 /** The sender's copy of a channel's state. It tracks which records still have to be stored. */
 export class ChannelLedger {
   failure: ChannelFailure | null;
+  handledOutages: readonly HandledOutage[];
   readonly #incidents: Map<string, Incident>;
   readonly #outbox: Map<number, OutboxEntry>;
   #changedIncidents = new Set<string>();
@@ -17,7 +24,8 @@ export class ChannelLedger {
   /** The events that were loaded from the store, which may since have been sent. */
   readonly #loadedEvents: ReadonlySet<string>;
 
-  constructor({ incidents, outbox, failure }: ChannelState) {
+  constructor({ incidents, outbox, failure, handledOutages }: ChannelState) {
+    this.handledOutages = handledOutages;
     this.failure = failure;
     this.#incidents = new Map(incidents.map((incident) => [incident.key, incident]));
     this.#outbox = new Map(outbox.map((entry) => [entry.seq, entry]));
@@ -44,7 +52,8 @@ export class ChannelLedger {
    * Adopts the stored state after a time without the lease. For the alarms that this process has reported in the meantime,
    * its own state is newer, so their stored events are dropped.
    */
-  merge({ incidents, outbox }: ChannelState): void {
+  merge({ incidents, outbox, handledOutages }: ChannelState): void {
+    this.handledOutages = [...this.handledOutages, ...handledOutages];
     const isOwn = (key: string): boolean => this.#changedIncidents.has(key);
     for (const key of this.#incidents.keys()) if (!isOwn(key)) this.#incidents.delete(key);
     for (const incident of incidents) if (!isOwn(incident.key)) this.#incidents.set(incident.key, incident);
@@ -98,6 +107,7 @@ export class ChannelLedger {
         incidents: new Map(keys.map((key) => [key, this.#incidents.get(key) ?? null])),
         outbox: new Map(seqs.map((seq) => [seq, this.#outbox.get(seq) ?? null])),
         failure: this.failure,
+        handledOutages: this.handledOutages,
       });
       return isSaved;
     } finally {

@@ -8,8 +8,8 @@ import { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
-import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
+import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
 import { isOutage } from './outages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
@@ -42,13 +42,6 @@ export interface ChannelStatus {
   readonly lastSuccessMs: number | null;
 }
 
-/** An outage that was seen while another process held the lease. Times are epoch milliseconds. */
-interface ObservedOutage {
-  readonly alarm: FleetAlarm;
-  readonly lastSeenMs: number;
-  readonly readAtMs: number;
-}
-
 /**
  * How long a new sender waits for fresh data before it reports an outage anyway. This also limits the delay that a
  * wrong clock can cause.
@@ -64,8 +57,7 @@ export class ChannelWorker {
   /** False if the last evaluation threw an error. */
   #isEvaluating = true;
   #tracker: IncidentTracker | null = null;
-  /** The outages that were seen while another process held the lease, by alarm ID. */
-  readonly #standbyOutages = new Map<string, ObservedOutage>();
+  readonly #outages: ObservedOutages;
   /** Data read before this time may show outages that the previous sender has already reported as resolved. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** When this process became the sender, on the monotonic clock. */
@@ -74,9 +66,11 @@ export class ChannelWorker {
   constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
     this.#options = options;
     this.#config = config;
+    this.#outages = new ObservedOutages(options.view, options.clock);
     this.#lease = new ChannelLease({
       ...options,
       channel: config.name,
+      outages: this.#outages,
       clusters: () =>
         this.#isEvaluating ? options.monitoredClusters().filter((cluster) => this.covers(cluster)) : [],
       onWillMerge: ({ incidents }) => this.#tracker?.willAdopt(incidents),
@@ -121,16 +115,9 @@ export class ChannelWorker {
   /** Compares the current alarms with what the channel has sent. */
   evaluate(): void {
     const { ledger } = this.#lease;
-    const { view, clock } = this.#options;
     this.#isEvaluating = false;
-    if (ledger !== null) this.#track(ledger, this.#currentAlarms(ledger));
-    else
-      for (const alarm of view.all().filter(isOutage))
-        this.#standbyOutages.set(alarm.id, {
-          alarm,
-          lastSeenMs: clock.now(),
-          readAtMs: this.#readAtMs(alarm),
-        });
+    this.#outages.update();
+    if (ledger !== null) this.#track(ledger);
     this.#isEvaluating = true;
   }
 
@@ -155,25 +142,14 @@ export class ChannelWorker {
     return new OutboxSender({ ...this.#options, name: this.#config.name, channel, lease: this.#lease });
   }
 
-  /**
-   * Starts sending after acquiring the lease. Also announces the outages that began and ended after the previous sender
-   * had stopped.
-   */
+  /** Starts sending after acquiring the lease. */
   #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
     const { view, clock } = this.#options;
     this.#takeoverAtMs = clock.monotonicMs();
     this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - resolveDelayMs(view);
-    const warnings = view.all().filter(isFlappingWarning);
-    const missedOutages = [...this.#standbyOutages.values()]
-      .filter(
-        ({ lastSeenMs, readAtMs }) => lastSeenMs > (savedAtMs ?? 0) && readAtMs > this.#outdatedBeforeMs,
-      )
-      .filter(({ alarm, lastSeenMs }) => !isFlap(alarm, lastSeenMs - alarm.sinceMs, warnings))
-      .map(({ alarm }) => alarm)
-      .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
-    this.#standbyOutages.clear();
     this.#tracker = new IncidentTracker(ledger, view, clock);
-    this.#track(ledger, [...this.#currentAlarms(ledger), ...missedOutages]);
+    this.#outages.update();
+    this.#track(ledger);
     this.#sender.wake();
   }
 
@@ -196,16 +172,29 @@ export class ChannelWorker {
     return (cluster === null ? null : view.statusReadAtMs(cluster)) ?? clock.now();
   }
 
-  #track(ledger: ChannelLedger, alarms: readonly FleetAlarm[]): void {
+  /** An outage that the tracker has not announced was suppressed, unless its cluster is still loading. */
+  #recordHandled(ledger: ChannelLedger, alarms: readonly FleetAlarm[], missed: readonly FleetAlarm[]): void {
+    const { view, clock } = this.#options;
+    const announced = [...ledger.incidents.values()].map(({ alarm }) => alarm).filter(isOutage);
+    const decided = alarms
+      .filter(isDefiniteOutage)
+      .filter(({ cluster }) => cluster === null || !view.isIncomplete(cluster));
+    ledger.handledOutages = withHandledOutages(
+      ledger.handledOutages,
+      [...announced, ...decided, ...missed],
+      clock.now(),
+    );
+  }
+
+  #track(ledger: ChannelLedger): void {
     const { name } = this.#config;
     // Skip the alarm about this channel's own failure, because it could only be delivered after the channel has
     // recovered.
     const ownId = channelAlarmId(name);
-    const events =
-      this.#tracker?.evaluate(
-        alarms.filter(({ id }) => id !== ownId),
-        this.#config,
-      ) ?? [];
+    const alarms = this.#currentAlarms(ledger).filter(({ id }) => id !== ownId);
+    const missed = this.#outages.missed(ledger.handledOutages).map(({ alarm }) => alarm);
+    const events = this.#tracker?.evaluate(alarms, missed, this.#config) ?? [];
+    this.#recordHandled(ledger, alarms, missed);
     if (events.length === 0) return;
     const dropped = events.filter((event) => !ledger.enqueue(event)).length;
     if (dropped > 0) this.#options.logger.error('a channel outbox is full', { channel: name, dropped });

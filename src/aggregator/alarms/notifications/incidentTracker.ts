@@ -86,13 +86,21 @@ export class IncidentTracker {
     this.#adopted = { keys, untilMs: this.#clock.monotonicMs() + storeLoadMs };
   }
 
-  /** Updates the ledger's incidents and returns the events to send. */
-  evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
+  /**
+   * Updates the ledger's incidents and returns the events to send.
+   *
+   * @param missed outages that have already ended. They are passed only once, so they do not wait for a cluster to load.
+   */
+  evaluate(
+    all: readonly FleetAlarm[],
+    missed: readonly FleetAlarm[],
+    filter: ChannelFilter,
+  ): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
     // The store can hold notices of a cluster that is no longer configured.
     const isWatched = ({ cluster }: FleetAlarm): boolean =>
       coversCluster(filter, cluster) && (cluster === null || this.#view.hasCluster(cluster));
-    const alarms = all.filter(isWatched);
+    const alarms = [...all, ...missed].filter(isWatched);
     const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
     this.#rateLimit.prune(nowMs);
     const open = [...this.#ledger.incidents.values()];
@@ -121,10 +129,16 @@ export class IncidentTracker {
       const state = this.#compare(alarm, incident, filter);
       if (state === null) continue;
       const sinceMs = markPending(key, state);
+      const isAwaitingLoad =
+        state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);
       if (state === 'improved') {
         if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
           this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
-      } else if (this.#isDue(alarm, state, sinceMs, nowMs) && this.#isWithinRateLimit(alarm, nowMs))
+      } else if (
+        !isAwaitingLoad &&
+        this.#isDue(alarm, state, sinceMs, nowMs) &&
+        this.#isWithinRateLimit(alarm, nowMs)
+      )
         events.push(this.#announce(alarm, state, alarms));
     }
     for (const incident of open) {
@@ -204,10 +218,12 @@ export class IncidentTracker {
       : null;
   }
 
+  #isLoading({ cluster }: FleetAlarm, waitedMs: number): boolean {
+    return cluster !== null && this.#view.isIncomplete(cluster) && waitedMs < maxLoadWaitMs;
+  }
+
   #isDue(alarm: FleetAlarm, state: PendingChange, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
-    if (alarm.cluster !== null && this.#view.isIncomplete(alarm.cluster) && nowMs - sinceMs < maxLoadWaitMs)
-      return false;
     if (this.#outages.isCrashDuringFlap(alarm)) return true;
     if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
     if (this.#outages.isUnconfirmedPartition(alarm))

@@ -406,6 +406,16 @@ export interface NotificationChannelsTable {
   failure_json: string | null;
   /** The clusters that the holder of the lease monitors for this channel. */
   clusters_json: string | null;
+  /** The recent outages that a holder of the lease has announced or suppressed. */
+  handled_outages_json: string | null;
+}
+
+/** For each alarm, the latest outage that a standby has seen, but the sender of a channel has not. */
+export interface NotificationMissedOutagesTable {
+  channel: string;
+  alarm: string;
+  last_read_at_ms: number;
+  outage_json: string;
 }
 
 /** The clusters that a standby monitors for a channel, but its sender does not. The standby keeps renewing each row. */
@@ -481,6 +491,7 @@ export interface StoreSchema {
   plugin_endpoints: PluginEndpointsTable;
   /** One row that the health check overwrites with random data to test whether the store accepts writes. */
   write_probe: { id: number; filler: string };
+  notification_missed_outages: NotificationMissedOutagesTable;
   notification_gaps: NotificationGapsTable;
   notification_channels: NotificationChannelsTable;
   /** The alarms that each channel has announced and not yet resolved. */

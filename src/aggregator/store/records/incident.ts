@@ -50,6 +50,23 @@ export const outboxEntrySchema = z.object({
 });
 export type OutboxEntry = z.infer<typeof outboxEntrySchema>;
 
+/** An outage as one aggregator has seen it. */
+export const observedOutageSchema = z.object({
+  alarm: fleetAlarmSchema,
+  /** When the first and the last data that showed it were read, in epoch milliseconds. */
+  firstReadMs: z.number(),
+  lastReadMs: z.number(),
+});
+export type ObservedOutage = z.infer<typeof observedOutageSchema>;
+
+/** The last time at which a sender had an outage open or suppressed it. `null` stands for all clusters or nodes. */
+export const handledOutageSchema = z.object({
+  cluster: z.string().nullable(),
+  node: z.string().nullable(),
+  untilMs: z.number(),
+});
+export type HandledOutage = z.infer<typeof handledOutageSchema>;
+
 /** Why a receiver is not getting its messages. */
 export const channelFailureSchema = z.object({ sinceMs: z.number(), reason: z.string() });
 export type ChannelFailure = z.infer<typeof channelFailureSchema>;

@@ -1,4 +1,4 @@
-import type { ChannelFailure, Incident, OutboxEntry } from './incident.ts';
+import type { ChannelFailure, HandledOutage, Incident, ObservedOutage, OutboxEntry } from './incident.ts';
 
 /** The interface for storing the incidents and unsent messages of notification channels. */
 
@@ -8,6 +8,7 @@ export interface ChannelState {
   /** Oldest first. */
   readonly outbox: readonly OutboxEntry[];
   readonly failure: ChannelFailure | null;
+  readonly handledOutages: readonly HandledOutage[];
   /** When the previous sender last wrote to the store, or `null` for a new channel. */
   readonly savedAtMs: number | null;
 }
@@ -17,12 +18,13 @@ export interface ChannelChanges {
   readonly incidents: ReadonlyMap<string, Incident | null>;
   readonly outbox: ReadonlyMap<number, OutboxEntry | null>;
   readonly failure: ChannelFailure | null;
+  readonly handledOutages?: readonly HandledOutage[];
   /** The clusters whose alarms the sender would send. */
   readonly clusters?: readonly string[];
 }
 
 /** What the sender of a channel has last recorded about itself. */
-export interface SenderState extends Pick<ChannelState, 'failure' | 'savedAtMs'> {
+export interface SenderState extends Pick<ChannelState, 'failure' | 'savedAtMs' | 'handledOutages'> {
   readonly hasLease: boolean;
   /** `null` if it has not recorded them. */
   readonly clusters: readonly string[] | null;
@@ -30,6 +32,9 @@ export interface SenderState extends Pick<ChannelState, 'failure' | 'savedAtMs'>
 
 /** How long a channel's lease lasts without renewal. It limits the delay after the sender is killed. */
 export const leaseMs = 6_000;
+
+/** How long after its end an outage that the sender has missed is still reported. */
+export const maxMissedOutageAgeMs = 5 * 60_000;
 
 /** Stores the incidents and the outbox of each channel. Only the process that holds a channel's lease can change them. */
 export interface OutboxStore {
@@ -46,18 +51,29 @@ export interface OutboxStore {
   reportGaps(channel: string, clusters: readonly string[]): Promise<void>;
   /** Returns the clusters that standbys currently report. */
   readGaps(channel: string): Promise<readonly string[]>;
+  /** Leaves outages for the sender that only a standby has seen. They can be read for {@link maxMissedOutageAgeMs}. */
+  reportMissedOutages(channel: string, outages: readonly ObservedOutage[]): Promise<void>;
+  readMissedOutages(channel: string): Promise<readonly ObservedOutage[]>;
   /** Deletes the channels that no process has held since a time, except for the named ones. */
   deleteUnused(beforeMs: number, except: readonly string[]): Promise<void>;
 }
 
 /** The store of an aggregator without a database. The state then exists only in the sender's memory. */
 export const transientOutboxStore: OutboxStore = {
-  claim: async () => ({ incidents: [], outbox: [], failure: null, savedAtMs: null }),
+  claim: async () => ({ incidents: [], outbox: [], handledOutages: [], failure: null, savedAtMs: null }),
   save: async () => true,
   release: async () => undefined,
-  readSender: async () => ({ hasLease: true, failure: null, savedAtMs: null, clusters: null }),
+  readSender: async () => ({
+    hasLease: true,
+    failure: null,
+    savedAtMs: null,
+    clusters: null,
+    handledOutages: [],
+  }),
   readRecords: async () => ({ incidents: [], outbox: [] }),
   reportGaps: async () => undefined,
   readGaps: async () => [],
+  reportMissedOutages: async () => undefined,
+  readMissedOutages: async () => [],
   deleteUnused: async () => undefined,
 };

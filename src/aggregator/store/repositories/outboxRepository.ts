@@ -6,15 +6,25 @@ import type { StoreSchema } from '../database/schema.ts';
 import {
   type ChannelFailure,
   channelFailureSchema,
+  type HandledOutage,
+  handledOutageSchema,
   incidentSchema,
+  observedOutageSchema,
   outboxEntrySchema,
 } from '../records/incident.ts';
-import { type ChannelChanges, type ChannelState, leaseMs, type OutboxStore } from '../records/outboxStore.ts';
+import {
+  type ChannelChanges,
+  type ChannelState,
+  leaseMs,
+  maxMissedOutageAgeMs,
+  type OutboxStore,
+} from '../records/outboxStore.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 
 type Database = Kysely<StoreSchema>;
 
 const clustersSchema = z.array(z.string());
+const handledOutagesSchema = z.array(handledOutageSchema);
 
 /** Stores the pending notifications, incidents and lease of each notification channel. */
 export function outboxRepository(db: Database, clock: Clock): OutboxStore {
@@ -33,11 +43,16 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
           .set({ lease_owner: owner, lease_expires_at_ms: clock.now() + leaseMs })
           .where('channel', '=', channel)
           .where((eb) => eb.or([eb('lease_owner', '=', owner), isLeaseExpired(clock.now())]))
-          .returning(['saved_at_ms', 'failure_json'])
+          .returning(['saved_at_ms', 'failure_json', 'handled_outages_json'])
           .executeTakeFirst();
         if (row === undefined) return null;
         const records = await readRecords(tx, channel);
-        return { ...records, failure: toFailure(row.failure_json), savedAtMs: row.saved_at_ms };
+        return {
+          ...records,
+          failure: toFailure(row.failure_json),
+          savedAtMs: row.saved_at_ms,
+          handledOutages: toHandledOutages(row),
+        };
       }),
 
     save: (channel, owner, changes) =>
@@ -47,6 +62,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
             lease_expires_at_ms: clock.now() + leaseMs,
             saved_at_ms: clock.now(),
             clusters_json: JSON.stringify(changes.clusters ?? null),
+            handled_outages_json: JSON.stringify(changes.handledOutages ?? null),
             failure_json: changes.failure === null ? null : JSON.stringify(changes.failure),
           })
           .executeTakeFirst();
@@ -67,6 +83,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         .select([
           'failure_json',
           'clusters_json',
+          'handled_outages_json',
           'saved_at_ms',
           isLeaseExpired(clock.now()).as('is_expired'),
         ])
@@ -76,6 +93,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         hasLease: row !== undefined && !row.is_expired,
         failure: toFailure(row?.failure_json ?? null),
         savedAtMs: row?.saved_at_ms ?? null,
+        handledOutages: row === undefined ? [] : toHandledOutages(row),
         clusters: clustersSchema.safeParse(parseJson(row?.clusters_json ?? null)).data ?? null,
       };
     },
@@ -102,6 +120,30 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
       return rows.map(({ cluster }) => cluster);
     },
 
+    async reportMissedOutages(channel, outages) {
+      for (const outage of outages) {
+        const values = {
+          last_read_at_ms: Math.round(outage.lastReadMs),
+          outage_json: JSON.stringify(outage),
+        };
+        await db
+          .insertInto('notification_missed_outages')
+          .values({ channel, alarm: outage.alarm.id, ...values })
+          .onConflict((conflict) => conflict.columns(['channel', 'alarm']).doUpdateSet(values))
+          .execute();
+      }
+    },
+
+    async readMissedOutages(channel) {
+      const rows = await db
+        .selectFrom('notification_missed_outages')
+        .select('outage_json')
+        .where('channel', '=', channel)
+        .where('last_read_at_ms', '>', clock.now() - maxMissedOutageAgeMs)
+        .execute();
+      return rows.flatMap((row) => observedOutageSchema.safeParse(parseJson(row.outage_json)).data ?? []);
+    },
+
     deleteUnused: (beforeMs, excludedChannels) =>
       db.transaction().execute(async (tx) => {
         const rows = await tx
@@ -118,6 +160,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
           'notification_channels',
           'notification_gaps',
           'notification_incidents',
+          'notification_missed_outages',
           'notification_outbox',
         ] as const)
           await tx.deleteFrom(table).where('channel', 'in', unused).execute();
@@ -127,6 +170,16 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
 
 function toFailure(json: string | null): ChannelFailure | null {
   return channelFailureSchema.safeParse(parseJson(json)).data ?? null;
+}
+
+/** A sender of release 0.3.0 did not record its outages, so all of them count as handled until its last write. */
+function toHandledOutages(
+  row: Pick<StoreSchema['notification_channels'], 'handled_outages_json' | 'saved_at_ms'>,
+): HandledOutage[] {
+  const recorded = handledOutagesSchema.safeParse(parseJson(row.handled_outages_json)).data;
+  return (
+    recorded ?? (row.saved_at_ms === null ? [] : [{ cluster: null, node: null, untilMs: row.saved_at_ms }])
+  );
 }
 
 /** Skips unreadable rows, so that one of them cannot block the channel. */

@@ -32,6 +32,7 @@ import { nodeOutageTable } from './migrations/025NodeOutages.ts';
 import { channelCoverage } from './migrations/026ChannelCoverage.ts';
 import { repeatingSilences } from './migrations/027RepeatingSilences.ts';
 import { sessionTables } from './migrations/028Sessions.ts';
+import { missedOutages } from './migrations/029MissedOutages.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -64,6 +65,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '026ChannelCoverage': { up: channelCoverage },
     '027RepeatingSilences': { up: repeatingSilences },
     '028Sessions': { up: sessionTables },
+    '029MissedOutages': { up: missedOutages },
   };
 }
 

@@ -14,12 +14,14 @@ describe('the lease of a channel', () => {
       owner: 'first',
       store: {
         ...transientOutboxStore,
-        claim: async () => (isTakenOver ? null : { incidents: [], outbox: [], failure, savedAtMs: null }),
+        claim: async () =>
+          isTakenOver ? null : { incidents: [], outbox: [], handledOutages: [], failure, savedAtMs: null },
         save: async () => !isTakenOver,
       },
       clock,
       logger: nullLogger,
       clusters: () => [],
+      outages: { missed: () => [], addEnded: () => undefined },
       onAcquired: () => undefined,
     });
     lease.start();
