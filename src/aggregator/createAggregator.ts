@@ -351,6 +351,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       registerRollingRoutes(registrar, {
         rolling: options.rolling,
         store: store.rolling,
+        leases: store.leases,
         intent,
         actorOf,
       });

@@ -5,7 +5,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { withExecutorLease } from '../../src/cli/rolling/executorLease.ts';
+import { withServer } from '../../src/cli/serverConnection.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
+import { FakeClock } from '../support/fakeClock.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
 import {
@@ -206,6 +209,34 @@ describe('proxbox', function () {
     await pauses(`resume --exec ${script('offer')}`);
     await exits(ok, `rolling-update resume --cluster lab --exec ${script('install')}`);
     assert.equal(readFileSync(log, 'utf8'), 'pve2,pve2,');
+  });
+
+  it('rejects a second --exec process, and does not repeat the step of one that has stopped', async () => {
+    await service.admin('/nodes/pve2/packages', { action: 'offerKernel' });
+    await exits(ok, 'rolling-update start --cluster lab --node pve2 --yes --detach');
+    const show = () => json('rolling-update show --cluster lab');
+    const log = write('calls', '');
+    const exec = `--cluster lab --exec ${write('step', `echo >> ${log}; false`)}`;
+    /** Claims the current step, as another process would. */
+    const asOtherExecutor = async (work: () => Promise<unknown>) => {
+      const { run_uuid: uuid, current } = await eventually(show, ({ state }) => state === 'waiting_for_user');
+      await withServer({ url: service.urls[0] ?? '', keyFile: write('key', people.mira) }, (server) =>
+        withExecutorLease(server, uuid, new FakeClock(), (claimStep) =>
+          claimStep({ node: current.node, step: current.step }).then(work),
+        ),
+      );
+    };
+    await asOtherExecutor(async () => {
+      await exits(ok, 'rolling-update pause --cluster lab');
+      await exits(failed, `rolling-update resume ${exec}`);
+      assert.equal((await show()).state, 'paused');
+    });
+    await exits(ok, 'rolling-update resume --cluster lab');
+    await asOtherExecutor(() => exits(failed, `rolling-update follow ${exec}`));
+    await exits(incomplete, `rolling-update follow ${exec}`);
+    assert.equal(readFileSync(log, 'utf8'), '');
+    await exits(incomplete, `rolling-update resume ${exec}`);
+    assert.equal(readFileSync(log, 'utf8'), '\n');
   });
 
   it('completes the declared options of an operation in bash', async () => {

@@ -53,6 +53,7 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   execInterrupted: 'The --exec command was interrupted. It may still be running on the node.',
   execUnverified: 'The --exec command succeeded, but the aggregator could not verify its result.',
   execUnsupported: 'The --exec command was not run, because the step or the node name was not recognized.',
+  execUnguarded: 'This aggregator is too old to reject a second --exec process. Use only one for this run.',
   execPausing: '{reason} Pausing the run at {step} on {node}.',
 
   problem: 'Problem: {text}',

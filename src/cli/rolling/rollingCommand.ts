@@ -10,7 +10,8 @@ import { exitCodes } from '../exitCodes.ts';
 import { printInfo } from '../init/prompter.ts';
 import { isTransient } from '../retryDuringOutage.ts';
 import { type ServerConnection, withServer } from '../serverConnection.ts';
-import { followRun } from './followRun.ts';
+import { withExecutorLease } from './executorLease.ts';
+import { type FollowOptions, followRun } from './followRun.ts';
 import {
   allowedShutdowns,
   parseRollingArguments,
@@ -45,9 +46,10 @@ async function runAction(server: ServerConnection, options: RollingArguments): P
     output(options, reply, lines.length === 0 ? [messages.noRuns()] : lines);
     return exitCodes.ok;
   }
+  if (options.exec !== undefined)
+    return runUnattended(server, options, options.exec, await findRun(server, options));
   const run = await control(server, options, action);
-  if (action === 'follow' || options.exec !== undefined)
-    return exitCodeOf(await follow(server, options, run));
+  if (action === 'follow') return exitCodeOf(await follow(server, options, run));
   // Follow a canceled run to its end. Only then is it known which changes were not reverted.
   if (action === 'cancel' && options.detach !== true) await follow(server, options, run);
   else output(options, run, [...(action === 'show' ? detailLines(run) : []), ...formatStatus(options, run)]);
@@ -102,6 +104,7 @@ async function previewAndStart(server: ServerConnection, options: RollingArgumen
       : error;
   });
   output(options, run, ['', messages.started({ run: runUuid })]);
+  if (options.exec !== undefined) return runUnattended(server, options, options.exec, runUuid);
   return options.detach === true ? exitCodes.ok : exitCodeOf(await follow(server, options, run));
 }
 
@@ -115,27 +118,44 @@ async function findRun(server: ServerConnection, { run, cluster }: RollingArgume
   return latest.run_uuid;
 }
 
+/** Follows a run and performs its manual steps. The lease comes first, so that a rejected process resumes nothing. */
+async function runUnattended(
+  server: ServerConnection,
+  options: RollingArguments,
+  command: string,
+  uuid: string,
+): Promise<number> {
+  const { rolling, retry } = server;
+  // Without a retry, so that a wrong URL or run ID fails immediately.
+  if (options.action !== 'start') await rolling.get(uuid);
+  return withExecutorLease(server, uuid, systemClock, async (claimStep) => {
+    const first = await (options.action === 'resume'
+      ? rolling.control(uuid, 'resume')
+      : retry(() => rolling.get(uuid)));
+    const attend = createStepAutomation({
+      rolling,
+      retry,
+      claimStep,
+      runCommand: (variables) => runStepCommand(command, variables, options.execTimeout),
+      report: printNotes,
+      clock: systemClock,
+    });
+    return exitCodeOf(await follow(server, options, first, attend));
+  });
+}
+
 function follow(
   server: ServerConnection,
   options: RollingArguments,
   first: RollingUpdate,
+  attend?: FollowOptions['attend'],
 ): Promise<RollingUpdate> {
-  if (first.ended_at === null && process.stderr.isTTY && options.exec === undefined)
+  if (first.ended_at === null && process.stderr.isTTY && attend === undefined)
     printInfo(messages.following());
-  const { exec, execTimeout } = options;
   const { retry } = server;
   return followRun(first, {
     read: () => retry(() => server.rolling.get(first.run_uuid)),
-    attend:
-      exec === undefined
-        ? undefined
-        : createStepAutomation({
-            rolling: server.rolling,
-            retry,
-            runCommand: (variables) => runStepCommand(exec, variables, execTimeout),
-            report: printNotes,
-            clock: systemClock,
-          }),
+    attend,
     statusLines: (run) => formatStatus(options, run),
     onChange: (lines, run) =>
       output(

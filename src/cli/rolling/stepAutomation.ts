@@ -5,6 +5,7 @@ import type { RollingClient } from '../../client/rollingClient.ts';
 import { targetNode } from '../../contract/operate/guest/migrate.ts';
 import type { ManualStep, RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import type { ClaimStep } from './executorLease.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 /** How long the aggregator may take to detect the effect of a command, such as HA's maintenance mode. */
@@ -12,6 +13,7 @@ const verificationTimeoutMs = 5 * 60_000;
 
 export interface StepAutomationOptions extends Pick<ServerConnection, 'retry'> {
   readonly rolling: Pick<RollingClient, 'completeStep' | 'control'>;
+  readonly claimStep: ClaimStep;
   /** Resolves to why the command failed, or to `null`. */
   readonly runCommand: (variables: Readonly<Record<string, string>>) => Promise<string | null>;
   readonly report: (text: string) => void;
@@ -25,6 +27,7 @@ export interface StepAutomationOptions extends Pick<ServerConnection, 'retry'> {
 export function createStepAutomation({
   rolling,
   retry,
+  claimStep,
   runCommand,
   report,
   clock,
@@ -34,7 +37,7 @@ export function createStepAutomation({
   /** A conflict means that another user has moved the run on, which the next poll shows. */
   const send = (request: () => Promise<unknown>) =>
     retry(request).catch((error: unknown) => {
-      if (!(error instanceof ServerRejectionError && error.status === 409)) throw error;
+      if (!isConflict(error)) throw error;
     });
 
   const perform = async (
@@ -44,6 +47,12 @@ export function createStepAutomation({
     if (step === 'unknown' || targetNode.validate(node) !== null) return messages.execUnsupported();
     const rejection = needs_confirmation ? run.reason : null;
     if (done === null) {
+      try {
+        await claimStep({ node, step });
+      } catch (error) {
+        if (!isConflict(error) || error.reason === 'executor_active') throw error;
+        return error.reason === 'step_claimed' ? error.message : null;
+      }
       report(messages.execRunning({ step, node }));
       const failure = await runCommand({
         PROXBOX_CLUSTER: run.cluster,
@@ -70,4 +79,8 @@ export function createStepAutomation({
     report(messages.execPausing({ reason, step: manual.step, node: manual.node }));
     await send(() => rolling.control(run.run_uuid, 'pause'));
   };
+}
+
+function isConflict(error: unknown): error is ServerRejectionError {
+  return error instanceof ServerRejectionError && error.status === 409;
 }

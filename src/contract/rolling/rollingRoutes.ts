@@ -50,6 +50,25 @@ export type RollingStartRequest = z.infer<typeof rollingStartRequestSchema>;
 export const rollingStepRequestSchema = z.strictObject({ node: name, step: z.enum(rollingStepKinds) });
 export type RollingStepRequest = z.infer<typeof rollingStepRequestSchema>;
 
+/** How long an executor, which is a client process that performs the manual steps, holds a run without a renewal. */
+export const executorLeaseMs = 30_000;
+
+const executorSchema = z.strictObject({
+  executor_id: z
+    .string()
+    .min(1)
+    .max(128)
+    .pipe(plainLine)
+    .describe('A random ID that the client process chooses.'),
+});
+
+const rollingClaimRequestSchema = executorSchema.extend({
+  manual_step: rollingStepRequestSchema
+    .optional()
+    .describe('Also claims this step. No other process can claim it until the run is paused and resumed.'),
+});
+export type RollingClaimRequest = z.infer<typeof rollingClaimRequestSchema>;
+
 const runParams = z.strictObject({ run_uuid: segment });
 
 const control = (action: string, summary: string) =>
@@ -131,5 +150,16 @@ export const rollingRoutes = {
   skip: route({
     ...control('skip', 'Skips the current step, if `can_skip` allows it, and continues'),
     body: rollingStepRequestSchema,
+  }),
+  claim: route({
+    ...control(
+      'claim',
+      `Reserves the manual steps for one client process. Repeat it within ${executorLeaseMs / 1_000} seconds to keep them`,
+    ),
+    body: rollingClaimRequestSchema,
+  }),
+  release: route({
+    ...control('release', 'Lets another client process claim the manual steps immediately'),
+    body: executorSchema,
   }),
 } as const;

@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
 import { createStepAutomation } from '../../../src/cli/rolling/stepAutomation.ts';
+import { ServerRejectionError } from '../../../src/client/apiCaller.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildRollingUpdate } from '../../support/updateFixtures.ts';
 
 describe('performing the manual steps of a rolling update', () => {
   /** Returns what happens if the run still waits for the same step after each of these delays. */
-  async function attend(node: string, step: 'update' | 'enter_maintenance', delaysMs: readonly number[]) {
+  async function attend(
+    node: string,
+    step: 'update' | 'enter_maintenance',
+    delaysMs: readonly number[],
+    conflict?: string,
+  ) {
     const run = buildRollingUpdate({ current: { node, step, can_skip: false }, reason: null });
     run.manual_step = {
       ...(run.manual_step ?? assert.fail()),
@@ -22,6 +28,9 @@ describe('performing the manual steps of a rolling update', () => {
     const onState = createStepAutomation({
       rolling: { completeStep: record, control: record },
       runCommand: () => record('', 'command').then(() => null),
+      claimStep: async () => {
+        if (conflict !== undefined) throw new ServerRejectionError(409, conflict, conflict);
+      },
       retry: (request) => request(),
       report: () => undefined,
       clock,
@@ -40,6 +49,12 @@ describe('performing the manual steps of a rolling update', () => {
 
   it('repeats a lost confirmation, but not the command', async () => {
     assert.deepEqual(await attend('pve1', 'update', [0, 2_000]), ['command', 'confirm', 'confirm']);
+  });
+
+  it('runs no command for a step that it could not claim', async () => {
+    assert.deepEqual(await attend('pve1', 'update', [0], 'step_changed'), []);
+    assert.deepEqual(await attend('pve1', 'update', [0], 'step_claimed'), ['pause']);
+    await assert.rejects(attend('pve1', 'update', [0], 'executor_active'), { reason: 'executor_active' });
   });
 
   it('passes only a host name to the command', async () => {

@@ -92,6 +92,10 @@ export const previewMessages = defineMessages('rollingPreview', {
   otherNodeInProgress:
     'A rolling update started by {actor} is in progress on {node}, so two nodes could be down at once. Pause or cancel the rolling update first.',
   runEnded: 'Rolling update {uuid} has already ended or is being canceled.',
+  executorActive:
+    'Another process is performing the manual steps of this run. If it has stopped, try again in {seconds} seconds.',
+  stepClaimed:
+    'Another process has already started step "{step}" on {node}. Check that its command has ended before you resume the run.',
   stepChanged:
     'The rolling update is not waiting at step "{step}" on {node}. Refresh to see its current state.',
   cannotSkip: 'The step "{step}" cannot be skipped. Complete it, or cancel the rolling update.',

@@ -159,7 +159,7 @@ export class RollingService {
     return record;
   }
 
-  /** Pauses, resumes or cancels a run, or confirms or skips its current step. */
+  /** Pauses, resumes or cancels a run, or claims, confirms or skips its current step. */
   async control(found: RollingRecord, actor: IntentActor, control: RollingControl): Promise<RollingRecord> {
     const { store, journal, clock } = this.#options;
     const { action, ...step } = control;

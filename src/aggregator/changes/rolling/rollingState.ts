@@ -20,6 +20,8 @@ export interface StepState {
   message: Message | null;
   startedMs: number | null;
   endedMs: number | null;
+  /** The client process that has started the step's command. The command may outlive that process. */
+  executorId?: string | undefined;
 }
 
 export interface GuestState extends PlannedGuest {
@@ -164,7 +166,8 @@ export function scheduleSteps(node: NodeState, ...kinds: readonly RollingStepKin
   for (const kind of kinds) {
     const existing = node.steps.find((step) => step.kind === kind);
     const isManual = kind === 'update' || kind === 'enter_maintenance' || kind === 'leave_maintenance';
-    if (existing !== undefined) Object.assign(existing, { state: 'pending', message: null, endedMs: null });
+    if (existing !== undefined)
+      Object.assign(existing, { state: 'pending', message: null, endedMs: null, executorId: undefined });
     else node.steps.push({ kind, isManual, state: 'pending', message: null, startedMs: null, endedMs: null });
   }
   node.steps.sort((a, b) => rollingStepKinds.indexOf(a.kind) - rollingStepKinds.indexOf(b.kind));

@@ -2,8 +2,10 @@ import type { FastifyRequest } from 'fastify';
 import { rollingRoutes } from '../../../contract/rolling/rollingRoutes.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import type { RollingControl } from '../../changes/rolling/rollingControl.ts';
+import { RollingExecutors } from '../../changes/rolling/rollingExecutors.ts';
 import type { RollingService } from '../../changes/rolling/rollingService.ts';
 import { toWireRollingUpdate } from '../../changes/rolling/rollingView.ts';
+import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
 import type { RollingStore } from '../../store/repositories/rollingRepository.ts';
 import type { ActorOf } from '../access/requestActor.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
@@ -15,6 +17,7 @@ import { translateErrors } from './intentRoutes.ts';
 export interface RollingRoutesOptions {
   readonly rolling: RollingService;
   readonly store: Pick<RollingStore, 'list'>;
+  readonly leases: LeaseRepository;
   readonly intent: Pick<IntentService, 'resolveCluster'>;
   readonly actorOf: ActorOf;
 }
@@ -24,7 +27,7 @@ const defaultLimit = 20;
 /** Registers the routes for rolling updates. The service checks the permissions for writes. */
 export function registerRollingRoutes(
   registrar: RouteRegistrar,
-  { rolling, store, intent, actorOf }: RollingRoutesOptions,
+  { rolling, store, leases, intent, actorOf }: RollingRoutesOptions,
 ): void {
   const control = async (uuid: string, request: FastifyRequest, change: RollingControl) => {
     const record = await rolling.find(uuid, identityOf(request));
@@ -76,4 +79,22 @@ export function registerRollingRoutes(
       rollingRoutes[action],
       translateErrors(({ params, body }, request) => control(params.run_uuid, request, { action, ...body })),
     );
+
+  const executors = new RollingExecutors(rolling, leases);
+  registrar.route(
+    rollingRoutes.claim,
+    translateErrors(async ({ params, body }, request) => {
+      const record = await rolling.find(params.run_uuid, identityOf(request));
+      return toWireRollingUpdate(await executors.claim(record, actorOf(request, record.cluster), body));
+    }),
+  );
+
+  registrar.route(
+    rollingRoutes.release,
+    translateErrors(async ({ params, body }, request) => {
+      const record = await rolling.find(params.run_uuid, identityOf(request));
+      await executors.release(record, actorOf(request, record.cluster), body.executor_id);
+      return toWireRollingUpdate(record);
+    }),
+  );
 }

@@ -111,6 +111,24 @@ describe('a rolling update', () => {
     assert.deepEqual([outcomeOf(await rig.finish()), rig.reboots], [cleanSuccess, ['n2']]);
   });
 
+  it('gives a manual step to one executor until the run is paused and resumed', async () => {
+    const rig = await RollingRig.start();
+    await rig.begin({ mode: 'update', nodes: ['n2'] });
+    await rig.until(needsUser);
+    const claim = (executorId: string) =>
+      rig.control({ action: 'claim', node: 'n2', step: 'update', executorId });
+    await Promise.all([claim('a'), assert.rejects(claim('b'), { reason: 'step_claimed' })]);
+    await rig.cluster.run(60_000);
+    await rig.control({ action: 'resume' });
+    await assert.rejects(claim('b'), { reason: 'step_claimed' });
+    await claim('a');
+    await rig.control({ action: 'pause' });
+    await assert.rejects(claim('a'), { reason: 'step_changed' });
+    await rig.control({ action: 'resume' });
+    await rig.until(needsUser);
+    await claim('b');
+  });
+
   it('neither reboots nor shuts guests down if no reboot is needed', async () => {
     const rig = await RollingRig.start({ guests: [{ vmid: 102, node: 'n2', iso: localIso }] });
     await rig.begin({ mode: 'update', nodes: ['n2'] });
