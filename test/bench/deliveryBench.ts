@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type SimulatedCluster, startSimulator } from '../../src/simulator/simulator.ts';
 import { createRandom, type Random } from '../../src/simulator/world/random.ts';
@@ -90,8 +91,10 @@ export async function measureDelivery(): Promise<Figure[]> {
     }
   };
   const killLoop = killAggregators();
+  let recorded: ReadonlySet<unknown>;
   try {
     await Promise.all(simulator.clusters.map(failNodes));
+    recorded = readRecordedNodes(path.join(folder, 'store.db'));
   } finally {
     isRunning = false;
     await killLoop;
@@ -103,7 +106,8 @@ export async function measureDelivery(): Promise<Figure[]> {
   const counts = nodes.flatMap((node) => [countOf(node, 'firing'), countOf(node, 'resolved')]);
   for (const node of nodes) {
     const [firing, resolved] = [countOf(node, 'firing'), countOf(node, 'resolved')];
-    if (firing !== 1 || resolved !== 1) console.error(`${node}: ${firing} firing, ${resolved} resolved`);
+    if (firing !== 1 || resolved !== 1)
+      console.error(`${node}: ${firing} firing, ${resolved} resolved, in the history: ${recorded.has(node)}`);
   }
   const title = `${nodes.length} incidents, ${killCount} kills`;
   const figure = (name: string, value: number): Figure => ({
@@ -114,9 +118,33 @@ export async function measureDelivery(): Promise<Figure[]> {
   });
   return [
     figure('lost', counts.filter((count) => count === 0).length),
+    {
+      ...figure(
+        'in the alarm history, but unreported',
+        nodes.filter((node) => recorded.has(node) && countOf(node, 'firing') === 0).length,
+      ),
+      unit: 'outages',
+    },
     figure('repeated with another id', counts.filter((count) => count > 1).length),
     figure('repeated after a confirmation', inbox.unexpectedDuplicates.length),
   ];
+}
+
+/** Returns the nodes whose outage any aggregator has recorded. This separates failed delivery from failed detection. */
+function readRecordedNodes(file: string): Set<unknown> {
+  const db = new DatabaseSync(file, { readOnly: true, timeout: 5_000 });
+  try {
+    const query =
+      "select alarm_json ->> 'subject' as node from alarm_occurrences where alarm_json ->> 'kind' = 'nodeLost'";
+    return new Set(
+      db
+        .prepare(query)
+        .all()
+        .map(({ node }) => node),
+    );
+  } finally {
+    db.close();
+  }
 }
 
 function makeFlaky(receiver: WebhookReceiver, random: Random): Inbox {
