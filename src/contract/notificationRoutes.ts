@@ -24,3 +24,12 @@ export const notificationRoutes = {
 } as const;
 
 export type ChannelTestResult = z.infer<typeof notificationRoutes.test.reply>['channels'][number];
+
+/** The pages below `/ui/` that notifications link to. Sent messages keep their links, so the names must stay valid. */
+export const linkedPages = {
+  alarm: 'alarm',
+  alarms: 'alarms',
+  activity: 'activity',
+  request: 'request',
+  rollingUpdate: 'rolling-update',
+} as const;

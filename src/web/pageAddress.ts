@@ -1,3 +1,4 @@
+import { linkedPages } from '../contract/notificationRoutes.ts';
 import { type PageType, pageTypes } from '../ui/host/pageTypes.ts';
 import { parseRollingPageKey, runPageKey } from '../ui/rolling/rollingPageKey.ts';
 import { failedTasksPageKey } from '../ui/tasks/failedTasksPage.ts';
@@ -23,11 +24,10 @@ function withPrefix(name: string, prefix: string): PageRoute {
   return { name, toKey: (id) => prefix + id, toId: (pageKey) => pageKey.slice(prefix.length) };
 }
 
-/** Notifications link to `alarm`, `alarms`, `request`, `rolling-update` and `activity`, so those URLs must stay valid. */
 const routes: Readonly<Record<PageType, PageRoute>> = {
   'proxbox.overview': { name: '' },
-  'proxbox.alarms': { name: 'alarms' },
-  'proxbox.alarm': withPrefix('alarm', `${connectionId}/`),
+  'proxbox.alarms': { name: linkedPages.alarms },
+  'proxbox.alarm': withPrefix(linkedPages.alarm, `${connectionId}/`),
   'proxbox.haStatus': { name: 'cluster' },
   'proxbox.node': withPrefix('node', `node:${connectionId}.`),
   'proxbox.guest': withPrefix('guest', `guest:${connectionId}.`),
@@ -39,12 +39,12 @@ const routes: Readonly<Record<PageType, PageRoute>> = {
   'proxbox.whatIf': { name: 'what-if' },
   'proxbox.plan': { name: 'plan' },
   'proxbox.approvalList': { name: 'approvals' },
-  'proxbox.activityList': { name: 'activity' },
-  'proxbox.deletion': withPrefix('request', `${connectionId}/`),
+  'proxbox.activityList': { name: linkedPages.activity },
+  'proxbox.deletion': withPrefix(linkedPages.request, `${connectionId}/`),
   'proxbox.access': { name: 'access', defaultKey: connectionId },
   'proxbox.difference': { name: 'netbox', defaultKey: connectionId },
   'proxbox.rollingUpdate': {
-    name: 'rolling-update',
+    name: linkedPages.rollingUpdate,
     toKey: (id) => (id.startsWith('{') ? id : runPageKey({ connectionId, runUuid: id })),
     toId(pageKey) {
       const address = parseRollingPageKey(pageKey);

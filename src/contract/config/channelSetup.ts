@@ -105,16 +105,28 @@ function toReceiverUrl(type: ChannelType, text: string): string {
   return text;
 }
 
-const smtpUrlPattern =
-  /^(?<scheme>smtps?):\/\/(?:(?<username>[^:/?#]*)(?::(?<password>[^/?#]*))?@)?(?<host>\[[\da-f:.]+\]|[\p{L}\d_.-]+)(?::(?<port>\d{1,5}))?\/?$/iu;
+/** The part of the standard class that is used here. This layer compiles without Node or DOM types. */
+declare const URL: {
+  canParse(text: string): boolean;
+  new (
+    text: string,
+  ): Readonly<
+    Record<
+      'protocol' | 'username' | 'password' | 'hostname' | 'port' | 'pathname' | 'search' | 'hash',
+      string
+    >
+  >;
+};
 
 /** Parses `smtp://user:password@host:port`. `smtps://` selects implicit TLS. */
 function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: NewChannel['secrets'] } {
-  const url = smtpUrlPattern.exec(text)?.groups;
-  const [username, password] = [url?.username, url?.password].map(decodeCredential);
+  if (!URL.canParse(text)) throw new Error(messages.invalidSmtpUrl());
+  const url = new URL(text);
+  const [host, username, password] = [url.hostname, url.username, url.password].map(decodeUrlPart);
   if (
-    url?.host === undefined ||
-    Number(url.port) > 65_535 ||
+    !['smtp:', 'smtps:'].includes(url.protocol) ||
+    !['', '/'].includes(url.pathname + url.search + url.hash) ||
+    !host ||
     username === undefined ||
     password === undefined ||
     (username === '') !== (password === '')
@@ -122,9 +134,9 @@ function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: New
     throw new Error(messages.invalidSmtpUrl());
   return {
     smtp: {
-      host: url.host.replace(/^\[|\]$/g, ''),
-      ...(url.port === undefined ? {} : { port: Number(url.port) }),
-      ...(url.scheme?.toLowerCase() === 'smtps' ? { security: 'tls' } : {}),
+      host: host.replace(/^\[|\]$/g, ''),
+      ...(url.port === '' ? {} : { port: Number(url.port) }),
+      ...(url.protocol === 'smtps:' ? { security: 'tls' } : {}),
       ...(username === '' ? {} : { username, passwordEnv: 'SMTP_PASSWORD' }),
     },
     secrets: password === '' ? {} : { SMTP_PASSWORD: password },
@@ -132,7 +144,7 @@ function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: New
 }
 
 /** Returns `undefined` for an invalid escape sequence or a line break. */
-function decodeCredential(text = ''): string | undefined {
+function decodeUrlPart(text: string): string | undefined {
   try {
     const decoded = decodeURIComponent(text);
     return /[\r\n]/.test(decoded) ? undefined : decoded;

@@ -1,4 +1,5 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { linkedPages } from '../../../contract/notificationRoutes.ts';
 import { incidentKey, type Notification } from '../../store/records/incident.ts';
 import { testKind } from './notificationRules.ts';
 
@@ -18,23 +19,23 @@ export function alarmLink(publicUrl: string | undefined, alarm: FleetAlarm): str
   const { origin, pathname } = new URL(publicUrl);
   const base = `${origin}${pathname.replace(/\/+$/, '')}/ui/`;
   const link = base + pageOf(alarm);
-  return link.length <= maxLinkLength ? link : `${base}alarms`;
+  return link.length <= maxLinkLength ? link : base + linkedPages.alarms;
 }
 
 function pageOf(alarm: FleetAlarm): string {
   const subjectId = / (?:request|run):([\w-]+)/.exec(alarm.id)?.[1];
   switch (alarm.kind) {
     case testKind:
-      return 'alarms';
+      return linkedPages.alarms;
     case 'approvalWaiting':
-      return `request?id=${subjectId}`;
+      return `${linkedPages.request}?id=${subjectId}`;
     case 'rollingUpdateWaiting':
     case 'rollingUpdateEnded':
-      return `rolling-update?id=${subjectId}`;
+      return `${linkedPages.rollingUpdate}?id=${subjectId}`;
     case 'unsafeNodeOutage':
-      return 'activity';
+      return linkedPages.activity;
     default:
-      return `alarm?${new URLSearchParams({ id: incidentKey(alarm) })}`.replace(
+      return `${linkedPages.alarm}?${new URLSearchParams({ id: incidentKey(alarm) })}`.replace(
         /[*_.]/g,
         (character) => `%${character.charCodeAt(0).toString(16)}`,
       );

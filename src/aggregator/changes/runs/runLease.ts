@@ -1,6 +1,7 @@
-import { type Clock, delay } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { Poller } from '../../../base/poller.ts';
 import type { OwnedRun, RunStore } from '../../store/repositories/runRepository.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
@@ -35,20 +36,12 @@ export async function renewLease(
 
 /** Renews the lease of a run periodically until disposed. */
 export function keepLeaseAlive(run: OwnedRun, { runs, clock, logger }: LeaseOptions): Disposable {
-  let isDisposed = false;
-  const loop = async (): Promise<void> => {
-    for (;;) {
-      await delay(clock, renewIntervalMs);
-      if (isDisposed) return;
-      await renewLease(run, { runs, clock }).catch((error: unknown) => {
-        logger.warn('could not renew the lease of a run', { run: run.run_uuid, error });
-      });
-    }
-  };
-  void loop();
-  return {
-    dispose: () => {
-      isDisposed = true;
-    },
-  };
+  const poller = new Poller(clock, async () => {
+    await renewLease(run, { runs, clock }).catch((error: unknown) => {
+      logger.warn('could not renew the lease of a run', { run: run.run_uuid, error });
+    });
+    return renewIntervalMs;
+  });
+  poller.start(renewIntervalMs);
+  return poller;
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { baseAlarmId } from '../../../contract/model/alarms/suppressionScope.ts';
 
 /** Schemas of the incidents and unsent events that a notification channel keeps in the store. */
 
@@ -91,9 +92,9 @@ export function notificationLevel({ status, events }: Notification): FleetAlarm[
   return status === 'resolved' ? status : events[0].incident.alarm.severity;
 }
 
-/** Identifies an alarm across severities. Some alarms get a new ID when they become critical. */
+/** Identifies an alarm across severities. */
 export function incidentKey({ id }: Pick<FleetAlarm, 'id'>): string {
-  return id.replace(/ critical$/, '');
+  return baseAlarmId(id);
 }
 
 /** Returns the totals of the alarms about offline nodes, or `undefined` if there are fewer than two. */
