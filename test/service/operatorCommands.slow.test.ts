@@ -73,6 +73,8 @@ describe('proxbox', function () {
     );
     assert.match((await exits(failed, 'stop 104 ci-runner-1 --yes')).stderr, /110.*111/);
     assert.match((await exits(failed, 'delete-snapshot 110 --name nightly')).stderr, /nightly/);
+    const tenGuests = [...service.simulator.world.cluster('lab').world.guests.keys()].slice(0, 10);
+    assert.match((await exits(failed, `start ${tenGuests.join(' ')}`)).stderr, /--yes/);
     for (const mode of ['stop', 'suspend'])
       assert.match((await exits(failed, `backup 110 --storage local --mode ${mode}`)).stderr, /--yes/);
     for (const line of [

@@ -67,6 +67,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   recoveryShutdownMultiple:
     '{count} of the guests {count:is|are} running and will be shut down during recovery.',
 
+  largeBatch: 'You have selected {count} guests in total.',
   confirmQuestion: '{operation} {subject} on {cluster}?',
   typeClusterToContinue: '{cluster} is protected. Type {cluster} to continue.',
   containerRebootTimeout: 'If a container does not shut down within 60s, Proxmox will force it to stop.',

@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
@@ -13,6 +14,8 @@ import type { GuestRowOperation } from './operationChecks.ts';
 type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
 
 const maxListed = 12;
+/** An operation that would run without any question is confirmed if at least this many guests are selected. */
+const largeBatchThreshold = 10;
 
 /**
  * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime.
@@ -56,11 +59,16 @@ export function operationConfirmation(
       };
 }
 
-/** Returns the last argument of {@link operationConfirmation}: the effects that depend on the options or the guests. */
+/**
+ * Returns the last argument of {@link operationConfirmation}: the effects that depend on the options or the guests.
+ *
+ * @param selectedCount the number of guests in all clusters.
+ */
 export function guestOperationImpact(
-  operation: GuestRowOperation,
+  operation: GuestOperation,
   guests: readonly Pick<Guest, 'kind' | 'status'>[],
   { name, mode }: Readonly<Record<string, unknown>>,
+  selectedCount = guests.length,
 ): Parameters<typeof operationConfirmation>[4] {
   // Containers cannot be migrated live.
   if (operation === 'migrate') return { downtime: migrationDowntime('migrate_with_ha', guests) };
@@ -68,6 +76,11 @@ export function guestOperationImpact(
     return { sideEffects: [haImpactMessages.snapshotName({ name: plainText(String(name), 40) })] };
   if (operation === 'backup' && (mode === 'stop' || mode === 'suspend'))
     return { downtime: haImpactMessages.backupDowntime({ mode }) };
+  const needsInput = Object.values(declarationOf(operation).options).some(
+    ({ isOptional }) => isOptional !== true,
+  );
+  if (selectedCount >= largeBatchThreshold && operationLabels[operation].warning === null && !needsInput)
+    return { downtime: haImpactMessages.largeBatch({ count: selectedCount }) };
   return {};
 }
 

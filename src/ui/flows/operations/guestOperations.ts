@@ -26,9 +26,6 @@ import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 
 /** Commands that run an operation, such as start or migrate, on one or more guests. */
 
-/** An operation that normally needs no confirmation asks for one if at least this many guests are selected. */
-const largeBatchThreshold = 10;
-
 /** State that is shared by the per-cluster runs of one command. */
 interface Batch {
   readonly guestCount: number;
@@ -106,7 +103,7 @@ async function promptForSteps(
   const name = clusterDisplayName(model, entry);
   const isHa = isHaOperation(operation);
   const { active, connection } = access;
-  const { title, warning } = operationLabels[operation];
+  const { title } = operationLabels[operation];
   const baseSteps = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa
     ? haOptionPrompts(context, clusterId)[operation]
@@ -116,12 +113,9 @@ async function promptForSteps(
     presetOptions ??
     (prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name));
   if (options === undefined) return null;
-  const isLargeBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
     ? haImpact(model, clusterId, { operation, guests, options }, context.clock.now())
-    : isLargeBatch
-      ? { downtime: operationCommandMessages.largeBatch({ count: guestCount }) }
-      : guestOperationImpact(operation, guests, options);
+    : guestOperationImpact(operation, guests, options, guestCount);
   const confirmation = operationConfirmation(
     operation,
     guests,

@@ -17,7 +17,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   choiceUnavailable: '{operation} was not started because {choice} {problem}.',
   moreRejected: '{count} other {count:guest is|guests are} also ineligible.',
   rejectedByAggregator: 'The aggregator rejected the operation.',
-  largeBatch: 'You have selected {count} guests in total.',
   guestsNotFound: 'These guests no longer exist. Refresh the view.',
   availableAgain: 'These actions are available again.',
   protectedClusterPrompt: '{cluster} is protected. Type {cluster} to continue.',

@@ -6,7 +6,10 @@ import { readOnlyMessages } from '../../../../src/ui/changes/changeTextMessages.
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { checkWriteAccess, inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';
-import { operationConfirmation } from '../../../../src/ui/operations/operationConfirmation.ts';
+import {
+  guestOperationImpact,
+  operationConfirmation,
+} from '../../../../src/ui/operations/operationConfirmation.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
@@ -54,6 +57,19 @@ describe('the checks before an operation', () => {
     assert.equal(inapplicableReason('start', { ...guest, status: 'unknown' }), null);
     assert.equal(inapplicableReason('reset', { ...guest, kind: 'lxc' }), availabilityMessages.isContainer());
     assert.equal(inapplicableReason('stop', { ...guest, template: true }), availabilityMessages.isTemplate());
+  });
+
+  it('ask before starting ten guests, even across clusters, and keep the warning of a stop', () => {
+    const confirmation = (operation: 'start' | 'stop', count: number) =>
+      operationConfirmation(
+        operation,
+        [guest],
+        'lab',
+        null,
+        guestOperationImpact(operation, [guest], {}, count),
+      );
+    assert.deepEqual([confirmation('start', 9), confirmation('start', 10)?.kind], [null, 'modal']);
+    assert.deepEqual(confirmation('stop', 10), confirmation('stop', 1));
   });
 
   it('ask for confirmation only if there is downtime, and for the name of a protected cluster', () => {
