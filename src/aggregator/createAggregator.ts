@@ -49,6 +49,7 @@ import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerPeopleRoutes, registerSessionRoutes } from './serve/routes/accessRoutes.ts';
 import { registerAcknowledgementRoutes } from './serve/routes/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/routes/alarmRoutes.ts';
+import { registerApprovalRoutes } from './serve/routes/approvalRoutes.ts';
 import { registerAuditRoutes } from './serve/routes/auditRoutes.ts';
 import { registerConsoleRoutes } from './serve/routes/consoleRoutes.ts';
 import { registerDetailRoutes } from './serve/routes/detailRoutes.ts';
@@ -63,6 +64,7 @@ import { type FindSyncService, registerNetBoxRoutes } from './serve/routes/netbo
 import { registerQueryRoutes } from './serve/routes/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
 import { registerRollingRoutes } from './serve/routes/rollingRoutes.ts';
+import { registerRunRoutes } from './serve/routes/runRoutes.ts';
 import { registerSettingsRoutes } from './serve/routes/settingsRoutes.ts';
 import { registerSignInRoutes } from './serve/routes/signInRoutes.ts';
 import { registerIntentionallyOffRoutes, registerSilenceRoutes } from './serve/routes/silenceRoutes.ts';
@@ -344,9 +346,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       streams: runStreams,
       readSnapshot: (key, node) => readPredictionSnapshot(snapshotSource, key, [node]),
       pluginChanges: plugin?.changes,
-      pluginDeletions: plugin?.deletions,
       actorOf,
     });
+    registerRunRoutes(registrar, { intent, streams: runStreams, actorOf });
+    registerApprovalRoutes(registrar, { intent, pluginDeletions: plugin?.deletions, actorOf });
     if (options.rolling != null)
       registerRollingRoutes(registrar, {
         rolling: options.rolling,

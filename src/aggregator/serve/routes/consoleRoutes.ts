@@ -5,8 +5,8 @@ import { apiErrorMessages } from '../apiErrorMessages.ts';
 import type { ConsoleSockets } from '../consoleSockets.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { toReplyError } from './changeRequests.ts';
 import { identityOf } from './identityRoutes.ts';
-import { toReplyError } from './intentRoutes.ts';
 
 /** Registers the console routes. One request opens a console, and a second one connects to it as a WebSocket. */
 export function registerConsoleRoutes(

@@ -16,8 +16,8 @@ import type { IntentService } from '../../changes/intentService.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { toReplyError } from './changeRequests.ts';
 import { identityOf } from './identityRoutes.ts';
-import { toReplyError } from './intentRoutes.ts';
 
 /** Registers the read-only routes for the wizards that create and edit guests. */
 export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: IntentService): void {

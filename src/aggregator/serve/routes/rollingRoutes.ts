@@ -9,8 +9,8 @@ import type { LeaseRepository } from '../../store/repositories/leaseRepository.t
 import type { RollingStore } from '../../store/repositories/rollingRepository.ts';
 import type { ActorOf } from '../access/requestActor.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { translateErrors } from './changeRequests.ts';
 import { identityOf } from './identityRoutes.ts';
-import { translateErrors } from './intentRoutes.ts';
 
 /** The HTTP handlers that preview, start and control rolling updates. */
 

@@ -1,0 +1,146 @@
+import type { FastifyRequest } from 'fastify';
+import type {
+  ApprovalRequest,
+  ConfirmedTarget,
+  RequestExecution,
+} from '../../../contract/intent/approvalRequest.ts';
+import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
+import { pluginRoutes } from '../../../contract/plugin/pluginRoutes.ts';
+import { toWireApprovalRequest } from '../../changes/approvals/approvalRequestView.ts';
+import type { IntentActor } from '../../changes/intentActor.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import {
+  type ChangeRoutesOptions,
+  createClusterResolver,
+  defaultLimit,
+  isFromPlugin,
+  translateErrors,
+} from './changeRequests.ts';
+import { identityOf } from './identityRoutes.ts';
+
+/** Handles the deletions that users requested in NetBox. */
+interface NetBoxDeletions {
+  execute(netboxId: number, target: ConfirmedTarget, actor: IntentActor): Promise<RequestExecution>;
+  markPending(target: ConfirmedTarget, actor: IntentActor): Promise<number>;
+  withdraw(target: ConfirmedTarget, actor: IntentActor): Promise<number | null>;
+}
+
+export interface ApprovalRoutesOptions extends ChangeRoutesOptions {
+  /** Handles the deletions that were requested in NetBox, which have NetBox's request IDs. */
+  readonly pluginDeletions?: NetBoxDeletions | undefined;
+}
+
+/** Registers the routes for approval requests. The services check the permissions for writes. */
+export function registerApprovalRoutes(registrar: RouteRegistrar, options: ApprovalRoutesOptions): void {
+  const { intent, actorOf } = options;
+  const { clusterAndActor } = createClusterResolver(options);
+  const findRequest = (id: number, request: FastifyRequest): Promise<ApprovalRequestRecord> =>
+    intent.approvals.find(id, identityOf(request));
+  const toWire = async (record: ApprovalRequestRecord, request: FastifyRequest): Promise<ApprovalRequest> =>
+    toWireApprovalRequest(record, await intent.store.approvalRequests.history(record.id), {
+      actor: actorOf(request, record.cluster),
+      settings: await intent.settings(),
+      cluster: intent.clusterOf(record.cluster),
+    });
+
+  registrar.route(
+    intentRoutes.approvalRequests,
+    translateErrors(async ({ query }, request) => {
+      const limit = query.limit ?? defaultLimit;
+      const records = await intent.store.approvalRequests.list({
+        limit,
+        clusters: identityOf(request).clusters,
+        ...(query.action === 'any' ? {} : { action: query.action ?? 'destroy' }),
+        ...(query.state === undefined ? {} : { states: query.state }),
+        ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
+        ...(query.vmid === undefined ? {} : { vmid: query.vmid }),
+        ...(query.before === undefined ? {} : { beforeId: query.before }),
+      });
+      return {
+        requests: await Promise.all(records.map((record) => toWire(record, request))),
+        next_before: records.length < limit ? null : (records.at(-1)?.id ?? null),
+      };
+    }),
+  );
+
+  registrar.route(
+    intentRoutes.createApprovalRequest,
+    translateErrors(async ({ body }, request) => {
+      const record = await intent.approvals.request(...clusterAndActor(body, request), {
+        vmid: body.vmid,
+        node: body.node,
+        kind: body.kind,
+        reason: body.reason ?? null,
+        runUuid: null,
+        action: body.action ?? 'destroy',
+        ...(body.snapshot === undefined ? {} : { snapshot: body.snapshot }),
+        ...(body.backup === undefined ? {} : { backup: body.backup }),
+        ...(body.storage === undefined ? {} : { storage: body.storage }),
+      });
+      return toWire(record, request);
+    }),
+  );
+
+  registrar.route(
+    intentRoutes.previewApprovalRequest,
+    translateErrors(async ({ body }, request) =>
+      intent.approvals.preview(...clusterAndActor(body, request), body),
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.approvalRequest,
+    translateErrors(async ({ params }, request) => {
+      return toWire(await findRequest(params.id, request), request);
+    }),
+  );
+
+  registrar.route(
+    intentRoutes.compareRequest,
+    translateErrors(async ({ params }, request) =>
+      intent.approvals.compare((await findRequest(params.id, request)).id),
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.approveRequest,
+    translateErrors(async ({ params, body }, request) => {
+      const { id, cluster } = await findRequest(params.id, request);
+      return toWire(await intent.approvals.approve(id, actorOf(request, cluster), body), request);
+    }),
+  );
+
+  registrar.route(
+    intentRoutes.rejectRequest,
+    translateErrors(async ({ params, body }, request) => {
+      const { id, cluster } = await findRequest(params.id, request);
+      return toWire(await intent.approvals.reject(id, actorOf(request, cluster), body.reason), request);
+    }),
+  );
+
+  registrar.route(
+    intentRoutes.executeRequest,
+    translateErrors(async ({ params, body }, request) => {
+      if (options.pluginDeletions !== undefined && isFromPlugin(request))
+        return options.pluginDeletions.execute(params.id, body, actorOf(request, null));
+      const { id, cluster } = await findRequest(params.id, request);
+      const record = await intent.executor.execute(id, actorOf(request, cluster), body);
+      return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
+    }),
+  );
+
+  const { pluginDeletions } = options;
+  if (pluginDeletions !== undefined)
+    for (const [route, step] of [
+      [pluginRoutes.tagPendingDeletion, 'markPending'],
+      [pluginRoutes.untagPendingDeletion, 'withdraw'],
+    ] as const)
+      registrar.route(
+        route,
+        translateErrors(async ({ body: { vmid, node, kind } }, request) => ({
+          ok: true,
+          deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request, null)),
+        })),
+      );
+}
