@@ -41,6 +41,23 @@ interface PreparedClone {
   readonly templateDigest: string;
 }
 
+interface Template {
+  readonly kind: ParsedDiff['kind'];
+  readonly name: string | null;
+  readonly vmid: number;
+  readonly node: string;
+  readonly lock: string | null;
+  readonly config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
+}
+
+interface CloneContext {
+  readonly diff: ParsedDiff;
+  readonly template: Template;
+  readonly probe: ClusterProbe;
+  readonly facts: ClusterFacts;
+  readonly budgets: PlanBudgets;
+}
+
 /** Size of a cloud-init drive, GiB. */
 const cloudInitGib = 4 / 1024;
 
@@ -57,46 +74,12 @@ export async function prepareClone(
   budgets: PlanBudgets,
 ): Promise<PreparedClone> {
   const { kind, payload } = diff;
-  const blockedClone = (code: string, message: string): PreparedClone => ({
-    findings: [blocked(code, message, 'template_vmid')],
-    calls: [],
-    resolvedDiff: diff,
-    params: {},
-    templateDigest: '',
-  });
-  const template = facts.guests.get(templateVmid);
-  if (template === undefined)
-    return blockedClone('template_missing', planFindingMessages.templateMissing({ vmid: templateVmid }));
-  if (template.kind !== kind)
-    return blockedClone(
-      reasonCodes.templateTypeMismatch,
-      (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
-        vmid: templateVmid,
-      }),
-    );
-  if (template.node === null)
-    return blockedClone(
-      'template_node_unknown',
-      planFindingMessages.templateNodeUnknown({ guest: guestLabel(template) }),
-    );
-  let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
-  try {
-    config = await probe.guestConfig(template.node, kind, templateVmid);
-  } catch (error) {
-    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return blockedClone(
-      'template_unreadable',
-      planFindingMessages.templateUnreadable({ guest: guestLabel(template), error: reason }),
-    );
-  }
-  // The resource list lacks the template flag for a node that reports no metrics.
-  if (!template.template && config.values.template !== '1')
-    return blockedClone(
-      'template_not_a_template',
-      planFindingMessages.notATemplate({ guest: guestLabel(template) }),
-    );
+  const template = await readTemplate(kind, templateVmid, probe, facts);
+  if (!('config' in template))
+    return { findings: [template], calls: [], resolvedDiff: diff, params: {}, templateDigest: '' };
+  const { config, lock } = template;
+  const context: CloneContext = { diff, template, probe, facts, budgets };
   const findings: PlanFinding[] = [];
-  const lock = config.values.lock ?? template.lock;
   if (lock !== null)
     findings.push(
       blocked(
@@ -119,6 +102,96 @@ export async function prepareClone(
   const inheritedMemoryMib = parseMemoryMib(config.values.memory ?? '');
   if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inheritedMemoryMib))
     findings.push(...(await budgets.memory.add(probe, payload.node, inheritedMemoryMib)));
+  findings.push(...otherNodeFindings(context), ...(await copySpaceFindings(context)));
+  const base = guestPath(template.node, kind, templateVmid);
+  const resolvedDiff = withBootDisk(diff, config.values);
+  if (resolvedDiff === null)
+    findings.push(
+      blocked(
+        reasonCodes.diskAmbiguous,
+        planFindingMessages.templateDiskAmbiguous({ guest: guestLabel(template) }),
+        'disk_gb',
+      ),
+    );
+  const disks = desiredDisks(kind, resolvedDiff?.payload ?? { ...payload, disk_gb: undefined });
+  const { added, resized } = await planDisks(context, disks, findings);
+  const overrides = { ...settingParams(kind, payload), ...added };
+  const mergedConfig = { ...config.values, ...overrides };
+  findings.push(
+    ...duplicateDeviceFindings(kind, mergedConfig),
+    ...driveFindings(diff, mergedConfig),
+    ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
+    ...(await machineFindings(probe, payload.node, config.values.machine)),
+    ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
+    ...existingSettingFindings(kind, guestLabel(template), config.values, overrides),
+    ...(await tagFindings(config.values.tags, overrides.tags, probe)),
+  );
+  const calls: PreparedCall[] = [
+    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), existingConfig: config.values },
+  ];
+  if (Object.keys(overrides).length > 0)
+    calls.push({
+      method: 'PUT',
+      path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
+      params: overrides,
+    });
+  calls.push(...resizeCalls({ node: payload.node, kind, vmid: payload.vmid }, resized));
+  const sizes = [...resized].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
+  return {
+    findings,
+    calls,
+    resolvedDiff: resolvedDiff ?? diff,
+    params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
+    size: guestSize(kind, mergedConfig),
+    templateDigest: config.digest ?? JSON.stringify(config.values),
+  };
+}
+
+/** Returns the template, or the finding that rules it out. */
+async function readTemplate(
+  kind: ParsedDiff['kind'],
+  vmid: number,
+  probe: ClusterProbe,
+  facts: ClusterFacts,
+): Promise<Template | PlanFinding> {
+  const unusable = (code: string, message: string): PlanFinding => blocked(code, message, 'template_vmid');
+  const template = facts.guests.get(vmid);
+  if (template === undefined)
+    return unusable('template_missing', planFindingMessages.templateMissing({ vmid }));
+  if (template.kind !== kind)
+    return unusable(
+      reasonCodes.templateTypeMismatch,
+      (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
+        vmid,
+      }),
+    );
+  if (template.node === null)
+    return unusable(
+      'template_node_unknown',
+      planFindingMessages.templateNodeUnknown({ guest: guestLabel(template) }),
+    );
+  let config: Template['config'];
+  try {
+    config = await probe.guestConfig(template.node, kind, vmid);
+  } catch (error) {
+    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    return unusable(
+      'template_unreadable',
+      planFindingMessages.templateUnreadable({ guest: guestLabel(template), error: reason }),
+    );
+  }
+  // The resource list lacks the template flag for a node that reports no metrics.
+  if (!template.template && config.values.template !== '1')
+    return unusable(
+      'template_not_a_template',
+      planFindingMessages.notATemplate({ guest: guestLabel(template) }),
+    );
+  return { ...template, node: template.node, lock: config.values.lock ?? template.lock, config };
+}
+
+/** Checks that the storages allow a clone to another node than the template's. */
+function otherNodeFindings({ diff: { kind, payload }, template, facts }: CloneContext): PlanFinding[] {
+  const findings: PlanFinding[] = [];
   const isOtherNode = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
     facts.storages.some(
@@ -127,7 +200,7 @@ export async function prepareClone(
   // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
   // target storage.
   const shouldCheckSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
-  for (const [key, value] of shouldCheckSourceStorage ? Object.entries(config.values) : []) {
+  for (const [key, value] of shouldCheckSourceStorage ? Object.entries(template.config.values) : []) {
     const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
     const storage = volume?.includes(':') === true ? (volume.split(':', 1)[0] ?? '') : null;
     if (storage !== null && !isShared(storage, template.node))
@@ -170,8 +243,15 @@ export async function prepareClone(
         'storage',
       ),
     );
+  return findings;
+}
+
+/** Adds the copied volumes to the storage budget. */
+async function copySpaceFindings({ diff, template, probe, budgets }: CloneContext): Promise<PlanFinding[]> {
+  const { kind, payload } = diff;
+  const findings: PlanFinding[] = [];
   // A linked clone shares the disks of its template and still gets a cloud-init drive of its own.
-  for (const value of Object.values(config.values)) {
+  for (const value of Object.values(template.config.values)) {
     const volume = /cloudinit/.test(value) ? parsePropertyString(value).head : null;
     if (volume !== null)
       findings.push(
@@ -185,7 +265,7 @@ export async function prepareClone(
         )),
       );
   }
-  const volumes = Object.entries(config.values).filter(([key, value]) => isVolume(kind, key, value));
+  const volumes = Object.entries(template.config.values).filter(([key, value]) => isVolume(kind, key, value));
   for (const [, value] of volumes) {
     const { head, pairs } = parsePropertyString(value);
     const storage = head?.split(':', 1)[0] ?? '';
@@ -201,23 +281,23 @@ export async function prepareClone(
         )),
       );
   }
-  const base = guestPath(template.node, kind, templateVmid);
-  const overrides = settingParams(kind, payload);
-  const resolvedDiff = withBootDisk(diff, config.values);
-  if (resolvedDiff === null)
-    findings.push(
-      blocked(
-        reasonCodes.diskAmbiguous,
-        planFindingMessages.templateDiskAmbiguous({ guest: guestLabel(template) }),
-        'disk_gb',
-      ),
-    );
+  return findings;
+}
+
+/** Returns the disks to add and the new sizes, in GiB, of inherited ones. Appends their problems to `findings`. */
+async function planDisks(
+  { diff, template: { config }, probe, facts, budgets }: CloneContext,
+  disks: ReturnType<typeof desiredDisks>,
+  findings: PlanFinding[],
+): Promise<{ added: Record<string, string>; resized: Map<string, number> }> {
+  const { kind, payload } = diff;
+  const added: Record<string, string> = {};
   const resized = new Map<string, number>();
-  for (const disk of desiredDisks(kind, resolvedDiff?.payload ?? { ...payload, disk_gb: undefined })) {
+  for (const disk of disks) {
     const live = config.values[disk.key];
     if (live === undefined) {
       findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: budgets.storage })));
-      overrides[disk.key] = disk.value;
+      added[disk.key] = disk.value;
       continue;
     }
     if (disk.options !== '' || (disk.source?.kind === 'new' && !disk.source.isDefault))
@@ -231,7 +311,7 @@ export async function prepareClone(
     const { head, pairs } = parsePropertyString(live);
     const storage = payload.storage ?? head?.split(':', 1)[0] ?? '';
     const addedGib = newSizeGib - (parseGib(pairs.get('size')) ?? 0);
-    // The copy was counted above, and one finding about its storage is enough.
+    // The copy is already counted, and one finding about its storage is enough.
     if (!findings.some(({ field }) => field === 'storage'))
       findings.push(
         ...(await budgets.storage.add(
@@ -244,35 +324,7 @@ export async function prepareClone(
         )),
       );
   }
-  const mergedConfig = { ...config.values, ...overrides };
-  findings.push(
-    ...duplicateDeviceFindings(kind, mergedConfig),
-    ...driveFindings(diff, mergedConfig),
-    ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
-    ...(await machineFindings(probe, payload.node, config.values.machine)),
-    ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
-    ...existingSettingFindings(kind, guestLabel(template), config.values, overrides),
-    ...(await tagFindings(config.values.tags, overrides.tags, probe)),
-  );
-  const calls: PreparedCall[] = [
-    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), existingConfig: config.values },
-  ];
-  if (Object.keys(overrides).length > 0)
-    calls.push({
-      method: 'PUT',
-      path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
-      params: overrides,
-    });
-  calls.push(...resizeCalls({ node: payload.node, kind, vmid: payload.vmid }, resized));
-  const sizes = [...resized].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
-  return {
-    findings,
-    calls,
-    resolvedDiff: resolvedDiff ?? diff,
-    params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
-    size: guestSize(kind, mergedConfig),
-    templateDigest: config.digest ?? JSON.stringify(config.values),
-  };
+  return { added, resized };
 }
 
 function isVolume(kind: 'qemu' | 'lxc', key: string, value: string): boolean {
