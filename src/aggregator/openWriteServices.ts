@@ -1,0 +1,125 @@
+import path from 'node:path';
+import type { Logger } from '../base/logger.ts';
+import type { ApprovalsConfig } from '../contract/config/aggregatorConfig.ts';
+import { createActorLookup, createPermissionCheck } from './changes/actorLookup.ts';
+import { ConsoleService } from './changes/consoleProxy/consoleService.ts';
+import { IntentService } from './changes/intentService.ts';
+import type { ReadIntentSettings } from './changes/intentSettings.ts';
+import { createRollingUpdateBlocker } from './changes/rolling/rollingUpdateBlocker.ts';
+import type { ClusterSet } from './config/clusterSet.ts';
+import type { ResolvedConfig } from './config/config.ts';
+import type { AggregatorOptions, WriteServices } from './createAggregator.ts';
+import type { ConfiguredKeys } from './identity/apiKeys.ts';
+import { BootstrapSecret } from './identity/bootstrapSecret.ts';
+import { IdentityProvider } from './identity/identityProvider.ts';
+import { KeyRing } from './identity/keyRing.ts';
+import type { Store } from './store/store.ts';
+import { StoreHealth } from './store/storeHealth.ts';
+import { isStoreUnreachable } from './store/storeUnreachableError.ts';
+
+export interface WriteServicesOptions extends Pick<AggregatorOptions, 'allowedHosts'> {
+  readonly config: ResolvedConfig;
+  readonly logger: Logger;
+  /**
+   * The folder for files that the administrator must be able to find, such as the bootstrap secret. With SQLite, the
+   * store's folder is used instead. Default: the temporary folder, which may be private to the service.
+   */
+  readonly stateFolder?: string | undefined;
+  /** The interval for polling a Proxmox task. Default: 1,000. */
+  readonly taskPollIntervalMs?: number;
+  /** How long the status of a task may be unavailable. Default: two minutes. */
+  readonly taskTimeoutMs?: number;
+}
+
+/** Assembles the services that need a store: stored keys, single sign-on, changes and consoles. */
+export async function openWriteServices(
+  store: Store,
+  { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: WriteServicesOptions,
+  clusters: ClusterSet,
+  configuredKeys: ConfiguredKeys,
+  enforcesNodeSafety: () => boolean,
+): Promise<WriteServices> {
+  const { clock } = store;
+  const keyRing = new KeyRing({ keys: store.keys, clock, logger });
+  await keyRing.start();
+  const provider = new IdentityProvider(config.oidc, store.people);
+  const intent = new IntentService({
+    clusters: clusters.intentClusters,
+    store,
+    journal: store.audit,
+    settings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
+    hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, provider, clock),
+    clock,
+    findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
+    conflictBlocker: createRollingUpdateBlocker(store.rolling),
+    syncClock: () => clock.sync(),
+    logger,
+    owner: store.processId,
+    isStoreUnavailable: isStoreUnreachable,
+    ...(taskPollIntervalMs === undefined ? {} : { taskPollMs: taskPollIntervalMs }),
+    ...(taskTimeoutMs === undefined ? {} : { taskTimeoutMs }),
+  });
+  const consoles = new ConsoleService({
+    intent,
+    getConsoleApi: (key) => clusters.readers.find((reader) => reader.key === key)?.endpoints,
+    journal: store.audit,
+    clock,
+    logger,
+  });
+  // On a network listener, the first caller could gain control of the server, so only the command line can create the
+  // first key in that case.
+  const allowsBootstrap = !configuredKeys.isConfigured && !keyRing.isConfigured && allowedHosts !== null;
+  const folder =
+    config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : stateFolder;
+  const bootstrapSecret = allowsBootstrap ? createBootstrapSecret(logger, folder) : null;
+  keyRing.onDidAdd(() => bootstrapSecret?.dispose());
+  return {
+    store,
+    storeHealth: new StoreHealth(store, clock),
+    keyRing,
+    configuredKeys,
+    provider,
+    intent,
+    consoles,
+    bootstrapSecret,
+  };
+}
+
+function createBootstrapSecret(logger: Logger, folder: string | undefined): BootstrapSecret | null {
+  try {
+    const secret = new BootstrapSecret(folder);
+    logger.warn(
+      'no API key exists yet; create one with "keys bootstrap", or register one with the secret in this file',
+      {
+        file: secret.file,
+      },
+    );
+    return secret;
+  } catch (error) {
+    logger.warn('no API key exists yet; create one with "keys bootstrap"', { error });
+    return null;
+  }
+}
+
+/** Maps the stored settings to the form that the change services use. */
+function readIntentSettings(
+  { settings, people }: Store,
+  approvals: ApprovalsConfig,
+  enforcesNodeSafety: () => boolean,
+): ReadIntentSettings {
+  return async () => {
+    const current = await settings.read();
+    return {
+      writesEnabled: current.netbox_to_proxmox_enabled,
+      selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
+      enforcesNodeSafety: enforcesNodeSafety(),
+      people: await people.list(),
+      hasStrictApprovals: approvals.strict,
+      trustedNetBoxActors: approvals.trustedNetBoxActors,
+      warnPlaintextPassword: current.intent_warn_plaintext_password,
+      requestTtlDays: current.intent_deletion_request_ttl_days,
+      allowsWrites: ({ key }) =>
+        current.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
+    };
+  };
+}
