@@ -1,10 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
-import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/logger.ts';
+import { toDisposable } from '../../base/lifecycle.ts';
 import { productVersion } from '../../base/productVersion.ts';
-import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import {
   emptyRecords,
   type FleetDelta,
@@ -13,15 +10,19 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import type { PlacementRepository } from '../store/records/placementRepository.ts';
 import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
-import type { ClusterApiClient } from './clusterApiClient.ts';
-import { ClusterCollector, type SavedGuestState } from './clusterCollector.ts';
+import type { SavedGuestState } from './clusterCollector.ts';
+import {
+  type ClusterEntry,
+  createClusterEntry,
+  disposeEntry,
+  ensureFresh,
+  type PollingOptions,
+  refreshEntry,
+} from './clusterEntry.ts';
 import type { FleetCollector } from './collector.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
-import { ConfigChangeDetector } from './detectors/configChangeDetector.ts';
-import { CachedReader } from './endpoints/cachedReader.ts';
 import { readClusterAddresses } from './endpoints/clusterAddresses.ts';
 import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
@@ -29,22 +30,12 @@ import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { readGuestDetail } from './guestDetail.ts';
 import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
-import { PlacementArchive } from './placement/placementArchive.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
-import { ClusterLoop } from './rounds/clusterLoop.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */
 
-export interface FleetCollectorOptions {
+export interface FleetCollectorOptions extends PollingOptions {
   readonly readers: readonly PveClusterReader[];
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly random: () => number;
-  readonly pollIntervalMs: number;
-  /** Keeps the inputs of predictions across restarts. Omit it if there is no store. */
-  readonly placementRepository?: PlacementRepository | undefined;
-  /** If omitted, the defaults apply. */
-  readonly thresholds?: FleetThresholds;
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
   readonly cpuTimeMs?: AdaptivePollIntervalOptions['cpuTimeMs'];
 }
@@ -52,18 +43,6 @@ export interface FleetCollectorOptions {
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
 const initialBatchSize = 8;
 const staggerMs = 50;
-
-/**
- * How long to wait for the remaining clusters once one has been read. `firstGraceMs` applies if any of them has never
- * been read.
- */
-const firstGraceMs = 1_000;
-const graceMs = 400;
-
-/** How late a scheduled round may be before a request triggers one immediately. */
-const roundToleranceMs = 1_000;
-/** How long a refresh waits for privileges and certificates before it continues without them. */
-const metadataTimeoutMs = 1_000;
 
 /** In a larger fleet, guest configurations are left to the throttled background reads. */
 const maxGuestsForImmediateLoad = 500;
@@ -73,20 +52,6 @@ const maxGuestsForImmediateLoad = 500;
  * a connection, which costs as much as ten requests.
  */
 const largeFleetSize = 11;
-
-interface ClusterEntry {
-  readonly collector: ClusterCollector;
-  /** Serves requests for individual lists. */
-  readonly cachedReader: CachedReader;
-  /** The records that were last published to listeners. */
-  publishedRecords: FleetRecords;
-  readonly loop: ClusterLoop;
-  readonly lastRound: { durationMs: number };
-  readonly configChanges: ConfigChangeDetector;
-  readonly apiClient: ClusterApiClient;
-  /** The last result of `duplicateCheckKey`. When it changes, the clusters are checked for duplicates again. */
-  duplicateKey: string;
-}
 
 /** A collector whose clusters can be added and removed at runtime. */
 export interface MutableFleetCollector extends FleetCollector {
@@ -165,72 +130,16 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     markDuplicates(polledEntry);
   };
 
-  /** The maximum age of a response while the cluster is polled on schedule. */
-  const expectedAgeMs = ({ durationMs }: ClusterEntry['lastRound']): number =>
-    pollInterval.intervalMs + durationMs + roundToleranceMs;
-
-  const createEntry = (reader: PveClusterReader, delayMs: number): ClusterEntry => {
-    const lastRound = { durationMs: 0 };
-    const logInternalError = (error: unknown): void =>
-      logger.error('internal error in a polling round', { cluster: reader.key, error });
-    const collector = new ClusterCollector(
-      reader,
-      clock,
-      // The time between two updates is the poll interval plus the duration of the round.
-      () => pollInterval.intervalMs + Math.floor(lastRound.durationMs / 1_000) * 1_000,
-      { changed: () => publish(entry), internalError: logInternalError },
-      options.random,
+  const createEntry = (reader: PveClusterReader, delayMs: number): ClusterEntry =>
+    createClusterEntry(reader, delayMs, {
+      ...options,
+      pollInterval,
       guestThrottle,
       isLargeFleet,
-    );
-    if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
-    const { placementRepository: repository } = options;
-    if (repository !== undefined)
-      collector.localResources.useArchive(
-        new PlacementArchive({ repository, cluster: reader.key, clock, logger }),
-      );
-    const loop = new ClusterLoop({
-      intervalMs: () => pollInterval.intervalMs,
-      statusCheck: {
-        configuredIntervalMs: options.pollIntervalMs,
-        hasStatusChanged: () => {
-          pollInterval.update();
-          return collector.hasStatusChanged();
-        },
-      },
-      delayMs,
-      clock,
-      random: options.random,
-      round: async () => {
-        const startedMs = clock.monotonicMs();
-        const { outcome } = await collector.round();
-        lastRound.durationMs = clock.monotonicMs() - startedMs;
-        recheckDuplicates(entry);
-        publish(entry);
-        pollInterval.update();
-        return outcome;
-      },
+      thresholds,
+      publish,
+      recheckDuplicates,
     });
-    const { records } = collector;
-    const entry: ClusterEntry = {
-      collector,
-      cachedReader: new CachedReader(reader, clock, {
-        intervalMs: () => pollInterval.intervalMs,
-        maxAgeMs: () => expectedAgeMs(lastRound),
-        isPolling: () => loop.isEnabled,
-      }),
-      publishedRecords: records,
-      loop,
-      lastRound,
-      configChanges: new ConfigChangeDetector(),
-      apiClient: {
-        key: reader.key,
-        get: (path, timeoutMs) => reader.endpoints.getWithoutFailover(path, timeoutMs),
-      },
-      duplicateKey: '',
-    };
-    return entry;
-  };
   const entries: ClusterEntry[] = options.readers.map((reader, index) =>
     createEntry(
       reader,
@@ -259,11 +168,6 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     active.guestConfigs = isActive;
     for (const { collector } of entries) collector.setBackgroundReadsEnabled(isActive);
   });
-  const disposeEntry = ({ collector, loop, cachedReader }: ClusterEntry): void => {
-    loop.dispose();
-    cachedReader.dispose();
-    collector.dispose();
-  };
 
   const snapshot = (): FleetSnapshot => {
     const records = emptyRecords();
@@ -325,39 +229,11 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       const selected = selectEntries(clusterKey);
       const hasResponded = ({ collector }: ClusterEntry): boolean =>
         collector.records.clusters[0]?.freshness.error === null;
-      await Promise.all(
-        selected.map(async (entry) => {
-          const hasRequestInFlight = entry.collector.reader.isBusy;
-          entry.collector.localResources.capabilities.invalidate();
-          // The user may have just changed privileges, which affect what this round reads.
-          await waitWithTimeout(entry.collector.metadata.readNow(), clock, metadataTimeoutMs);
-          if (includesStorageHealth) entry.collector.invalidateStorageHealth();
-          await entry.loop.runNow();
-          await waitWithTimeout(entry.collector.ceph.poll(), clock, metadataTimeoutMs);
-          if (!hasRequestInFlight) return;
-          // The round shared a request that was sent before the refresh. If anything failed, try once more.
-          await entry.collector.waitUntilSettled();
-          if (hasFailedSection(entry)) await entry.loop.runNow();
-        }),
-      );
+      await Promise.all(selected.map((entry) => refreshEntry(entry, includesStorageHealth, clock)));
       return selected.filter(hasResponded).map(({ collector }) => collector.reader.key);
     },
-    async ensureFresh(maxAgeMs, waitMs, clusterKey) {
-      // A cluster that is polled on schedule does not need an extra round shortly before its next one.
-      const isFresh = ({ collector, loop, lastRound }: ClusterEntry): boolean =>
-        collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs(lastRound) : 0);
-      const due = selectEntries(clusterKey).filter((entry) => !isFresh(entry));
-      const rounds = due.flatMap((entry) => {
-        const { collector, loop } = entry;
-        const isFailing = collector.records.clusters[0]?.freshness.error !== null;
-        // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
-        // caller.
-        const remainingMs = waitMs - (loop.inFlightMs ?? 0);
-        const run = loop.runIfDue();
-        return isFailing || remainingMs <= 0 ? [] : [{ entry, run, remainingMs }];
-      });
-      if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
-    },
+    ensureFresh: (maxAgeMs, waitMs, clusterKey) =>
+      ensureFresh(selectEntries(clusterKey), maxAgeMs, waitMs, clock),
     async ensureLocalResources(clusterKey, vmids, waitMs, failedNodes) {
       const entry = findEntry(clusterKey);
       if (entry === undefined || disposed) return;
@@ -409,50 +285,6 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       changed.dispose();
     },
   };
-}
-
-interface PendingRound {
-  readonly entry: ClusterEntry;
-  readonly run: Promise<void>;
-  /** The maximum time to wait for this cluster. */
-  readonly remainingMs: number;
-}
-
-function hasFailedSection({ collector }: ClusterEntry): boolean {
-  const [cluster] = collector.records.clusters;
-  return cluster !== undefined && Object.values(cluster.sections).some(({ state }) => state === 'failed');
-}
-
-/**
- * Waits for rounds to finish. Once one cluster is fresh, the others get only a grace period and are then reported
- * with their age.
- */
-function waitForRounds(
-  rounds: readonly PendingRound[],
-  isFresh: (entry: ClusterEntry) => boolean,
-  clock: Clock,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const pending = new Set(rounds);
-    let graceTimer: Disposable | null = null;
-    const finish = (): void => {
-      timeoutTimer.dispose();
-      graceTimer?.dispose();
-      pending.clear();
-      resolve();
-    };
-    const timeoutTimer = clock.setTimeout(finish, Math.max(...rounds.map(({ remainingMs }) => remainingMs)));
-    for (const round of rounds)
-      void round.run.then(() => {
-        if (!pending.delete(round)) return;
-        if (pending.size === 0) finish();
-        else if (isFresh(round.entry)) {
-          graceTimer?.dispose();
-          const isFirst = [...pending].some(({ entry }) => entry.collector.freshness.lastSuccessMs === null);
-          graceTimer = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
-        }
-      });
-  });
 }
 
 function appendRecords(target: FleetRecords, source: FleetRecords): void {
