@@ -54,6 +54,7 @@ describeOnEngines('the outbox', (stores) => {
       alarm: incident.alarm,
       firstReadMs,
       lastReadMs: clock.now(),
+      hasEnded: true,
     }));
     await outbox.reportMissedOutages('ops', outages);
     assert.deepEqual(await outbox.readMissedOutages('ops'), outages.slice(1));

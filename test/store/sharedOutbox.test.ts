@@ -153,6 +153,34 @@ describe('aggregators that share a store', () => {
       assert.deepEqual(channel.lines, incident);
     });
 
+  for (const observer of ['a standby', 'a sender that is still loading'])
+    it(`report an outage whose only observer, ${observer}, is killed before it ends`, async () => {
+      const both = [await start(), await start()];
+      fleet.isIncomplete = observer !== 'a standby';
+      const [victim, survivor] = fleet.isIncomplete ? both : both.toReversed();
+      const stall = survivor?.stallPolling();
+      await show(0.1, nodeAlarm('pve3'));
+      victim?.kill();
+      await show(5);
+      stall?.dispose();
+      await show(30);
+      assert.deepEqual(channel.lines, incident);
+    });
+
+  it('do not resolve an outage that a standby still sees', async () => {
+    const other = new FakeFleet(clock);
+    await start();
+    await other
+      .createAggregator(store.outbox, () => channel)
+      .service.update({ channels: [channelConfig('ops')], heartbeat });
+    other.set(nodeAlarm('pve3'));
+    await show(60);
+    assert.deepEqual(channel.lines, []);
+    other.set();
+    await show(30);
+    assert.deepEqual(channel.lines, incident);
+  });
+
   it('do not report an outage again that the standby has seen from the isolated node', async () => {
     const [first] = [await start(), await start()];
     await show(2, nodeAlarm('pve3'));

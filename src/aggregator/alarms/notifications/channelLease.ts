@@ -22,8 +22,8 @@ export interface ChannelLeaseOptions {
   readonly logger: Logger;
   /** Returns the clusters whose alarms this process would send through the channel. */
   readonly clusters: () => readonly string[];
-  /** A standby passes the outages that the sender has missed through the store. */
-  readonly outages: Pick<ObservedOutages, 'missed' | 'addEnded'>;
+  /** Every process stores the outages that no sender has handled, and the sender reads them. */
+  readonly outages: Pick<ObservedOutages, 'unhandled' | 'stored'>;
   readonly onStoreError?: ((error: unknown) => void) | undefined;
   /** Called when a sender without the lease has acquired it, just before the stored incidents are added to its ledger. */
   readonly onWillMerge?: (stored: ChannelState) => void;
@@ -150,7 +150,7 @@ export class ChannelLease {
     this.#gaps = clusters().filter((cluster) => sender.clusters?.includes(cluster) === false);
     await store.reportGaps(channel, this.#gaps);
     if (this.#ledger === null)
-      await store.reportMissedOutages(channel, outages.missed(sender.handledOutages));
+      await store.reportMissedOutages(channel, outages.unhandled(sender.handledOutages));
     this.#confirm();
     if (this.#ledger === null) return;
     const stored = new Set((await store.readRecords(channel)).incidents.map(({ key }) => key));
@@ -191,7 +191,8 @@ export class ChannelLease {
     const clusters = this.#options.clusters();
     if (await ledger.save((changes) => store.save(channel, owner, { ...changes, clusters }))) {
       this.#gaps = (await store.readGaps(channel)).filter((cluster) => !clusters.includes(cluster));
-      for (const outage of await store.readMissedOutages(channel)) outages.addEnded(outage);
+      await store.reportMissedOutages(channel, outages.unhandled(ledger.handledOutages));
+      outages.stored = await store.readMissedOutages(channel);
       return this.#confirm();
     }
     this.#isHolder = false;

@@ -116,8 +116,9 @@ export class ChannelWorker {
   evaluate(): void {
     const { ledger } = this.#lease;
     this.#isEvaluating = false;
-    this.#outages.update();
+    const hasNewOutage = this.#outages.update();
     if (ledger !== null) this.#track(ledger);
+    if (hasNewOutage) void this.#lease.save();
     this.#isEvaluating = true;
   }
 
@@ -192,7 +193,7 @@ export class ChannelWorker {
     // recovered.
     const ownId = channelAlarmId(name);
     const alarms = this.#currentAlarms(ledger).filter(({ id }) => id !== ownId);
-    const missed = this.#outages.missed(ledger.handledOutages).map(({ alarm }) => alarm);
+    const missed = this.#outages.missed(ledger.handledOutages);
     const events = this.#tracker?.evaluate(alarms, missed, this.#config) ?? [];
     this.#recordHandled(ledger, alarms, missed);
     if (events.length === 0) return;

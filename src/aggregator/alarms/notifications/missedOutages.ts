@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { HandledOutage, ObservedOutage } from '../../store/records/incident.ts';
-import { maxMissedOutageAgeMs } from '../../store/records/outboxStore.ts';
+import { leaseMs, maxMissedOutageAgeMs } from '../../store/records/outboxStore.ts';
 import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import type { AlarmView } from './incidentTracker.ts';
 import { isOutage } from './outages.ts';
@@ -17,59 +17,78 @@ type Scope = Pick<HandledOutage, 'cluster' | 'node'>;
 /** Exceeds the age of any observation that is compared with a handled outage. */
 const handledRetentionMs = 2 * maxMissedOutageAgeMs;
 
-/** The outages that this process has seen, and those that standbys have reported to it. Times are epoch milliseconds. */
+/** The outages that this process has seen, and those that others have stored. Times are epoch milliseconds. */
 export class ObservedOutages {
   readonly #view: AlarmView;
   readonly #clock: Clock;
-  #active = new Map<string, ObservedOutage>();
-  readonly #ended = new Map<string, ObservedOutage>();
+  /** The latest outage of each node, and of each cluster as a whole. */
+  readonly #own = new Map<string, ObservedOutage>();
+  /** The outages in the store, as of the sender's last read. */
+  stored: readonly ObservedOutage[] = [];
 
   constructor(view: AlarmView, clock: Clock) {
     this.#view = view;
     this.#clock = clock;
   }
 
-  /** Records the current alarms. */
-  update(): void {
+  /** Records the current alarms. Returns whether an outage has begun. */
+  update(): boolean {
     const alarms = this.#view.all();
-    const before = this.#active;
-    this.#active = new Map();
-    for (const alarm of alarms.filter(isDefiniteOutage)) {
-      const key = keyOf(scopeOf(alarm));
+    const warnings = alarms.filter(isFlappingWarning);
+    const active = new Map(alarms.filter(isDefiniteOutage).map((alarm) => [keyOf(scopeOf(alarm)), alarm]));
+    for (const [key, outage] of this.#own) {
+      if (active.has(key)) continue;
+      if (this.#isExpired(outage)) this.#own.delete(key);
+      else if (!outage.hasEnded) this.#own.set(key, { ...outage, hasEnded: true });
+    }
+    let hasBegun = false;
+    for (const [key, alarm] of active) {
       const lastReadMs = this.#readAtMs(alarm) ?? this.#clock.now();
-      this.#active.set(key, { alarm, firstReadMs: before.get(key)?.firstReadMs ?? lastReadMs, lastReadMs });
+      const previous = this.#own.get(key);
+      const isNew = previous === undefined || previous.hasEnded;
+      if (isNew && isFlap(alarm, lastReadMs - alarm.sinceMs, warnings)) continue;
+      hasBegun ||= isNew;
+      this.#own.set(key, {
+        alarm,
+        firstReadMs: isNew ? lastReadMs : previous.firstReadMs,
+        lastReadMs,
+        hasEnded: false,
+      });
     }
-    for (const [key, outage] of before) {
-      const { alarm, lastReadMs } = outage;
-      if (
-        !this.#active.has(key) &&
-        !isFlap(alarm, lastReadMs - alarm.sinceMs, alarms.filter(isFlappingWarning))
-      )
-        this.addEnded(outage);
-    }
+    return hasBegun;
   }
 
-  /** Adds an outage that has ended, unless a later one of the same node is known. */
-  addEnded(outage: ObservedOutage): void {
-    const key = keyOf(scopeOf(outage.alarm));
-    if (outage.firstReadMs >= (this.#ended.get(key)?.firstReadMs ?? 0)) this.#ended.set(key, outage);
+  /** Returns the outages to store. It includes ongoing ones, because this process may stop before they end. */
+  unhandled(handled: readonly HandledOutage[]): ObservedOutage[] {
+    return [...this.#own.values()].filter((outage) => this.#isUnhandled(outage, handled));
   }
 
-  /**
-   * Returns the ended outages that no sender has handled, and forgets the others. An outage is withheld while the data of
-   * this process is older, because a late poll could still raise it.
-   */
-  missed(handled: readonly HandledOutage[]): ObservedOutage[] {
-    for (const [key, outage] of this.#ended) {
-      const isExpired = Math.abs(this.#clock.now() - outage.lastReadMs) > maxMissedOutageAgeMs;
-      if (isExpired || handled.some((entry) => covers(entry, outage))) this.#ended.delete(key);
-    }
-    return [...this.#ended]
+  /** Returns the alarms of the outages that are over, and that no sender has handled. */
+  missed(handled: readonly HandledOutage[]): FleetAlarm[] {
+    const outages = [...this.stored, ...this.#own.values()].sort((a, b) => a.lastReadMs - b.lastReadMs);
+    const latest = new Map(outages.map((outage) => [keyOf(scopeOf(outage.alarm)), outage]));
+    return [...latest]
       .filter(
-        ([key, { alarm, lastReadMs }]) =>
-          !this.#active.has(key) && (this.#readAtMs(alarm) ?? 0) >= lastReadMs,
+        ([key, outage]) =>
+          this.#own.get(key)?.hasEnded !== false &&
+          this.#isOver(outage) &&
+          this.#isUnhandled(outage, handled),
       )
-      .map(([, outage]) => outage);
+      .map(([, { alarm }]) => alarm);
+  }
+
+  /** Whether no late poll of this process can raise an outage, and its observer no longer reports it. */
+  #isOver({ alarm, lastReadMs, hasEnded }: ObservedOutage): boolean {
+    const silenceMs = hasEnded ? 0 : this.#view.pollIntervalMs() + leaseMs;
+    return (this.#readAtMs(alarm) ?? 0) >= lastReadMs + silenceMs;
+  }
+
+  #isUnhandled(outage: ObservedOutage, handled: readonly HandledOutage[]): boolean {
+    return !this.#isExpired(outage) && !handled.some((entry) => covers(entry, outage));
+  }
+
+  #isExpired({ lastReadMs }: ObservedOutage): boolean {
+    return Math.abs(this.#clock.now() - lastReadMs) > maxMissedOutageAgeMs;
   }
 
   #readAtMs({ cluster }: FleetAlarm): number | null {

@@ -410,7 +410,7 @@ export interface NotificationChannelsTable {
   handled_outages_json: string | null;
 }
 
-/** For each alarm, the latest outage that a standby has seen, but the sender of a channel has not. */
+/** For each alarm, the latest outage that an aggregator saw before the sender of a channel had handled it. */
 export interface NotificationMissedOutagesTable {
   channel: string;
   alarm: string;

@@ -57,6 +57,7 @@ export const observedOutageSchema = z.object({
   /** When the first and the last data that showed it were read, in epoch milliseconds. */
   firstReadMs: z.number(),
   lastReadMs: z.number(),
+  hasEnded: z.boolean(),
 });
 export type ObservedOutage = z.infer<typeof observedOutageSchema>;
 

@@ -51,7 +51,7 @@ export interface OutboxStore {
   reportGaps(channel: string, clusters: readonly string[]): Promise<void>;
   /** Returns the clusters that standbys currently report. */
   readGaps(channel: string): Promise<readonly string[]>;
-  /** Leaves outages for the sender that only a standby has seen. They can be read for {@link maxMissedOutageAgeMs}. */
+  /** Stores outages that no sender has handled yet. They can be read for {@link maxMissedOutageAgeMs}. */
   reportMissedOutages(channel: string, outages: readonly ObservedOutage[]): Promise<void>;
   readMissedOutages(channel: string): Promise<readonly ObservedOutage[]>;
   /** Deletes the channels that no process has held since a time, except for the named ones. */

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** Records which outages the sender of a channel has handled, and which ones only a standby has seen. */
+/** Records which outages the sender of a channel has handled, and which ones it may have missed. */
 export async function missedOutages({ schema }: Kysely<unknown>): Promise<void> {
   await schema.alterTable('notification_channels').addColumn('handled_outages_json', 'text').execute();
   await schema

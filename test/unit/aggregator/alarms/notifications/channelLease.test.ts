@@ -21,7 +21,7 @@ describe('the lease of a channel', () => {
       clock,
       logger: nullLogger,
       clusters: () => [],
-      outages: { missed: () => [], addEnded: () => undefined },
+      outages: { unhandled: () => [], stored: [] },
       onAcquired: () => undefined,
     });
     lease.start();
