@@ -6,7 +6,7 @@ import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.t
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { apiKeyHeader, type RouteScope } from '../../src/contract/routes.ts';
+import { apiKeyHeader, type RouteScope } from '../../src/contract/routeDefinition.ts';
 import { table } from './markdownTable.ts';
 
 interface BodySchema {

@@ -10,7 +10,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Permission } from '../contract/intent/permissions.ts';
 import { notificationRoutes } from '../contract/notificationRoutes.ts';
-import type { RouteScope } from '../contract/routes.ts';
+import type { RouteScope } from '../contract/routeDefinition.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from './alarms/engine/alarmRecorder.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';

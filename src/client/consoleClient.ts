@@ -5,7 +5,7 @@ import {
   consoleRoutes,
   type OpenedConsole,
 } from '../contract/consoles.ts';
-import { routePath } from '../contract/routes.ts';
+import { routePath } from '../contract/routeDefinition.ts';
 import { createApiCaller, longTimeoutMs, ServerRejectionError } from './apiCaller.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';

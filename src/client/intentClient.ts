@@ -68,7 +68,7 @@ import type {
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
 import type { RouteCaller } from '../contract/routeCall.ts';
-import { routePath } from '../contract/routes.ts';
+import { routePath } from '../contract/routeDefinition.ts';
 import { type AccessClient, createAccessClient } from './accessClient.ts';
 import { createApiCaller, longTimeoutMs, parse, ServerRejectionError } from './apiCaller.ts';
 import { EventStreamParser } from './eventStream.ts';

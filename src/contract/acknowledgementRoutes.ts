@@ -8,7 +8,7 @@ import {
   silenceSchema,
 } from './model/alarms/acknowledgement.ts';
 import { silenceScheduleSchema } from './model/alarms/silenceSchedule.ts';
-import { noParams, noQuery, route, segment, vmid } from './routes.ts';
+import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
 
 /**
  * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An acknowledgment

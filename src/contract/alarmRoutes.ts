@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { alarmSeverities } from './model/alarms/alarmSeverity.ts';
 import { fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
-import { noParams, route, segment } from './routes.ts';
+import { noParams, route, segment } from './routeDefinition.ts';
 
 /** Route definitions for the current alarms and the alarm history. */
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { configSchemaMessages } from './config/configSchemaMessages.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
-import { noParams, noQuery, route, segment, vmid } from './routes.ts';
+import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
 import { wireName } from './wireNames.ts';
 
 /** The routes and schemas for guest and node consoles. */

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { netboxObjectsSchema } from './netboxObjects.ts';
 import { netboxReportSchema } from './netboxReport.ts';
-import { noParams, noQuery, route } from './routes.ts';
+import { noParams, noQuery, route } from './routeDefinition.ts';
 import { wireName } from './wireNames.ts';
 
 /** Route definitions for the NetBox sync. */

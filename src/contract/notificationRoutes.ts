@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientText } from './lenient.ts';
-import { noParams, route } from './routes.ts';
+import { noParams, route } from './routeDefinition.ts';
 
 /** Routes for the notification channels. */
 export const notificationRoutes = {

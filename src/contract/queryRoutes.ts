@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { clusterSummarySchema, guestQuerySchema } from './model/fleetQueries.ts';
-import { noParams, route, segment } from './routes.ts';
+import { noParams, route, segment } from './routeDefinition.ts';
 
 const cluster = segment.optional().describe('Only the cluster with this key.');
 

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { type Route, routePath } from './routes.ts';
+import { type Route, routePath } from './routeDefinition.ts';
 import { toWire } from './wireNames.ts';
 
 /** Calls of a route, typed by its definition and independent of the transport. */

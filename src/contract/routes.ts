@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import type { Permission } from './intent/permissions.ts';
 import { lenientRows, openEnum } from './lenient.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
 import { failedTasksQuerySchema, failedTasksSchema, tasksQuerySchema } from './model/failedTasks.ts';
@@ -23,6 +22,7 @@ import { fleetBackupsSchema } from './model/storage/backupCoverage.ts';
 import { storageDetailSchema } from './model/storage/storageDetail.ts';
 import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
+import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
 import { clusterResourcesSchema, clusterStatusSchema, wireNodesSchema } from './wire/cluster.ts';
 import {
   haStatusItemSchema,
@@ -32,77 +32,7 @@ import {
   haWireRuleSchema,
 } from './wire/ha.ts';
 
-/** The route definition type, and the aggregator's read routes. */
-
-/** Header that carries the key on every route except the public ones. */
-export const apiKeyHeader = 'x-proxbox-api-key';
-
-/**
- * How a route treats a key that is limited to clusters. On every route, the server rejects a `cluster` field in the
- * path, query or body that is outside the limit, as if that cluster did not exist.
- * - `none`: the route involves no cluster.
- * - `cluster`: the route concerns only the cluster in its `cluster` field.
- * - `filtered`: the handler applies the limit to everything else that it reads or changes.
- * - `fleet`: the route affects all clusters, so limited keys are rejected.
- */
-export type RouteScope = 'none' | 'cluster' | 'filtered' | 'fleet';
-
-/** A route definition. The server, the client, the OpenAPI document and the tests all use the same one. */
-export interface Route<
-  Params extends z.ZodType,
-  Query extends z.ZodType,
-  Reply extends z.ZodType,
-  Body extends z.ZodType = z.ZodType,
-> {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Path with `{name}` for parameters. */
-  readonly path: string;
-  readonly isPublic: boolean;
-  /** Whether the key may also be sent as `Authorization: Bearer KEY`. */
-  readonly acceptsBearerToken?: boolean;
-  /** Defaults to `fleet`, so that a new route is closed to limited keys. */
-  readonly scope?: RouteScope;
-  /** The required permission. Defaults to `view`. `null` allows any valid key. */
-  readonly permission?: Permission | null;
-  /** Additional permissions, one of which is required depending on the request. */
-  readonly oneOf?: readonly Permission[];
-  /** A sentence that says which permission applies when, where `oneOf` alone would mislead. */
-  readonly permissionRule?: string;
-  readonly summary: string;
-  /** Strict: unknown keys are rejected with their path. */
-  readonly params: Params;
-  readonly query: Query;
-  /** A strict JSON schema. A route without one ignores the body. */
-  readonly body?: Body;
-  /** Maximum body size, in bytes. The default is enough for a form but not for a document. */
-  readonly maxBodyBytes?: number;
-  /** The status codes that come with `reply`. Defaults to 200. */
-  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204 | 303 | 405 | 503)[];
-  /** Media types of the response. Defaults to JSON. */
-  readonly mediaTypes?: readonly (
-    | 'application/json'
-    | 'text/csv'
-    | 'text/html'
-    | 'text/plain'
-    | 'text/event-stream'
-  )[];
-  /** Lenient: clients map unrecognized values to `unknown`. */
-  readonly reply: Reply;
-}
-
-/** Checks a definition against {@link Route} while preserving its exact types. */
-export function route<
-  Params extends z.ZodType,
-  Query extends z.ZodType,
-  Reply extends z.ZodType,
-  Body extends z.ZodType = z.ZodNever,
->(definition: Route<Params, Query, Reply, Body>): Route<Params, Query, Reply, Body> {
-  return definition;
-}
-
-/** For routes without path or query parameters. */
-export const noParams = z.strictObject({});
-export const noQuery = z.strictObject({});
+/** The aggregator's read routes. */
 
 /** Comma-separated endpoint IDs: at most 255 characters and 100 items. Empty means no filter. */
 const endpointIds = z.string().max(255).optional();
@@ -122,12 +52,8 @@ export const selectorQuery = z.strictObject({
 });
 export type SelectorQuery = z.infer<typeof selectorQuery>;
 
-/** A VMID as a path parameter. */
-export const vmid = z.coerce.number().int().min(1).max(999_999_999);
 /** For proxbox-api routes, which accept any integer. An invalid VMID is simply not found. */
 const anyVmid = z.coerce.number().int();
-/** A name as a path parameter. */
-export const segment = z.string().min(1).max(255);
 
 const storeStates = ['ok', 'unwritable', 'unreachable', 'none'] as const;
 /** The store's state in `GET /health`. A read-only aggregator reports `none`. */
@@ -527,8 +453,3 @@ export const routes = {
     reply: clusterAddressesSchema,
   }),
 } as const;
-
-/** Fills `{name}` parameters of a route's path, percent-encoded. */
-export function routePath(path: string, params: Readonly<Record<string, string | number>> = {}): string {
-  return path.replace(/\{(\w+)\}/g, (_match, name: string) => encodeURIComponent(String(params[name] ?? '')));
-}

@@ -3,7 +3,7 @@ import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
-import { apiKeyHeader } from '../../src/contract/routes.ts';
+import { apiKeyHeader } from '../../src/contract/routeDefinition.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { startWebhookReceiver } from '../support/notifications/webhookReceiver.ts';
 import { parseResponse } from '../support/parseResponse.ts';

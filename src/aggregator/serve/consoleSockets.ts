@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/consoles.ts';
-import { apiKeyHeader } from '../../contract/routes.ts';
+import { apiKeyHeader } from '../../contract/routeDefinition.ts';
 
 /** Upgrades console requests to WebSocket connections. */
 

@@ -7,7 +7,7 @@ import { clusterNodeSchema } from '../../contract/model/node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from '../../contract/model/placement.ts';
 import { clusterStorageSchema } from '../../contract/model/storage/storage.ts';
 import { outputSchemaOf } from '../../contract/outputSchemas.ts';
-import { apiKeyHeader } from '../../contract/routes.ts';
+import { apiKeyHeader } from '../../contract/routeDefinition.ts';
 import { clusterResourceSchema, clusterStatusSchema, wireNodeSchema } from '../../contract/wire/cluster.ts';
 import {
   haSectionErrorSchema,

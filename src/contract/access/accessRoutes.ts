@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientRows, openEnum } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routes.ts';
+import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { grantSchema } from './accessSchemas.ts';
 
 /** The administrator's routes for sessions and people. */

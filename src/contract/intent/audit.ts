@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routes.ts';
+import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { outcomeSchema } from './outcome.ts';
 
 /** Schemas and routes of the audit log. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { optionChoiceSchema } from '../operate/optionChoices.ts';
-import { noQuery, route } from '../routes.ts';
+import { noQuery, route } from '../routeDefinition.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema, vmidSchema } from './guestPayload.ts';
 
 /** Schemas and read-only routes for the wizards that create and edit guests. The wizards submit ordinary plans. */

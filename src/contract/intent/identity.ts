@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { clusterListSchema, grantSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routes.ts';
+import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
 

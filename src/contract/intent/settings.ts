@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routes.ts';
+import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { chosenProtectionSchema, protectionLevels } from './protection.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
-import { noQuery, route, vmid } from '../routes.ts';
+import { noQuery, route, vmid } from '../routeDefinition.ts';
 import { guestPermission } from './guest/guestOperationDeclaration.ts';
 import { guestOperationNames } from './guest/guestOperations.ts';
 

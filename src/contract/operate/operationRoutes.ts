@@ -3,7 +3,7 @@ import { runSchema } from '../intent/run.ts';
 import { lenientText, openEnum } from '../lenient.ts';
 import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
 import { plainLine } from '../plainLine.ts';
-import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
+import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
 import { drainPlanSchema } from './drain.ts';
 import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';

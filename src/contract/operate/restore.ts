@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
+import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
 import { restoreValidationMessages } from './optionValidationMessages.ts';
 
 /** Schemas and routes for listing backups and restoring them. */

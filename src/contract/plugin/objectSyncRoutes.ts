@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { noParams, route } from '../routes.ts';
+import { noParams, route } from '../routeDefinition.ts';
 import { stageQuerySchema } from './stageRoutes.ts';
 
 /** Route definitions for the NetBox plugin's _Sync Now_ buttons. */

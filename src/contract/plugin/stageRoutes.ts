@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { noParams, route } from '../routes.ts';
+import { noParams, route } from '../routeDefinition.ts';
 
 /** Route definitions for the stages of the NetBox plugin's sync jobs. */
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientRows } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
-import { noParams, noQuery, route, segment } from '../routes.ts';
+import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
 import { rollingModes, rollingPreviewSchema, rollingStepKinds } from './rollingPreview.ts';
 import { rollingUpdateSchema } from './rollingUpdate.ts';
 

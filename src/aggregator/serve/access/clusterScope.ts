@@ -1,7 +1,7 @@
 import type { Access } from '../../../contract/access/grants.ts';
 import { type ClusterLimit, canAccessCluster, limitedKeyReason } from '../../../contract/clusterLimit.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
-import type { RouteScope } from '../../../contract/routes.ts';
+import type { RouteScope } from '../../../contract/routeDefinition.ts';
 import { narrowAccess } from '../../identity/combineGrants.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { permissionMissing, ReplyError, unknownCluster } from '../replyError.ts';

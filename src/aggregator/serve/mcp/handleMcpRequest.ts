@@ -5,7 +5,7 @@ import { productVersion } from '../../../base/productVersion.ts';
 import { sessionRequestHeader } from '../../../contract/access/signInRoutes.ts';
 import { parseErrorBody } from '../../../contract/errorBody.ts';
 import { type RouteCaller, toRouteRequest } from '../../../contract/routeCall.ts';
-import { apiKeyHeader } from '../../../contract/routes.ts';
+import { apiKeyHeader } from '../../../contract/routeDefinition.ts';
 import { parseWire } from '../../../contract/wireNames.ts';
 import { toBoundedJson } from '../../../domain/tools/boundedJson.ts';
 import { queryTools } from '../../../domain/tools/queryTools.ts';
