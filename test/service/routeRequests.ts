@@ -27,7 +27,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   ...{ verb: 'migrate', option: 'target', steps: [{ verb: 'start', vmid: guest.vmid }], diffs: [] },
   ...{ group: 'any', snapshot: 'before', storage: 'local', format: 'json', since: 0, address: '10.' },
   ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },
-  ...{ mode: 'reboot', preview_id: anyUuid, step: 'update' },
+  ...{ mode: 'reboot', executor_id: 'executor', preview_id: anyUuid, step: 'update' },
   console_id: anyUuid,
   backup: 'local:backup/any',
   type: 'node',
