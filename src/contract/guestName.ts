@@ -25,3 +25,12 @@ export function sidLabel(sid: string, name: string | null = null): string {
   const [, kind, vmid] = /^(vm|ct):(\d+)$/.exec(sid) ?? [];
   return vmid === undefined ? plainText(sid, 60) : guestLabel({ kind, vmid, name });
 }
+
+/** Names a guest of an alarm. Alarms from earlier releases have no label, and repeat the VMID as a missing name. */
+export function alarmGuestLabel({
+  vmid,
+  name,
+  label,
+}: NamedGuest & { readonly label?: string | undefined }): string {
+  return label ?? guestLabel({ vmid, name: name === String(vmid) ? null : name });
+}

@@ -96,7 +96,7 @@ describe('guest page in a browser', () => {
     assert.match(await text('#facts'), messagePattern(messages.maxRestart));
     assert.match(
       await text('#placement'),
-      messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:101', node: 'pve1' }),
+      messagePattern(explanationMessages.alreadyRunning, { guest: /VM 101.*?/, node: 'pve1' }),
     );
   });
 

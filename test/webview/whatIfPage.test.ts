@@ -144,7 +144,7 @@ describe('what-if page in a browser', () => {
     assert.match(text, messagePattern(predictionPageMessages.blocked, { node: 'pve3' }));
     assert.match(
       await shown.page.locator('#reasons').innerText(),
-      messagePattern(readinessMessages.resourceCannotMove, { sid: 'vm:104', reason: gpuRuleReason }),
+      messagePattern(readinessMessages.resourceCannotMove, { guest: /VM 104.*?/, reason: gpuRuleReason }),
     );
     assert.match(
       await shown.page.locator('#status').innerText(),

@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import { alarmGuestLabel } from '../../contract/guestName.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
-import { alarmGuestLabel } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { ClusterStatus, FleetStatus } from './fleetStatus.ts';
 import { statusMessages } from './statusMessages.ts';
 

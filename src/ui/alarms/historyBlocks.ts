@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { matchesWords } from '../../base/matchesWords.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { alarmGuestLabel } from '../../contract/model/alarms/fleetAlarm.ts';
+import { alarmGuestLabel } from '../../contract/guestName.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';

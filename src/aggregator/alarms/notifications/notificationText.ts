@@ -1,7 +1,7 @@
 import { formatDuration, formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
+import { alarmGuestLabel } from '../../../contract/guestName.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import { alarmGuestLabel } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { type IncidentEvent, type Notification, offlineTotals } from '../../store/records/incident.ts';
 import { limitedIntervalMs } from './alarmRateLimit.ts';
 import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';

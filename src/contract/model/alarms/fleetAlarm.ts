@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { guestLabel } from '../../guestName.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 
@@ -50,8 +49,3 @@ export const fleetAlarmSchema = z.object({
     .describe('The acknowledgment or silence that covers the alarm.'),
 });
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;
-
-/** Names a guest of an alarm. Alarms from earlier releases have no label, and repeat the VMID as a missing name. */
-export function alarmGuestLabel({ vmid, name, label }: FleetAlarm['guests'][number]): string {
-  return label ?? guestLabel({ vmid, name: name === String(vmid) ? null : name });
-}
