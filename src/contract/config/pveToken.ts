@@ -30,8 +30,8 @@ export function parsePveToken(text: string): PveToken | null {
   return id === undefined || secret === undefined ? null : { id, secret };
 }
 
-/** Whitespace, quotes, commas and table borders, which surround a value that was copied from a terminal or a file. */
-export const pasteSeparators = /[\s"'`,;|\u2018-\u201f\u2500-\u257f]+/;
+/** Spaces, quotes, commas, brackets and table borders, which surround a value that was copied from other text. */
+export const pasteSeparators = /[\s"'`,;|<>()«»\u200b\u200e\u200f\u2060\u2018-\u201f\u2500-\u257f]+/;
 
 const secretPattern = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
@@ -44,9 +44,11 @@ const maxWordLength = 300;
  */
 export function findPveToken(text: string): Partial<PveToken> {
   const words = text
+    // A shell command can escape the "!" of a token ID.
+    .replaceAll('\\!', '!')
     .split(pasteSeparators)
     .filter((word) => word.length <= maxWordLength)
-    .flatMap((word) => word.split('='));
+    .flatMap((word) => word.split(/[=:]/));
   const index = words.findLastIndex((word) => secretPattern.test(word));
   return {
     id: words.slice(0, index + 1).findLast(isPveTokenId) ?? words.find(isPveTokenId),

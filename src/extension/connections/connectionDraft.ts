@@ -203,8 +203,12 @@ export function parseAddressList(text: string): ParsedAddress[] {
   return splitPasted(text.replace(/[?#]\S*/g, '')).map(parseAddressInput);
 }
 
+/** Splits at separators, except at spaces around the colon before a port. */
 function splitPasted(text: string): string[] {
-  return text.split(pasteSeparators).filter((part) => part !== '');
+  return text
+    .replace(/(?<=[^\s:]) ?: ?(?=\d{2,5}(?![\w.:]))/g, ':')
+    .split(pasteSeparators)
+    .filter((part) => part !== '');
 }
 
 /** An IPv6 address needs brackets inside a URL. */

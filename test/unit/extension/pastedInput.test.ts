@@ -10,6 +10,9 @@ describe('a pasted token', () => {
   it('is found in every output format, and among prompts and commands', () => {
     for (const text of [
       table,
+      `<${id}>\u00a0${secret}\u200b`,
+      `${id.replace('!', '\\!')}=${secret}`,
+      `${id}:${secret}`,
       table.replaceAll('\n', ''),
       table.replaceAll('│', '|'),
       JSON.stringify({ value: secret, 'full-tokenid': id }),
@@ -36,6 +39,8 @@ describe('pasted addresses', () => {
     for (const text of [
       ' "pve1:8006" ',
       '│ pve1:8006 │',
+      '<https://pve1:8006/>',
+      'pve1 : 8006',
       'pve1:8006/#v1:0:18:4:::::::',
       'https://pve1:8006/?a=1,2#v1:0:=qemu%2F100:4',
       "'https://pve1:8006/api2/json'",
