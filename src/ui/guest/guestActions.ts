@@ -47,7 +47,7 @@ export const haOperationOrder = [
 
 /**
  * Returns the header's Console and Migrate buttons and its Power and More menus. For a template or a stopped guest, a
- * single button (Clone, Recover or Start) replaces the Power menu.
+ * single button (Clone, Recover or Start) replaces the Power menu. A paused guest also gets a Resume button.
  *
  * @param generalButtons the entries at the end of the More menu
  */
@@ -80,16 +80,16 @@ export function headerActions(
       [writeActionButton(actions, 'delete', messages.deleteGuest())],
     ],
   };
-  const isPrimary = main === undefined;
+  const primary = main ?? buttonsFor(actions, 'resume').find(({ disabledReason }) => disabledReason == null);
   return {
     buttons: [
       {
         ...pageButton('console', messages.openConsole(), consoleUnavailableReason),
-        isPrimary,
+        isPrimary: primary === undefined,
         isReasonShownElsewhere: true,
       },
       ...buttonsFor(actions, 'migrate'),
-      ...(main === undefined ? [] : [{ ...main, isPrimary: true }]),
+      ...(primary === undefined ? [] : [{ ...primary, isPrimary: true }]),
     ],
     menus: main === undefined ? [power, more] : [more],
   };

@@ -41,6 +41,17 @@ describe('the header of the guest page', () => {
     }
   });
 
+  it('makes Resume the primary action of a paused guest, and keeps the Power menu', async () => {
+    for (const status of ['paused', 'io-error'] as const) {
+      const { buttons, menus = [] } = await open({ guest: { status } });
+      assert.deepEqual(
+        buttons.filter(({ isPrimary }) => isPrimary).map(({ label }) => label),
+        [labelOf('resume')],
+      );
+      assert.equal(menus[0]?.label, messages.power());
+    }
+  });
+
   it('offers no edit, rollback or restore on a read-only server', async () => {
     const changesOffered = async (supportsChanges: boolean, tab: string): Promise<boolean> => {
       const content = JSON.stringify(await open({ supportsChanges }, tab), (_key, value) =>
