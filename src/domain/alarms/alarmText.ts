@@ -90,7 +90,10 @@ export function staticHeadline(alarm: Alarm): string {
   return buildHeadline(alarm, alarm.condition);
 }
 
-function buildHeadline({ subject, impact }: Alarm, condition: string): string {
+function buildHeadline(alarm: Alarm, condition: string): string {
+  const { guests, impact } = alarm;
+  const guest = alarm.headlineIncludesGuest === true && guests.length === 1 ? guests[0] : undefined;
+  const subject = guest?.name === alarm.subject ? guest.label : alarm.subject;
   const headline = subject === null ? condition : alarmMessages.withSubject({ subject, condition });
   return impact === null ? headline : alarmMessages.withImpact({ headline, impact });
 }

@@ -102,7 +102,12 @@ function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: numb
   const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
     text: nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs),
-    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)],
+    shorterTexts: [
+      staticHeadline(condition),
+      // Without its record, a guest is written by its name alone.
+      staticHeadline({ ...condition, guests: [] }),
+      ...briefAlarmTexts(alarm, mergedCount),
+    ],
     accessibleText: accessibleText([
       staticHeadline(alarm),
       otherAlarms.count > 0 ? treeMessages.moreAlarms(otherAlarms) : null,

@@ -64,7 +64,9 @@ describe('the maintenance report', () => {
     assert.deepEqual(shown.verdict, {
       tone: 'fail',
       headline: predictionPageMessages.blocked({ node: 'pve3' }),
-      details: [blockedCauseMessages.guest({ guest: 'guest-104', reason: shown.outcomes[0]?.reason ?? '' })],
+      details: [
+        blockedCauseMessages.guest({ guest: 'VM 104 (guest-104)', reason: shown.outcomes[0]?.reason ?? '' }),
+      ],
       nextStep: blockedCauseMessages.fixGuests({ count: 1 }),
     });
     assert.deepEqual(

@@ -123,8 +123,8 @@ describe('data protection alarms', () => {
       { guests },
     );
     assert.deepEqual(fixture.headlines().sort(), [
-      stoppedUnexpectedly('g105'),
-      headline('g106', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
+      stoppedUnexpectedly('VM 105 (g105)'),
+      headline('VM 106 (g106)', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
     ]);
     await fixture.change(
       { missedStarts: [106] },
@@ -169,7 +169,10 @@ describe('data protection alarms', () => {
       guest.vmid === 105 ? { ...guest, name: 'ci-runner', haManaged: 'notManaged' as const } : guest,
     );
     await fixture.change({ unexpectedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
-    assert.ok(fixture.headlines().includes(stoppedUnexpectedly('ci-runner')), fixture.headlines().join());
+    assert.ok(
+      fixture.headlines().includes(stoppedUnexpectedly('VM 105 (ci-runner)')),
+      fixture.headlines().join(),
+    );
     fixture.close();
   });
 });

@@ -61,7 +61,7 @@ describe('simulated clusters', () => {
     const { show, demo, own } = open(broken);
     assert.deepEqual(show(demo, own), {
       labels: ['prod', demoProd],
-      bar: `$(error) ${headline('guest-101', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact())}`,
+      bar: `$(error) ${headline('VM 101 (guest-101)', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact())}`,
       badge: 1,
     });
   });

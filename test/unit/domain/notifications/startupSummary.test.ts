@@ -52,7 +52,11 @@ describe('startup summary', () => {
       alarmMessages.withCluster({ cluster: 'prod', headline: noQuorumHeadline(1, 3, 3) }),
       alarmMessages.withCluster({
         cluster: 'lab',
-        headline: headline('guest-101', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact()),
+        headline: headline(
+          'VM 101 (guest-101)',
+          guestAlarmMessages.inError(),
+          guestAlarmMessages.inErrorImpact(),
+        ),
       }),
     ].join('; ');
     assert.equal(reported?.text, notificationMessages.startupSummary({ count: 2, alarms }));
