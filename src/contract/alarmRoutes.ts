@@ -35,6 +35,12 @@ export const alarmRoutes = {
     params: noParams,
     query: z.strictObject({
       ...alarmFilters,
+      id: z
+        .string()
+        .min(1)
+        .max(1_000)
+        .optional()
+        .describe('Only the occurrences of this alarm, at any severity.'),
       since: epochMs.optional().describe('Only the alarms that had not ended by this time.'),
       until: epochMs.optional().describe('Only the alarms that had started by this time.'),
       limit: z.coerce.number().int().min(1).max(1_000).optional(),

@@ -249,6 +249,7 @@ describeOnEngines('stored alarms', (stores) => {
 
       assert.deepEqual(await idsOf(), ['own', 'ended', 'open']);
       assert.deepEqual(await idsOf({ clusters: ['east', 'west'] }), ['ended', 'open']);
+      assert.deepEqual(await idsOf({ ids: ['ended', 'other'] }), ['ended']);
       assert.deepEqual(await idsOf({ severities: ['warning'] }), ['own']);
       assert.deepEqual(await idsOf({ sinceMs: 250 }), ['own', 'open']);
       assert.deepEqual(await idsOf({ untilMs: 250 }), ['ended', 'open']);

@@ -16,12 +16,11 @@ import { alarmsInScope } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import { historyBlocks } from './historyBlocks.ts';
-import { type PastAlarm, readAlarmHistory, type ServerHistory } from './readAlarmHistory.ts';
+import { type PastAlarm, readOccurrences, type ServerHistory } from './readAlarmHistory.ts';
 
 /** The page of one alarm, which notifications link to. */
 
 const historyIntervalMs = 15_000;
-const historyRangeMs = 30 * 24 * 3_600_000;
 const maxOtherAlarms = 10;
 
 /** Opens the page for a key of the form `CONNECTION/ALARM`, with the server's ID of the alarm. */
@@ -33,8 +32,9 @@ class AlarmPage extends BasePage implements PageController {
   readonly pageKey: string;
   readonly #services: PageServices;
   readonly #others: AlarmList;
-  readonly #history: PagePoller<readonly ServerHistory[]>;
+  readonly #history: PagePoller<ServerHistory[]>;
   readonly #expanded = new ExpandedRows();
+  #isVisible = false;
 
   constructor(pageKey: string, services: PageServices) {
     super();
@@ -48,17 +48,24 @@ class AlarmPage extends BasePage implements PageController {
         intervalMs: () => historyIntervalMs,
         onChange: () => this.changed.fire(),
         read: () =>
-          readAlarmHistory(model, { ...noFilter, sinceMs: clock.now() - historyRangeMs, pageCount: 1 }),
+          Promise.all(
+            model.connections
+              .filter(({ id }) => pageKey.startsWith(`${id}/`))
+              .map((connection) => readOccurrences(connection, pageKey.slice(connection.id.length + 1))),
+          ),
       }),
     );
-    this.disposables.add(model.onDidChange(() => this.changed.fire()));
+    this.disposables.add(
+      model.onDidChange(() => {
+        this.#updatePolling();
+        this.changed.fire();
+      }),
+    );
   }
 
   build(): PageContent {
     const { model } = this.#services;
-    const alarm = model.alarms
-      .all()
-      .find((candidate) => this.#isSubject(candidate.connectionId, toSharedAlarm(candidate).alarm));
+    const alarm = this.#activeAlarm();
     const others = alarmsInScope(model, alarm?.clusterId ?? allClusters).filter(
       (other) => other !== alarm && severityOf(other) !== 'info',
     );
@@ -84,11 +91,20 @@ class AlarmPage extends BasePage implements PageController {
   }
 
   setVisible(isVisible: boolean): void {
-    this.#history.setVisible(isVisible);
+    this.#isVisible = isVisible;
+    this.#updatePolling();
   }
 
-  #isSubject(connectionId: string, serverId: string): boolean {
-    return `${connectionId}/${baseAlarmId(serverId)}` === this.pageKey;
+  /** The history is discarded while the alarm is active, because it would show an earlier end as the latest. */
+  #updatePolling(): void {
+    if (this.#activeAlarm() === undefined) this.#history.setVisible(this.#isVisible);
+    else this.#history.reset();
+  }
+
+  #activeAlarm(): Alarm | undefined {
+    return this.#services.model.alarms
+      .all()
+      .find((alarm) => `${alarm.connectionId}/${baseAlarmId(toSharedAlarm(alarm).alarm)}` === this.pageKey);
   }
 
   #activeContent(alarm: Alarm): AlarmContent {
@@ -114,17 +130,7 @@ class AlarmPage extends BasePage implements PageController {
   #inactiveContent(): AlarmContent {
     const { model } = this.#services;
     const isLoaded = model.connections.every(({ connection }) => connection.state.kind === 'live');
-    const histories = this.#history.value?.map(({ connection, reply }) => ({
-      connection,
-      reply:
-        'alarms' in reply
-          ? {
-              ...reply,
-              next: null,
-              alarms: reply.alarms.filter(({ id }) => this.#isSubject(connection.id, id)),
-            }
-          : reply,
-    }));
+    const histories = this.#history.value;
     const occurrences = histories?.flatMap(({ reply }): readonly (PastAlarm | null)[] =>
       'alarms' in reply ? reply.alarms : [null],
     );
@@ -138,7 +144,7 @@ class AlarmPage extends BasePage implements PageController {
       blocks:
         isLoaded && isUnknown
           ? [{ id: 'unknown', ...text(messages.alarmNotFound()) }]
-          : historyBlocks(model, isLoaded ? (histories ?? null) : null, noFilter, this.#expanded),
+          : historyBlocks(model, isLoaded ? histories : null, noFilter, this.#expanded),
     };
   }
 }

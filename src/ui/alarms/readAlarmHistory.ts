@@ -46,6 +46,15 @@ export function readAlarmHistory(model: FleetModel, query: HistoryQuery): Promis
   );
 }
 
+/** Loads the latest occurrences of one alarm, given the server's ID for it. */
+export async function readOccurrences(connection: ModelConnection, id: string): Promise<ServerHistory> {
+  const reply = await readPages(connection, { id, limit: String(pageSize) }, 1).then(
+    (page) => ({ ...page, next: null }),
+    toFleetError,
+  );
+  return { connection, reply };
+}
+
 async function readPages(
   connection: ModelConnection,
   filters: Readonly<Record<string, string>>,

@@ -41,6 +41,7 @@ function matches({ row, alarm, endedMs }: AlarmOccurrence, filter: OccurrenceFil
   const { clusters, severities, sinceMs = 0, untilMs = Infinity, beforeRow = Infinity } = filter;
   return (
     (clusters === null || (alarm.cluster !== null && clusters.includes(alarm.cluster))) &&
+    (filter.ids?.includes(alarm.id) ?? true) &&
     severities.includes(alarm.severity) &&
     (endedMs ?? sinceMs) >= sinceMs &&
     alarm.sinceMs <= untilMs &&

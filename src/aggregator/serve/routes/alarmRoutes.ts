@@ -5,6 +5,7 @@ import {
   alarmSeverities,
   isAtLeast,
 } from '../../../contract/model/alarms/alarmSeverity.ts';
+import { alarmIdVariants } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from '../../alarms/engine/alarmRecorder.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
@@ -50,6 +51,7 @@ export function registerAlarmRoutes(
     const filter = {
       clusters: cluster === undefined ? identityOf(request).clusters : [cluster],
       severities: selectedSeverities(query),
+      ids: query.id === undefined ? undefined : alarmIdVariants(query.id),
       sinceMs: since,
       untilMs: until,
       beforeRow: before === undefined ? undefined : Number(before),

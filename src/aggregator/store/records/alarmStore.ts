@@ -18,6 +18,8 @@ export interface AlarmOccurrence {
 export interface OccurrenceFilter {
   /** Cluster keys. `null` selects all clusters and the aggregator's own alarms. */
   readonly clusters: readonly string[] | null;
+  /** Alarm IDs. Default: all. */
+  readonly ids?: readonly string[] | undefined;
   readonly severities: readonly AlarmSeverity[];
   /** The occurrence must have been active at some time in this period. */
   readonly sinceMs: number | undefined;

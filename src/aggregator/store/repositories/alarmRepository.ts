@@ -15,6 +15,9 @@ const minRetained = 1_000;
 /** An end time that is more than this far after the observation time is treated as clock skew and ignored. */
 const maxClockSkewMs = 5 * 60_000;
 
+/** An id contains names, which may be longer than an index allows. */
+const hashOf = (id: string): string => createHash('sha256').update(id).digest('base64url');
+
 /** Stores alarms in the database. */
 export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
   const updateOpen = () => db.updateTable('alarm_occurrences').where('ended_ms', 'is', null);
@@ -44,8 +47,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     },
 
     async open(alarm, observedAtMs) {
-      // An id contains names, which may be longer than an index allows.
-      const hash = createHash('sha256').update(alarm.id).digest('base64url');
+      const hash = hashOf(alarm.id);
       await db.transaction().execute(async (tx) => {
         const inserted = await tx
           .insertInto('alarm_occurrences')
@@ -83,10 +85,11 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
       await updateOpen().set({ ended_ms: endedMs, seen_ms: endedMs }).where('id', '=', row).execute();
     },
 
-    async page({ clusters, severities, sinceMs, untilMs, beforeRow }, limit) {
-      if (severities.length === 0 || clusters?.length === 0) return [];
+    async page({ clusters, ids, severities, sinceMs, untilMs, beforeRow }, limit) {
+      if (severities.length === 0 || clusters?.length === 0 || ids?.length === 0) return [];
       let select = db.selectFrom('alarm_occurrences').selectAll().where('severity', 'in', severities);
       if (clusters !== null) select = select.where('cluster', 'in', clusters);
+      if (ids !== undefined) select = select.where('alarm_hash', 'in', ids.map(hashOf));
       if (sinceMs !== undefined)
         select = select.where((where) => where('ended_ms', 'is', null).or('ended_ms', '>=', sinceMs));
       if (untilMs !== undefined) select = select.where('since_ms', '<=', untilMs);

@@ -14,3 +14,8 @@ export function hasExpired({ expiresAtMs }: Pick<Silence, 'expiresAtMs'>, nowMs:
 export function baseAlarmId(id: string): string {
   return id.replace(/ critical$/, '');
 }
+
+/** Returns the IDs that an alarm has before and after it escalates. */
+export function alarmIdVariants(id: string): string[] {
+  return [baseAlarmId(id), `${baseAlarmId(id)} critical`];
+}
