@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { alarmKind, isAlarmKind } from '../../src/domain/alarms/alarmKinds.ts';
+import { formatFleetError } from '../../src/domain/text/errorText.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { draftText } from '../../src/ui/drafts/draftDocument.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { navigationRow } from '../../src/ui/flows/navigation.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { PageSession } from '../../src/ui/flows/pageSession.ts';
+import { startChangesPoller } from '../../src/ui/flows/serverPollers.ts';
 import { UserFacingError } from '../../src/ui/host/userFacingError.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
+import { runPageKey } from '../../src/ui/plans/planPage.ts';
+import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
+import { buildError, FakeConnection } from '../support/fleetBuilders.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { putBackup } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -43,6 +52,68 @@ describe('the flows of a shared aggregator', function () {
     assert.ok(service.guest(150));
     await mira.run('deletion.execute', request, 'scratch');
     assert.equal(service.guest(150), undefined);
+  });
+
+  it('store a repeating silence, unless its schedule is canceled', async () => {
+    const start = [silenceUiMessages.allKinds(), silenceUiMessages.startOnSchedule()];
+    await mira.run('alarm.silence', guest(101), ...start, null);
+    await mira.run(
+      'alarm.silence',
+      guest(110),
+      ...start,
+      'sat-sun 22:00 - 6:00 Europe/Vienna',
+      ({ choices }) => choices[0] ?? null,
+      '',
+    );
+    const silences = () => tom.context.model.cluster(cluster)?.silences ?? [];
+    await tom.until(() => silences().length > 0);
+    assert.deepEqual(
+      silences().map(({ vmid, repeat }) => [vmid, repeat]),
+      [[110, { days: ['sat', 'sun'], from: '22:00', to: '06:00', timeZone: 'Europe/Vienna', untilMs: null }]],
+    );
+  });
+
+  it("offer a guest's own backups, newest first, and restore the selected one as a new guest", async () => {
+    const { world } = service.simulator.world.cluster('lab');
+    assert.deepEqual(await mira.run('guest.restoreBackup', guest(150)), []);
+    putBackup(world, 110);
+    const [, newest] = [30, 2, 50].map((hoursAgo) => putBackup(world, 150, { hoursAgo }));
+    const preview = mock.method(mira.server.intent, 'restorePreview');
+    const [all] = await mira.run('guest.restoreBackup', cluster, null);
+    const [own] = await mira.run('guest.restoreBackup', guest(150), '150', 'VM 100');
+    assert.deepEqual([all?.choices.length, own?.choices.length], [4, 3]);
+    assert.equal(preview.mock.calls[0]?.arguments[0].backup, newest);
+    assert.equal(world.guests.get(100)?.name, 'scratch');
+  });
+
+  it('offer to repeat a drain that left a guest on its node', async () => {
+    const id = 'node:main.lab/pve2';
+    await service.admin('/tasks/fault', { kind: 'fail', type: 'qmigrate', vmid: 110 });
+    await mira.run('node.drain', id, 'drain', 'pve2');
+    const [run] = (await mira.server.intent.runs({ limit: 1 })).rows;
+    const key = runPageKey({ connectionId: 'main', runUuid: run?.run_uuid ?? '' });
+    const page = createPage(mira.context, 'proxbox.plan', key) ?? assert.fail();
+    try {
+      await mira.until(() => page.build(Date.now()).summary.includes('VM 110'));
+      assert.partialDeepStrictEqual(page.build(Date.now()).buttons, [{ action: { kind: 'drain', id } }]);
+    } finally {
+      page.dispose();
+    }
+  });
+
+  it('report an ended session as the reason why requests are stale', async () => {
+    const { model, clock } = mira.context;
+    const connection = new FakeConnection({});
+    const poller = startChangesPoller(model, clock, () => [{ ...mira.server, connection }]);
+    try {
+      await poller.refresh();
+      const error = buildError({ code: 'signedOut' });
+      connection.setState({ kind: 'halted', error });
+      await poller.refresh();
+      assert.equal(poller.snapshot('main')?.failure, formatFleetError(error, { connectionName: 'Main' }));
+    } finally {
+      poller.dispose();
+    }
   });
 
   it('start no run if their confirmation is canceled', async () => {
@@ -144,6 +215,20 @@ describe('the flows of a shared aggregator', function () {
     it('silence its alarm from the palette with two answers', async () => {
       await mira.run('alarm.silence', undefined, 'pve3', '4');
       assert.deepEqual(await silences(), [['nodeLost', 'pve3', null]]);
+    });
+
+    it("load the history of its alarm's page only after the alarm has ended", async () => {
+      const read = mock.method(mira.server.connection, 'read');
+      const page = createPage(mira.context, 'proxbox.alarm', 'main/nodeLost node:lab/pve3') ?? assert.fail();
+      try {
+        page.setVisible?.(true);
+        assert.equal(read.mock.callCount(), 0);
+        await service.admin('/nodes/pve3/power', { on: true });
+        // Other alarms of the cluster stay open, so this also needs the server to filter by ID.
+        await mira.until(() => page.build(Date.now()).title === alarmViewMessages.alarmEndedTitle());
+      } finally {
+        page.dispose();
+      }
     });
 
     it('list alarm kinds by name', async () => {

@@ -22,11 +22,7 @@ export function requestBanners(
   offlineNode: string | null = null,
 ): Banner[] {
   return [
-    ...(failure === null
-      ? []
-      : [
-          banner('unknown', 'warning', requestPageMessages.stale(), failure, requestPageMessages.willRetry()),
-        ]),
+    ...(failure === null ? [] : [banner('unknown', 'warning', requestPageMessages.stale(), failure, null)]),
     ...outcomeBanners(request),
     ...(offlineNode === null
       ? unreadableGuestBanners(request, comparison)

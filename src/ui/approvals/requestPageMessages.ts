@@ -21,8 +21,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   permissionNotReported: 'The server did not report whether you are allowed to do this.',
   notAllowed: 'You are not allowed to do this.',
 
-  stale: 'The server is unavailable. Showing the last known state.',
-  willRetry: 'The extension will retry automatically.',
+  stale: 'This request may be out of date.',
   executeWhenUnblocked: 'Execute the request once the problem is resolved.',
   resumesAutomatically: 'The server will resume automatically once the problem is resolved.',
   vmidReused: 'A different guest now has this VMID.',

@@ -41,7 +41,7 @@ export const runStateMessages = defineMessages('runState', {
   runRunningExplanation: 'The changes are being applied.',
   drainIncomplete: 'Drain incomplete',
   drainGuestsUnknown: 'The guests on {node} could not be listed at the end of the drain.',
-  drainGuestsRemain: 'These guests were still on {node} at the end of the drain: {guests}.',
+  drainGuestsRemain: 'The drain left {guests} on {node}.',
   applied: 'Applied',
   appliedExplanation: 'All changes were applied as planned.',
   appliedWithWarnings: 'Applied with warnings',

@@ -1,3 +1,4 @@
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -152,20 +153,25 @@ export function waitingMessage({ results }: Pick<IntentRun, 'results'>): string 
   return message === null ? null : plainText(message);
 }
 
+/** Whether a run is a finished drain that may have left guests on its node. */
+export function isDrainIncomplete(run: IntentRun): run is IntentRun & { readonly drain_node: string } {
+  return run.state === 'done' && run.drain_node != null && run.remaining_guests?.length !== 0;
+}
+
 /** Returns the overall state of a run. `sinceMs` is its start, in local time. */
 export function runState(run: IntentRun, sinceMs: number | null = null): StateView {
   if (run.state === 'queued')
     return stateView(runStateMessages.queued, 'busy', 'clock', runStateMessages.queuedExplanation());
   if (run.state === 'running') return activeRunState(run, sinceMs);
   if (run.state === 'unknown') return notReportedState(runStateMessages.runStateNotReported());
-  if (run.drain_node != null && run.remaining_guests?.length !== 0) {
+  if (isDrainIncomplete(run)) {
     const node = plainText(run.drain_node, 63);
     const explanation =
       run.remaining_guests == null
         ? runStateMessages.drainGuestsUnknown({ node })
         : runStateMessages.drainGuestsRemain({
             node,
-            guests: run.remaining_guests.map(formatGuestLabel).join(', '),
+            guests: formatNameList(run.remaining_guests.map(formatGuestLabel), 5),
           });
     return stateView(
       runStateMessages.drainIncomplete,

@@ -2,27 +2,39 @@ import type { Clock } from '../../base/clock.ts';
 import type { NetBoxClient } from '../../client/netboxClient.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isRejection } from '../../domain/states/freshnessStates.ts';
+import { formatFleetError } from '../../domain/text/errorText.ts';
 import { ChangesPoller } from '../changes/changesPoller.ts';
 import { NetBoxPoller } from '../netbox/netboxPoller.ts';
 import { updateNetBoxStatuses } from '../netbox/netboxStatuses.ts';
+import type { PolledServer } from '../polling/serverPoller.ts';
 import type { Server } from './flowServices.ts';
 
 /** Starts the pollers for the data that the stream does not carry. They live as long as the model. */
 
 type Servers = () => readonly (Server & { readonly netbox: NetBoxClient })[];
 
-function isLive({ connection }: Server): boolean {
-  return connection.state.kind === 'live' && connection.capabilities?.fleet === true;
+function availability({
+  name,
+  connection: { state, capabilities },
+}: Server): Pick<PolledServer, 'isLive' | 'rejection'> {
+  return (state.kind === 'waiting' || state.kind === 'halted') && isRejection(state.error.code)
+    ? { isLive: false, rejection: formatFleetError(state.error, { connectionName: name }) }
+    : { isLive: state.kind === 'live' && capabilities?.fleet === true };
 }
 
 /** Polls requests, runs and the user's permissions, and passes the permissions to the model. */
-export function startChangesPoller(model: FleetModel, clock: Clock, servers: Servers): ChangesPoller {
+export function startChangesPoller(
+  model: FleetModel,
+  clock: Clock,
+  servers: () => readonly Server[],
+): ChangesPoller {
   const poller = new ChangesPoller({
     clock,
     connections: () =>
       servers().map((server) => ({
         ...server,
-        isLive: isLive(server),
+        ...availability(server),
         clusterNameOf: (key) => clusterNameByKey(model, server.id, key),
       })),
   });
@@ -40,7 +52,7 @@ export function startChangesPoller(model: FleetModel, clock: Clock, servers: Ser
 export function startNetBoxPoller(model: FleetModel, clock: Clock, servers: Servers): NetBoxPoller {
   const poller = new NetBoxPoller({
     clock,
-    connections: () => servers().map((server) => ({ ...server, isLive: isLive(server) })),
+    connections: () => servers().map((server) => ({ ...server, ...availability(server) })),
   });
   poller.onDidChange(() => updateNetBoxStatuses(model, poller.snapshots));
   // An aggregator that has just connected may have NetBox configured.

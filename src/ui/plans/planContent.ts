@@ -57,11 +57,16 @@ function runBlock({ title, state, done, total, resultText, cancel, report }: Run
     title: resultText ?? state.label,
     tone: state.tone,
     blocks: [
-      text([
-        { ratio: total === 0 ? 0 : done / total, label: planPageMessages.runProgressLabel() },
-        ` ${progress}`,
-        { aside: title },
-      ]),
+      // A full bar would suggest that every step of a finished run succeeded.
+      text(
+        resultText === null
+          ? [
+              { ratio: total === 0 ? 0 : done / total, label: planPageMessages.runProgressLabel() },
+              ` ${progress}`,
+              { aside: title },
+            ]
+          : [{ muted: title }],
+      ),
       ...(cancel === null
         ? []
         : [

@@ -3,12 +3,14 @@ import { DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TaskReference } from '../../domain/model/taskReference.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentApi } from '../changes/intentApi.ts';
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
+import { isDrainIncomplete } from '../changes/runStates.ts';
 import { pageButton } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import type { IntentSession } from './intentSession.ts';
@@ -146,8 +148,20 @@ class PlanPage implements PageController {
     return {
       ...content,
       blocks: [...(form?.blocks() ?? []), ...content.blocks],
-      buttons: [...actions.map(({ name, label }) => pageButton(name, label)), ...(content.buttons ?? [])],
+      buttons: [
+        ...actions.map(({ name, label }) => pageButton(name, label)),
+        ...(content.buttons ?? []),
+        ...this.#drainButtons(),
+      ],
     };
+  }
+
+  #drainButtons(): ActionButton[] {
+    const run = this.#source.run();
+    const { clusterId } = this.#source.location();
+    if (run === null || clusterId === undefined || !isDrainIncomplete(run)) return [];
+    const id = this.#services.model.nodeId(clusterId, run.drain_node);
+    return [{ label: planPageMessages.drainAgain(), isPrimary: true, action: { kind: 'drain', id } }];
   }
 
   setVisible(isVisible: boolean): void {

@@ -109,6 +109,7 @@ export const planPageMessages = defineMessages('planPage', {
     'Canceling skips the changes that have not started. Running tasks will continue, and nothing will be undone.',
   canceling: 'Canceling the remaining changes',
   nothingToCancel: 'All changes have already started',
+  drainAgain: 'Drain Again…',
   copyReport: 'Copy Report',
   runNotReported: 'The server has not reported this run yet.',
   streamClosed: 'The server closed the event stream before the run finished.',

@@ -7,7 +7,13 @@ import { lastKnownState, notReportedState, stateText, withLabel } from '../../do
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
 import { formatGuestLabel, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import { isItemFinished, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
+import {
+  isDrainIncomplete,
+  isItemFinished,
+  isItemSuccessful,
+  runItemState,
+  runState,
+} from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { operationSign, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
@@ -71,6 +77,7 @@ export function runSection(snapshot: RunSnapshot, requests: PolledRequests | nul
 
 /** Summarizes the result of a run, including the first failure and the first warning. */
 export function runResultText(run: IntentRun): string {
+  if (isDrainIncomplete(run)) return runState(run).explanation;
   const deletionCount = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
   const failed = run.results.find(
     (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',

@@ -12,6 +12,8 @@ export interface PolledServer {
   readonly name: string;
   /** Whether the server is reachable. Unreachable servers are not polled. */
   readonly isLive: boolean;
+  /** Why the server refuses the connection, for example because the session has ended. */
+  readonly rejection?: string;
 }
 
 export interface ServerPollerOptions<Server extends PolledServer> {
@@ -108,12 +110,12 @@ export abstract class ServerPoller<
     for (const id of [...this.cached.keys()])
       if (!connections.some((connection) => connection.id === id)) this.cached.delete(id);
     // Keep the last data of an unreachable server, and mark it as stale.
-    for (const { id, name, isLive } of connections) {
+    for (const { id, name, isLive, rejection } of connections) {
       const cached = this.cached.get(id);
       if (!isLive && cached !== undefined)
         this.cached.set(id, {
           ...cached,
-          failure: pollingMessages.serverUnreachable({ connection: name }),
+          failure: rejection ?? pollingMessages.serverUnreachable({ connection: name }),
         });
     }
     const live = connections.filter(({ isLive }) => isLive);
