@@ -7,7 +7,7 @@ import { needsAttention } from './alarmProminence.ts';
 /** The order of alarms and of the clusters that have them. It never depends on acknowledgments. */
 
 function severityRank(alarm: Alarm): number {
-  return alarmSeverities.indexOf(alarmKind(alarm.kind).sortSeverity ?? severityOf(alarm));
+  return alarmSeverities.indexOf(severityOf(alarm));
 }
 
 /** Returns a comparison by severity, then by the guests affected, and then by kind. */

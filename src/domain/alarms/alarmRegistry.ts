@@ -35,6 +35,8 @@ export class AlarmRegistry {
   readonly #firstSeen = new Map<string, ReadonlyMap<string, number | null>>();
   /** The alarms that each cluster had when it was last reachable. */
   readonly #lastReachableAlarms = new Map<string, readonly Alarm[]>();
+  /** The headline alarm that each cluster had when its aggregator was last reachable. */
+  readonly #lastProblems = new Map<string, Alarm | undefined>();
 
   constructor(source: AlarmSource, clock: Clock) {
     this.#source = source;
@@ -52,8 +54,8 @@ export class AlarmRegistry {
     const alarms = sortAlarms(
       this.#withAcknowledgements(
         clusterId,
-        this.#withPreviousAlarms(clusterId, this.#find(clusterId)).map((alarm) =>
-          this.#withStartTime(clusterId, alarm),
+        this.#withPreviousAlarms(clusterId, this.#withLastProblem(clusterId, this.#find(clusterId))).map(
+          (alarm) => this.#withStartTime(clusterId, alarm),
         ),
       ),
     );
@@ -134,6 +136,7 @@ export class AlarmRegistry {
       this.#firstSeen.delete(id);
       this.#delays.delete(id);
       this.#lastReachableAlarms.delete(id);
+      this.#lastProblems.delete(id);
     }
   }
 
@@ -160,6 +163,16 @@ export class AlarmRegistry {
     }));
   }
 
+  /** While a cluster's aggregator is unreachable, adds the cluster's last headline alarm to the placeholder. */
+  #withLastProblem(clusterId: string, found: readonly Alarm[]): readonly Alarm[] {
+    if (!found.some(({ isPlaceholder }) => isPlaceholder)) {
+      this.#lastProblems.set(clusterId, mergeLeadingAlarms(sortAlarms(found.filter(canBeHeadline)))?.alarm);
+      return found;
+    }
+    const lastProblem = this.#lastProblems.get(clusterId);
+    return found.map((alarm) => (alarm.isPlaceholder && lastProblem ? { ...alarm, lastProblem } : alarm));
+  }
+
   /**
    * While a cluster is unreachable, adds its previous alarms to the explanation, because they are probably still
    * active.
@@ -178,12 +191,8 @@ export class AlarmRegistry {
     );
     if (previous.length === 0) return found;
     const headlines = previous.map(staticHeadline);
-    const lastProblem =
-      unreachable.isPlaceholder && mergeLeadingAlarms(previous.filter(canBeHeadline))?.alarm;
     const explanation = `${unreachable.explanation} ${alarmMessages.previousAlarms({ alarms: formatNameList(headlines, 2) })}`;
-    return found.map((alarm) =>
-      alarm === unreachable ? { ...alarm, explanation, ...(lastProblem && { lastProblem }) } : alarm,
-    );
+    return found.map((alarm) => (alarm === unreachable ? { ...alarm, explanation } : alarm));
   }
 
   /**

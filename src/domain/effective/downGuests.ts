@@ -42,7 +42,8 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
   return tonesByGuest;
 }
 
-const frozenCodes = [guestStateMessages.frozen.code, guestStateMessages.mayBeFrozen.code];
+/** The states of a guest whose I/O is or may be blocked. */
+export const frozenCodes = [guestStateMessages.frozen.code, guestStateMessages.mayBeFrozen.code];
 
 /** Returns the state of a guest that is down. Proxmox often reports it as merely stopped, or as unknown. */
 export function downState(reported: StateView, tone: Tone, isNodeOffline: boolean): StateView {

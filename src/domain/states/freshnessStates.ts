@@ -85,7 +85,8 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
   if ((state.kind === 'waiting' || state.kind === 'halted') && isRejection(state.error.code))
     return connectionStateView(state, nowMs);
   const rejection = clusterRejection(cluster);
-  if (rejection !== null) return clusterFailureState(rejection, nowMs);
+  if (rejection !== null && lastingFailure(state, nowMs) === null)
+    return clusterFailureState(rejection, nowMs);
   const readAtMs = lastReadMs(cluster, connection);
   const age = dataAge(cluster, connection, nowMs);
   if (readAtMs === null) return neverLoadedState(cluster, state);

@@ -21,7 +21,7 @@ export const guestStateMessages = defineMessages('guestState', {
   noStartAtBoot: 'It is not set to start at boot.',
   optionalGuestNextStep:
     'Start the guest. If it is often shut down from within, silence its alarms without an expiry.',
-  startFailed: 'Its start failed with "{error}".',
+  startFailed: 'A start failed with "{error}".',
   startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:

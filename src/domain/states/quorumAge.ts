@@ -1,5 +1,12 @@
 import type { Cluster, Section } from '../../contract/model/cluster.ts';
-import { type ConnectionStatus, classifyAge, type DataAge, dataAge } from './freshnessStates.ts';
+import {
+  type ConnectionStatus,
+  classifyAge,
+  type DataAge,
+  dataAge,
+  isRejection,
+  lastingFailure,
+} from './freshnessStates.ts';
 
 /**
  * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
@@ -38,7 +45,7 @@ export function quorumAge(cluster: Cluster, connection: ConnectionStatus, nowMs:
 
 /**
  * Whether a loss of quorum or a split was reported recently. This takes precedence even if the rest of the data is
- * stale.
+ * stale, but not while the server that reported it is unreachable.
  */
 export function isQuorumFailureCurrent(
   cluster: Cluster,
@@ -47,6 +54,8 @@ export function isQuorumFailureCurrent(
 ): boolean {
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
+  const failure = lastingFailure(connection.state, nowMs);
+  if (failure !== null && !isRejection(failure.code)) return false;
   const age = quorumAge(cluster, connection, nowMs);
   return age === 'live' || age === 'delayed';
 }

@@ -76,7 +76,7 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
 }
 
 function toTreeItem(row: TreeRow): vscode.TreeItem {
-  const item = new vscode.TreeItem(row.label, collapsibleState[row.collapsible]);
+  const item = new vscode.TreeItem(row.shortLabel ?? row.label, collapsibleState[row.collapsible]);
   item.id = row.id;
   item.description = row.description;
   item.contextValue = row.contextValue;

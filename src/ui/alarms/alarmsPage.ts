@@ -2,6 +2,7 @@ import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { severityOf } from '../../domain/alarms/alarm.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
@@ -255,9 +256,9 @@ class AlarmsPage extends BasePage implements PageController {
   }
 }
 
-/** Keeps each cluster's problems together, behind its most urgent one. Notices stay at the end. */
+/** Keeps each cluster's alarms of one severity together, behind the most urgent one. */
 function groupByCluster(alarms: readonly Alarm[]): Alarm[] {
-  const groupOf = (alarm: Alarm): string => `${needsAttention(alarm)} ${alarm.clusterId}`;
+  const groupOf = (alarm: Alarm): string => `${severityOf(alarm)} ${alarm.clusterId}`;
   const groups = alarms.map(groupOf);
   return [...alarms].sort((a, b) => groups.indexOf(groupOf(a)) - groups.indexOf(groupOf(b)));
 }

@@ -191,7 +191,10 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
       ...(counts.frozen === 0
         ? []
         : [coloredSpan(displayedStateMessages.frozenCount({ count: counts.frozen }), 'fail')]),
-      isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
+      ...(isPartial ? [messages.guestsHidden()] : []),
+      ...(isPartial || (counts.stopped === 0 && counts.down + counts.frozen > 0)
+        ? []
+        : [messages.guestsStopped({ count: counts.stopped })]),
       ...(counts.paused === 0 ? [] : [messages.guestsPaused({ count: counts.paused })]),
       ...(counts.unknown === 0 ? [] : [messages.guestsUnknown({ count: counts.unknown })]),
     ]),

@@ -63,6 +63,8 @@ export function tabTones(
 
 /** Returns the alarm kinds that take precedence in a tab's banner. The Guests and HA tabs include outages. */
 export function alarmKindsForBanner(tab: ClusterTab): readonly AlarmKind[] {
+  // The page opens on this tab, so it must lead with the same alarm as the cluster's row.
+  if (tab === 'nodes') return [];
   const outages = alarmKinds.filter(
     (kind) => alarmKind(kind).area === 'nodes' || alarmKind(kind).impairsGuests,
   );

@@ -123,7 +123,7 @@ export function guestHaPart(
       context?.staleReason === null
         ? guestPageMessages.unmanagedNodeOffline
         : guestPageMessages.unmanagedNodeUnreachable;
-    return withoutResource(
+    const part = withoutResource(
       'no',
       isGuestNodeOffline
         ? describeOutage({ node })
@@ -131,6 +131,10 @@ export function guestHaPart(
           ? guestPageMessages.unmanagedStopped()
           : guestPageMessages.unmanaged({ node }),
     );
+    // The banner of the node's outage has the same advice.
+    return isGuestNodeOffline && context?.staleReason === null
+      ? { ...part, keyFacts: part.keyFacts.slice(0, 1) }
+      : part;
   }
   return withoutResource('unknown', unknownSummary(input, isUnmanaged));
 }

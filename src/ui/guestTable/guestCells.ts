@@ -5,6 +5,7 @@ import { guestLabel } from '../../contract/guestName.ts';
 import type { GridCell, Span } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { hasOldSnapshot } from '../../domain/queries/guestFacets.ts';
+import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { guestBackupState, hasCorruptBackup, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
@@ -201,7 +202,7 @@ export function backupCell(row: GuestRow, nowMs: number): GridCell {
     return cell(jobState === 'noJob' && !guest.template ? messages.noJob() : state.shortLabel);
   const format = backupAgeMessage(jobState, problem !== null);
   return cell(
-    (isUsable === null && format === commonMessages.ago ? messages.ageNotChecked : format)({ age }),
+    isUsable === null && format === commonMessages.ago ? backupStateMessages.notChecked() : format({ age }),
   );
 }
 

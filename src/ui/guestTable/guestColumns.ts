@@ -99,7 +99,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'backup',
     title: messages.lastBackup(),
-    widthEm: 7.4,
+    widthEm: 7.6,
     cell: cells.backupCell,
     sortKey: (row) => (hasUsableBackup(backupOf(row)) === false ? 0 : lastBackupMsOf(row)),
     requiredDetails: 'backupSummaries',

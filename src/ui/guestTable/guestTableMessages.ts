@@ -95,7 +95,6 @@ export const guestTableMessages = defineMessages('guestTable', {
   ageJobStalled: '{age}, stalled',
   ageJobMissed: '{age}, missed',
   ageNoJob: '{age}, no job',
-  ageNotChecked: 'Not checked ({age})',
   ageCorrupt: '{age}, corrupt',
   lastBackupAt: 'The last backup was taken on {time}.',
   backupTooOld: 'The backup is older than the configured limit.',

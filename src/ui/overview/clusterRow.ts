@@ -4,19 +4,20 @@ import type { Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
-import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { allClearState } from '../alarms/noAlarmsLine.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import { type ClusterStats, nodeStatusMarkers } from './clusterStats.ts';
@@ -31,6 +32,8 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
   readonly isFullyChecked: boolean;
+  /** Whether a check found a problem or backups are missing, even if that raises no warning. */
+  readonly isAtRisk: boolean;
 }
 
 /** The names of the `input` actions that open the Guests page. Each value except `guests` is also the name of a filter preset. */
@@ -51,6 +54,8 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     tolerance: toleranceVerdict(model, stats),
     ceph: cephVerdict(model, stats),
   };
+  const tones = Object.values(verdicts).map(({ tone }) => tone);
+  const { withoutBackupCount = 0, uncheckedCount = 0 } = stats.entry.record.backups ?? {};
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
   return {
@@ -58,7 +63,8 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     id,
     tone: healthTone(stats),
     backupTone: verdicts.backups.tone,
-    isFullyChecked: Object.values(verdicts).every(({ tone }) => tone !== 'unknown'),
+    isFullyChecked: !tones.includes('unknown') && uncheckedCount === 0,
+    isAtRisk: tones.some(isProblemTone) || withoutBackupCount > 0,
     get menuTags() {
       tags ??= menuTags(model, id);
       return tags;
@@ -157,7 +163,11 @@ function countCell(count: number, tone: Tone, details: CellDetails): SortableCel
   return { line: [{ coloredText: formatCount(count), tone, ...details }], key: count };
 }
 
-function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterStats): SortableCell {
+function nodesCell(
+  model: FleetModel,
+  { entry, nodes, context, alarms: [alarm] }: ClusterStats,
+): SortableCell {
+  if (alarm?.isPlaceholder) return unmonitoredCell(alarm);
   const { freshness, staleReason } = context;
   // For stale data, show its age instead of an "unknown" marker for every node.
   if (staleReason === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
@@ -168,6 +178,14 @@ function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterStats): 
   const maintenance: Span[] =
     count === 0 ? [] : [' ', { icon: 'tools', tone: 'notice', label: messages.maintenanceCount({ count }) }];
   return { line: [{ statusMarkers: markers, label }, ...maintenance], key: markers.length };
+}
+
+function unmonitoredCell({ lastProblem, explanation: hint }: Alarm): SortableCell {
+  const text =
+    lastProblem === undefined
+      ? clusterLabelMessages.notMonitored()
+      : clusterLabelMessages.lastProblem({ problem: alarmKind(lastProblem.kind).name });
+  return { line: [{ coloredText: text, tone: 'unknown', hint }], key: null };
 }
 
 function downCell(stats: ClusterStats): SortableCell {
@@ -228,17 +246,6 @@ function alarmsCell(stats: ClusterStats): SortableCell {
   const tone = healthTone(stats);
   const key = alarms.length;
   const [first] = alarms;
-  if (first?.lastProblem !== undefined)
-    return {
-      line: [
-        {
-          coloredText: alarmKind(first.lastProblem.kind).name,
-          tone: 'unknown',
-          hint: stateMessages.lastKnown({ state: staticHeadline(first.lastProblem) }),
-        },
-      ],
-      key,
-    };
   if (first === undefined || first.isPlaceholder) return { line: '', key };
   const badge: Span = {
     badge: String(alarms.length),

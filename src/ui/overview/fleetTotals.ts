@@ -100,7 +100,11 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     [missingConnections, messages.missingConnections, 'warn'],
   );
   const unchecked = rows.filter(({ isFullyChecked }) => !isFullyChecked).length;
-  const details = problems.length > 0 ? problems : counts([unchecked, messages.uncheckedCount]);
+  const atRisk = rows.filter(({ isAtRisk }) => isAtRisk).length;
+  const details =
+    problems.length > 0
+      ? problems
+      : counts([atRisk, messages.atRiskCount], [unchecked, messages.uncheckedCount]);
   return {
     label: messages.clusters(),
     value: formatCount(rows.length),
@@ -166,9 +170,9 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       ).length;
     const details = counts(
       [count('warn'), messages.backupProblems, 'warn'],
+      [sum('withoutBackupCount'), messages.withoutBackupCount, 'warn'],
       [count('unknown'), messages.backupsUnknownCount, 'unknown'],
       [sum('uncovered'), messages.withoutJob],
-      [sum('withoutBackupCount'), messages.withoutBackupCount],
       [sum('uncheckedCount'), messages.backupsNotCheckedCount],
     );
     // Dim the value if some backup states are unknown, so that 100% is not mistaken for "all backed up".

@@ -24,6 +24,6 @@ export const failedTaskMessages = defineMessages('failedTask', {
   emptyIncomplete: 'No failed tasks were found, but some nodes did not respond.',
   loadFailed: 'Could not load tasks from {source}: {error}',
   nodeLoadFailed: 'Could not load tasks from {node} in {cluster}: {error}',
-  sourcesFailed: 'Could not load tasks from {sources}. Select a cluster to see why.',
+  sourcesFailed: 'Could not load all tasks from {sources}. Select a cluster to see why.',
   truncated: 'Only the most recent tasks on {node} in {cluster} are listed.',
 });

@@ -139,9 +139,7 @@ function incompleteWarnings(
       ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
       : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
   });
-  const sources = response.unreadableNodes.map(({ cluster, node }) =>
-    node === null ? nameOf(cluster) : `${nameOf(cluster)}/${nameText(node)}`,
-  );
+  const sources = [...new Set(response.unreadableNodes.map(({ cluster }) => nameOf(cluster)))];
   return [
     ...(scope === allClusters && failures.length > 1
       ? [failedTaskMessages.sourcesFailed({ sources: formatNameList(sources, 5) })]

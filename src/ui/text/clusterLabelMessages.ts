@@ -19,4 +19,6 @@ export const clusterLabelMessages = defineMessages('clusterLabel', {
   haResources: 'HA resources',
   rules: 'Rules',
   alarms: 'Alarms',
+  notMonitored: 'Not monitored',
+  lastProblem: 'Was: {problem}',
 });

@@ -61,8 +61,8 @@ export const recordedStateMessages = defineMessages('recordedState', {
 
   connected: 'Connected',
   connectedExplanation: 'The cluster was polled successfully.',
-  noResponse: 'No response',
-  noResponseExplanation: 'The cluster did not respond, so its state during this time is unknown.',
+  noResponse: 'Connection lost',
+  noResponseExplanation: 'The cluster could not be read, so its state during this time is unknown.',
   notMonitored: 'Not monitored',
   notMonitoredExplanation: 'The cluster was not polled because no client was connected.',
   recordingStarted: 'Recording started',

@@ -4,6 +4,8 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
+import { frozenCodes } from '../../domain/effective/downGuests.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { currentState } from './currentStates.ts';
 import { subjectText } from './eventRows.ts';
@@ -12,6 +14,7 @@ import {
   gapSpans,
   type Interval,
   matchingSpans,
+  overlay,
   stripText,
   subjectIntervals,
   type TimeSpan,
@@ -30,7 +33,7 @@ export interface StripRowsInput {
   readonly entries: readonly ClusterEntry[];
   /** The guest that the page is filtered to. */
   readonly vmid: number | null;
-  readonly snapshot: FeedSnapshot;
+  readonly snapshot: Pick<FeedSnapshot, 'events' | 'completeFromMs' | 'recordedFromMs'>;
   readonly window: TimeSpan;
   /** Returns a cluster's name, which prefixes the labels when several clusters are shown. */
   readonly nameOf: (entry: ClusterEntry) => string;
@@ -132,13 +135,34 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
     return toStrip(
       `guest:${guestVmid}`,
       guestLabel({ kind: guest?.kind, vmid: guestVmid, name }),
-      sid === null ? powerIntervals : mergeGuestIntervals(intervalsOf(sid), powerIntervals),
+      withBlockedIo(
+        input,
+        entry,
+        guestVmid,
+        sid === null ? powerIntervals : mergeGuestIntervals(intervalsOf(sid), powerIntervals),
+      ),
       vmid === null ? { kind: 'input', name: 'guest', value: String(guestVmid) } : null,
     );
   });
   const urgency = ({ segments }: Strip): number => toneRank[segments.at(-1)?.tone ?? 'off'];
   // Guests that are still down come first.
   return [...clusterStrips, ...guestStrips.sort((a, b) => urgency(b) - urgency(a))];
+}
+
+/** Proxmox reports a frozen guest as running, so no event records that its I/O is blocked. */
+function withBlockedIo(
+  { model, window }: StripRowsInput,
+  entry: ClusterEntry,
+  vmid: number,
+  intervals: Interval[],
+): Interval[] {
+  const alarm = model.alarms.forCluster(entry.id).find(({ kind }) => kind === 'cephBlocked');
+  const state = alarm && displayedState(model, model.guestId(entry.id, vmid));
+  if (state === undefined || !frozenCodes.includes(state.code)) return intervals;
+  const fromMs = alarm?.sinceMs ?? alarm?.firstSeenMs ?? window.fromMs;
+  return overlay(intervals, { ...window, fromMs }, state, ({ rawState }) =>
+    ['running', 'started'].includes(rawState),
+  );
 }
 
 const offlineStates: ReadonlySet<string> = new Set(['offline', 'unseen', 'fence', 'maintenanceOff']);

@@ -150,7 +150,7 @@ function clip<T extends TimeSpan>(interval: T, window: TimeSpan): T {
 }
 
 /** Replaces the state of the matching intervals within a span, except where the subject did not exist. */
-function overlay(
+export function overlay(
   intervals: readonly Interval[],
   span: TimeSpan,
   state: StateView,

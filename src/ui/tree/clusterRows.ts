@@ -20,6 +20,7 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingProgressText } from '../text/rollingProgress.ts';
 import { accessibleText } from '../text/rowFormatting.ts';
@@ -117,10 +118,10 @@ function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: numb
 
 /** Returns what was last known about a cluster whose aggregator cannot be reached. */
 function lastProblemFact({ lastProblem }: Alarm): RowFact {
-  if (lastProblem === undefined) return treeMessages.notMonitored();
+  if (lastProblem === undefined) return clusterLabelMessages.notMonitored();
   return {
     text: stateMessages.lastKnown({ state: staticHeadline(lastProblem) }),
-    shorterTexts: [treeMessages.lastProblem({ problem: alarmKind(lastProblem.kind).name })],
+    shorterTexts: [clusterLabelMessages.lastProblem({ problem: alarmKind(lastProblem.kind).name })],
   };
 }
 

@@ -342,6 +342,7 @@ function sameList(a: readonly string[], b: readonly string[]): boolean {
 function sameRow(a: TreeRow, b: TreeRow): boolean {
   return (
     a.label === b.label &&
+    a.shortLabel === b.shortLabel &&
     a.description === b.description &&
     a.icon === b.icon &&
     a.tone === b.tone &&

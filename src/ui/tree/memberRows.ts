@@ -185,6 +185,7 @@ function resourceRow(
       ...base.parts,
       icon: isRunning ? guestState.icon : base.parts.icon,
       label: displayedGuest === undefined ? resourceLabel(resource) : guestLabel(displayedGuest),
+      guest,
       facts: [
         ...(isRunning ? [guestState.label, treeMessages.haManaged()] : stateFacts),
         isUnderNode || resource.node === null || (labelIncludesNode && state.tone === 'busy')
@@ -214,6 +215,7 @@ function guestRow(model: FleetModel, id: string, rowContext: MemberRowContext): 
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
+      guest,
       facts: [
         outageFact(model, id, state) ?? stateFact(state, stateText(state, rowContext.nowMs)),
         node,

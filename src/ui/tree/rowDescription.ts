@@ -1,3 +1,6 @@
+import { plainText } from '../../base/text.ts';
+import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
+
 /** Fits the description of a tree row into the default width of the side bar. */
 
 /** One part of a row's description, with shorter and longer variants. */
@@ -29,6 +32,9 @@ const widths: Readonly<Record<string, { readonly total: number; readonly minimum
 };
 const memberWidth = { total: 26, minimum: 12 };
 const badgeWidth = 2;
+const minGuestNameLength = 10;
+/** Similar names usually differ at the end, as in `web-01` and `web-02`. */
+const guestNameSuffixLength = 3;
 
 /** Returns the number of characters that a row has for its description. */
 export function descriptionWidth(rowId: string, label: string, hasBadge: boolean): number {
@@ -63,6 +69,21 @@ export function fitDescription(facts: readonly RowFact[], width: number): string
   if (text.length <= width) return text;
   const shorterTexts = visibleFacts[0]?.shorterTexts ?? [];
   return shorterTexts.find(({ length }) => length <= width) ?? shorterTexts.at(-1) ?? text;
+}
+
+/** Shortens a guest's description, and then its name, until its state is visible. */
+export function fitGuestRow(
+  guest: NamedGuest,
+  facts: readonly RowFact[],
+): { readonly description: string; readonly shortLabel?: string } {
+  const width = memberWidth.total - guestLabel(guest).length;
+  const description = fitDescription(facts, width);
+  const name = plainText(guest.name ?? '', 60);
+  const length = Math.max(minGuestNameLength, name.length + width - description.length);
+  // An ellipsis is as wide as two letters.
+  if (name.length <= length + 1) return { description };
+  const shortName = `${name.slice(0, length - guestNameSuffixLength - 1)}…${name.slice(-guestNameSuffixLength)}`;
+  return { description, shortLabel: guestLabel({ ...guest, name: shortName }) };
 }
 
 /** Returns a list view row's fitted description, and a tooltip that starts with the full text of the row. */

@@ -30,6 +30,7 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
   [guestStateMessages.stoppedUnexpectedly.code, downGuestMessages.down],
   [guestStateMessages.notStartedAtBoot.code, treeMessages.notStarted],
   [guestStateMessages.prelaunch.code, haResourceStateMessages.starting],
+  [guestStateMessages.frozen.code, treeMessages.frozen],
   [guestStateMessages.ioError.code, treeMessages.ioError],
   [guestStateMessages.internalError.code, haResourceStateMessages.error],
   [guestStateMessages.unknown.code, commonMessages.unknown],

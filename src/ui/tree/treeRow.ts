@@ -12,6 +12,8 @@ export interface TreeRow {
   /** The kind, then `<connection>.<cluster>`: `node:demo.prod/pve1`. Does not change with the state. */
   readonly id: string;
   readonly label: string;
+  /** Replaces the label in a narrow view, where the label would hide a problem. */
+  readonly shortLabel?: string;
   /** Shortened to fit the default width of the side bar. */
   readonly description: string;
   /** The description before it was shortened. */

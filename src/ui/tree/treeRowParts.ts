@@ -1,9 +1,12 @@
+import type { NamedGuest } from '../../contract/guestName.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.ts';
 import {
   descriptionWidth,
   detailedFacts,
   fitDescription,
+  fitGuestRow,
   joinFacts,
   type RowFact,
 } from './rowDescription.ts';
@@ -22,6 +25,8 @@ export interface RenderedRow {
 export interface RowParts {
   readonly id: string;
   readonly label: string;
+  /** The guest that the label names. */
+  readonly guest?: NamedGuest | undefined;
   readonly facts: readonly RowFact[];
   /** A fact that screen readers announce even if it does not fit in the description. */
   readonly accessibleFact?: string | null;
@@ -44,6 +49,7 @@ export function toRow(parts: RowParts): TreeRow {
     id: parts.id,
     label: parts.label,
     description: fitDescription(facts, descriptionWidth(parts.id, parts.label, badge !== null)),
+    ...(parts.guest !== undefined && isProblemTone(parts.tone) && fitGuestRow(parts.guest, facts)),
     fullDescription: joinFacts(facts.map(({ text }) => text)),
     icon: parts.icon,
     tone: parts.tone,

@@ -95,8 +95,6 @@ export interface AlarmKindDefinition extends KindDescription {
   readonly area: AlarmArea;
   /** Sorts alarms of the same severity and impact, lowest first. */
   readonly order: number;
-  /** The severity by which the alarm is sorted. Default: its own. */
-  readonly sortSeverity?: AlarmSeverity;
   readonly outageRole: OutageRole;
   readonly inputs: AlarmInputs;
   /** The alarm has no impact yet, and matters only if something else fails. */

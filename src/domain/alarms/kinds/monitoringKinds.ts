@@ -82,8 +82,7 @@ export const monitoringKinds = {
       'The token is rejected or the certificate is not trusted (critical), or a rate limit or lockout applies (warning).',
     severities: ['warning', 'critical'],
     area: 'monitoring',
-    // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
-    sortSeverity: 'warning',
+    // A failed connection can last until its settings are fixed, and must not hide an outage elsewhere.
     order: 580,
     outageRole: 'independent',
     inputs: { sections: [], worksWithoutQuorum: true, isKnown: isResponding },

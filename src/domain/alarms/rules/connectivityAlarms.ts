@@ -271,7 +271,9 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     subject: null,
     ...alarmTextFields(labelMessage(view), messages.clustersNotMonitored),
     timedCondition: defaultTimedText(view.label),
+    // The headline of a rejection has no age, because it can contain a countdown.
     sinceMs: isRejection(state.error.code) ? null : state.error.sinceMs,
+    ...(state.error.sinceMs !== null && { firstSeenMs: state.error.sinceMs }),
     explanation: [text.summary, text.cause ?? ''].filter((part) => part !== '').join(' '),
     nextStep: text.nextStep,
     actions: text.buttons,

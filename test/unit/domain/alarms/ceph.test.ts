@@ -3,9 +3,12 @@ import type { Ceph } from '../../../../src/contract/model/storage/ceph.ts';
 import { severityOf } from '../../../../src/domain/alarms/alarm.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
+import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
+import { alarmKindsForBanner } from '../../../../src/ui/cluster/tabTones.ts';
 import { cephCards, cephStorageFacts } from '../../../../src/ui/haStatus/cephCard.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
+import { stripRows } from '../../../../src/ui/timeline/stripRows.ts';
 import { FakeCeph, type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
 import {
   buildGuest,
@@ -152,6 +155,35 @@ describe('Ceph alarms', () => {
     assert.equal(isMentioned(), false);
     assert.deepEqual(await alarmsFor(await readCeph({ ...layout, down: [2] }), ['pve3']), []);
     assert.equal(isMentioned(), true);
+  });
+
+  it('lead the first tab of the cluster page if they affect more guests than an offline node', async () => {
+    await alarmsFor(await readCeph({ ...twoPools, pgs: { incomplete: 9 } }), ['pve4']);
+    const { model } = fixture;
+    const [blocked, offline] = fixture.alarms();
+    assert.deepEqual([blocked?.kind, offline?.kind], ['cephBlocked', 'nodeLost']);
+    assert.equal(
+      alarmBanners(model, model.clusters(), null, false, alarmKindsForBanner('nodes'))[0]?.id,
+      blocked?.id,
+    );
+  });
+
+  it('color the timeline of a frozen guest', async () => {
+    await alarmsFor(await readCeph({ ...twoPools, ...inactive('1.0') }));
+    const { model, clock } = fixture;
+    const entries = model.clusters();
+    const { connection, record } = entries[0] ?? assert.fail();
+    const snapshot = {
+      events: [],
+      completeFromMs: new Map([[connection.id, 0]]),
+      recordedFromMs: new Map([[`${connection.id}.${record.key}`, 0]]),
+    };
+    const window = { fromMs: clock.now() - 60_000, toMs: clock.now() + 1_000 };
+    const isRed = (vmid: number) =>
+      stripRows({ model, entries, vmid, snapshot, window, nameOf: () => '' })
+        .strips.at(-1)
+        ?.segments.at(-1)?.tone === 'fail';
+    assert.deepEqual([101, 104].map(isRed), [true, false]);
   });
 
   it('keep a block raised while Ceph does not respond', async () => {

@@ -41,13 +41,17 @@ describe('the active alarms on the Alarms page', () => {
     ]);
   });
 
-  it('are grouped by cluster, behind the most severe alarm of each', () => {
-    const sites = ['a', 'b'].map((key) =>
-      buildSite(key, { nodeCount: 5, hasOfflineNode: true, storageRatio: 0.93 }),
-    );
-    const view = openAlarms('', openModel({ c0: joinFleets(...sites) }));
-    assert.deepEqual(view.column(commonMessages.cluster()), ['a', 'a', 'b', 'b']);
-  });
+  for (const [title, storageRatio, clusters] of [
+    ['are grouped by cluster within a severity', 0.99, 'aabb'],
+    ['list no warning above a critical alarm', 0.93, 'abab'],
+  ] as const)
+    it(title, () => {
+      const sites = ['a', 'b'].map((key) =>
+        buildSite(key, { nodeCount: 5, hasOfflineNode: true, storageRatio }),
+      );
+      const view = openAlarms('', openModel({ c0: joinFleets(...sites) }));
+      assert.deepEqual(view.column(commonMessages.cluster()), [...clusters]);
+    });
 
   it('expand to the guests, the next step and the actions', async () => {
     const view = openAlarms();

@@ -321,6 +321,18 @@ describe('the Overview', () => {
     monitor.dispose();
   });
 
+  for (const [field, expected] of [
+    ['withoutBackupCount', messages.atRiskCount],
+    ['uncheckedCount', messages.uncheckedCount],
+  ] as const)
+    it(`is not healthy if the backup jobs succeeded but ${field} is not zero`, async () => {
+      const view = openOverview(buildSite('a', { cluster: { backups: { ...buildBackups(), [field]: 12 } } }));
+      const monitor = new PredictionMonitor(view.model, view.clock);
+      await view.clock.advance(10_000);
+      assert.equal(view.tile(messages.clusters())[1], expected({ count: 1 }));
+      monitor.dispose();
+    });
+
   it('opens the guests that are down', async () => {
     const view = openOverview(buildSite('a', { hasOfflineNode: true }));
     const { columns, rows } = view.lists()[1] ?? assert.fail();

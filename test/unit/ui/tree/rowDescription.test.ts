@@ -5,7 +5,7 @@ import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../../src/domain/alarms/alarmText.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
-import { descriptionWidth, fitDescription } from '../../../../src/ui/tree/rowDescription.ts';
+import { descriptionWidth, fitDescription, fitGuestRow } from '../../../../src/ui/tree/rowDescription.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import type { FleetTree, TreeRow } from '../../../../src/ui/tree/treeRow.ts';
 import {
@@ -107,5 +107,15 @@ describe('the description of a tree row', () => {
     assertStartsWith(description, worst);
     assertIncludes((await tree.tooltip(id)).markdown, other);
     assertIncludes(accessibleLabel, other);
+  });
+
+  it("shortens a guest's name only if that is needed to show its state", () => {
+    const row = (name: string) => fitGuestRow({ kind: 'qemu', vmid: 101, name }, ['Down', 'HA']);
+    assert.deepEqual(row('web-1'), { description: 'Down · HA' });
+    assert.deepEqual(row('ci-runner-001'), { description: 'Down' });
+    assert.deepEqual(row('customer-portal-staging-02'), {
+      description: 'Down',
+      shortLabel: 'VM 101 (customer-…-02)',
+    });
   });
 });
