@@ -50,7 +50,7 @@ try {
   await tree.expand('prod');
   await tree.expand('px-04');
   const overview = await showOverview();
-  await waitForText(overview, messagePattern(overviewMessages.allHealthy));
+  await overview.getByText(overviewMessages.atRiskCount({ count: 1 }), { exact: true }).waitFor();
   // Backups, Ceph and the predictions arrive later than the clusters.
   await overview.locator('#clusters .codicon-question').first().waitFor({ state: 'detached' });
   await save('console');

@@ -36,7 +36,11 @@ describe('npm start', function () {
       await stopAnimations(page.context());
       await page.goto(url);
       const overview = await webviewFrame(page, overviewMessages.title());
-      await waitForText(overview.locator('#totals'), messagePattern(overviewMessages.allHealthy));
+      // One guest has no backup, so that the tutorial's filter has a result.
+      await waitForText(
+        overview.locator('#totals'),
+        messagePattern(overviewMessages.atRiskCount, { count: '1' }),
+      );
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
       const labels = await tree.openContextMenu('lab', 'Go To');

@@ -18,6 +18,8 @@ export interface DetailedFact {
 /** One part of a row's description; `null` is skipped. */
 export type RowFact = string | null | DetailedFact;
 
+const guestWidth = 24;
+
 /**
  * The available width in characters, by the prefix of the row id. `total` is for the label and the description of a row
  * with a badge; nested rows have less. `minimum` is reserved for the description.
@@ -26,7 +28,7 @@ const widths: Readonly<Record<string, { readonly total: number; readonly minimum
   cluster: { total: 32, minimum: 16 },
   connection: { total: 32, minimum: 16 },
   cat: { total: 28, minimum: 12 },
-  guest: { total: 24, minimum: 12 },
+  guest: { total: guestWidth, minimum: 12 },
   list: { total: 32, minimum: 12 },
   storage: { total: 26, minimum: 8 },
 };
@@ -76,13 +78,13 @@ export function fitGuestRow(
   guest: NamedGuest,
   facts: readonly RowFact[],
 ): { readonly description: string; readonly shortLabel?: string } {
-  const width = memberWidth.total - guestLabel(guest).length;
+  const width = guestWidth - guestLabel(guest).length;
   const description = fitDescription(facts, width);
   const name = plainText(guest.name ?? '', 60);
   const length = Math.max(minGuestNameLength, name.length + width - description.length);
-  // An ellipsis is as wide as two letters.
   if (name.length <= length + 1) return { description };
-  const shortName = `${name.slice(0, length - guestNameSuffixLength - 1)}…${name.slice(-guestNameSuffixLength)}`;
+  // An ellipsis is as wide as two letters.
+  const shortName = `${name.slice(0, length - guestNameSuffixLength - 2)}…${name.slice(-guestNameSuffixLength)}`;
   return { description, shortLabel: guestLabel({ ...guest, name: shortName }) };
 }
 

@@ -112,10 +112,10 @@ describe('the description of a tree row', () => {
   it("shortens a guest's name only if that is needed to show its state", () => {
     const row = (name: string) => fitGuestRow({ kind: 'qemu', vmid: 101, name }, ['Down', 'HA']);
     assert.deepEqual(row('web-1'), { description: 'Down · HA' });
-    assert.deepEqual(row('ci-runner-001'), { description: 'Down' });
+    assert.deepEqual(row('ci-runner-1'), { description: 'Down' });
     assert.deepEqual(row('customer-portal-staging-02'), {
       description: 'Down',
-      shortLabel: 'VM 101 (customer-…-02)',
+      shortLabel: 'VM 101 (custom…-02)',
     });
   });
 });
