@@ -142,7 +142,7 @@ const incidents: readonly Incident[] = [
       guest.status = 'io-error';
     },
     bar: inOrder(
-      /db-01 /,
+      /db-01/,
       messagePattern(guestAlarmMessages.ioError),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
     ),

@@ -160,7 +160,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
     assert.match(
       warned[0]?.[1].warnings.join() ?? '',
       messagePattern(syncStageMessages.orphansFound, {
-        names: 'scratch (150)',
+        names: 'VMID 150 (scratch)',
         command: /.*--cluster lab --sweep.*/,
       }),
     );
@@ -198,10 +198,10 @@ describe("a plugin job that appears in NetBox's job list", () => {
         if (!isListed) standIn.tables.jobs.length = 0;
         assert.match(
           await job('a'),
-          messagePattern(syncStageMessages.orphansToMark, { names: 'scratch (150)' }),
+          messagePattern(syncStageMessages.orphansToMark, { names: 'VMID 150 (scratch)' }),
         );
         assert.deepEqual(await marked(), []);
-        assert.equal(await job('b'), syncStageMessages.orphansMarked({ names: 'scratch (150)' }));
+        assert.equal(await job('b'), syncStageMessages.orphansMarked({ names: 'VMID 150 (scratch)' }));
         assert.deepEqual([await job('c'), await job('d'), await marked()], ['', '', ['scratch']]);
       });
 
@@ -222,7 +222,7 @@ describe("a plugin job that appears in NetBox's job list", () => {
       destroy(102);
       assert.match(
         await job('b'),
-        messagePattern(syncStageMessages.orphansToMark, { names: 'web-2 (102), scratch (150)' }),
+        messagePattern(syncStageMessages.orphansToMark, { names: 'VMID 102 (web-2), VMID 150 (scratch)' }),
       );
       assert.deepEqual(await marked(), []);
       await job('c');

@@ -136,7 +136,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
     assert.deepEqual(others, []);
     const [, command = ''] =
       messagePattern(syncStageMessages.orphansFound, {
-        names: 'scratch (150)',
+        names: 'VMID 150 (scratch)',
         command: /proxbox-aggregator (sync --cluster \S+ --sweep \w+)/,
       }).exec(warning ?? '') ?? assert.fail(warning);
     const isMarked = async (): Promise<boolean> =>

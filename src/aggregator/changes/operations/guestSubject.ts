@@ -58,7 +58,7 @@ export async function readGuestSubject(
     state,
     statusText:
       data.lock === null
-        ? operationStepMessages.guestStatus({ state, node })
+        ? operationStepMessages.guestStatus({ state: state === 'io-error' ? 'paused' : state, node })
         : operationStepMessages.lockedGuestStatus({ state, node, lock: data.lock }),
     target: `${kind}/${vmid}`,
     lock: data.lock,
