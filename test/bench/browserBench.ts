@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import type { Figure } from './figure.ts';
@@ -11,9 +8,8 @@ const filesScript = `performance.getEntriesByType('resource').filter(({ name }) 
 
 /** Measures the first load of the packaged browser console, with an empty cache and an existing session. */
 export async function measureBrowserConsole(): Promise<Figure[]> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
   const fleet = await startFleet({ clusters: 5, nodes: 8, guests: 1_000, ha: 200, latencyMs: 0 });
-  const service = await startServer(fleet.clusters, { store: { sqlite: path.join(folder, 'store.db') } });
+  const service = await startServer(fleet.clusters);
   const browser = await launchBrowser();
   try {
     const load = async (page: Page): Promise<void> => {
@@ -55,6 +51,5 @@ export async function measureBrowserConsole(): Promise<Figure[]> {
     await browser.close();
     await service.stop();
     await fleet.stop();
-    rmSync(folder, { recursive: true });
   }
 }
