@@ -2,6 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import {
@@ -89,7 +90,9 @@ type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
  */
 function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number): Label | null {
   const active = alarms.filter(canBeHeadline);
-  const leading = mergeLeadingAlarms(active);
+  // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
+  const news = active.filter((alarm) => alarm.kind !== 'connection' && severityOf(alarm) !== 'info');
+  const leading = mergeLeadingAlarms(news.length > 0 ? news : active);
   if (leading === null) return null;
   const { alarm: first, count } = leading;
   const isSingleCluster = primaryClusters(model).length === 1;

@@ -15,7 +15,7 @@ import { storageStateMessages } from '../../../src/domain/states/storageStateMes
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
-import { treeMessages } from '../../../src/ui/tree/treeMessages.ts';
+import { vmLabel } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import {
   anyAge,
@@ -182,9 +182,9 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a guest is paused by an I/O error',
     begin: setDatabaseStatus('io-error'),
-    brief: messagePattern(treeMessages.subjectDown, { subject: 'db-01' }),
+    brief: withSubject('db-01', guestAlarmMessages.ioError()),
     ...reportedAs(
-      withSubject('db-01', withAge(guestAlarmMessages.ioError())),
+      withSubject(vmLabel(1010, 'db-01'), withAge(guestAlarmMessages.ioError())),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
     ),
     explanation: inSequence(

@@ -12,7 +12,7 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   stoppedUnexpectedlyWithAge: 'stopped unexpectedly {age} ago',
   notStartedAtBoot: 'not started at boot',
   notStartedAtBootWithAge: 'not started at boot (detected {age} ago)',
-  ioError: 'paused by a storage error',
+  ioError: 'paused by an I/O error',
   ioErrorCause: 'A disk returned an I/O error.',
   ioErrorStorages: "The {count:guest's|guests'} disks are on {storages}.",
   ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
