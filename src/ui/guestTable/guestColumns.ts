@@ -92,7 +92,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'ha',
     title: messages.ha(),
-    widthEm: 7.2,
+    widthEm: 7.7,
     cell: cells.haCell,
     sortKey: ({ guest, haState }) => (guest.haManaged === 'notManaged' ? null : stateKey(haState)),
   },

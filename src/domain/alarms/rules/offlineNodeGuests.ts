@@ -53,7 +53,7 @@ export function offlineNodeGuests(
       id,
       resources,
       ...guestsOn(source, entry, unmoved, outage, resources),
-      ...countMovedGuests(source, node, unmoved, outage),
+      ...countMovedGuests(source, entry, node, unmoved, outage),
     };
   });
   const sum = (field: 'all' | 'running'): number => nodes.reduce((count, node) => count + node[field], 0);
@@ -148,10 +148,11 @@ function resourcesOn(
 
 /**
  * Counts the guests that were running on an offline node and have been moved. Those that HA has not started yet are
- * still down.
+ * still down, and those whose storage is blocked do not count as running.
  */
 function countMovedGuests(
   source: AlarmSource,
+  entry: ClusterEntry,
   node: ClusterNode,
   unmoved: ReadonlyMap<string, UnmovedGuest>,
   { runningGuests }: NodeOutage,
@@ -168,7 +169,8 @@ function countMovedGuests(
   for (const id of moved) {
     const resource = source.resource(source.resourceIdOf(id) ?? '');
     const guest = source.guest(id);
-    if (resource === undefined ? guest?.status === 'running' : resource.state === 'started') running += 1;
+    if (resource === undefined ? guest?.status === 'running' : resource.state === 'started')
+      running += source.index(entry.id).health(id)?.runState === 'frozen' ? 0 : 1;
     else if (resource !== undefined && guest !== undefined && isRecoverable(resource))
       starting.push({ id, ...namesOf(guest), isManaged: true });
     else if (resource?.state === 'error' && guest?.status === 'stopped')

@@ -14,6 +14,7 @@ import {
   buildGuest,
   buildLocalResources,
   buildOfflineNode,
+  buildResource,
   buildStorage,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -184,6 +185,22 @@ describe('Ceph alarms', () => {
         .strips.at(-1)
         ?.segments.at(-1)?.tone === 'fail';
     assert.deepEqual([101, 104].map(isRed), [true, false]);
+  });
+
+  it('do not let a failover count as finished while its guest is frozen', async () => {
+    const localResources = buildLocalResources({ storages: [{ name: 'vms', shared: true, use: 'disk' }] });
+    const place = (node: string) => ({
+      guests: [buildGuest(101, { node, localResources })],
+      resources: [buildResource(101, { node })],
+    });
+    const isFinished = () => fixture.alarms().find(({ kind }) => kind === 'nodeLost')?.isRecoveryFinished;
+    const blocked = await readCeph({ ...twoPools, ...inactive('1.0') });
+    await alarmsFor(blocked);
+    await alarmsFor(blocked, ['pve1']);
+    await fixture.change({ ceph: blocked }, place('pve2'));
+    assert.equal(isFinished(), false);
+    await fixture.change({ ceph: await readCeph(twoPools) }, place('pve2'));
+    assert.equal(isFinished(), true);
   });
 
   it('keep a block raised while Ceph does not respond', async () => {
