@@ -35,6 +35,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     kind: z.literal('operate'),
     operation: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
+    /** The snapshot to delete. The user picks one if it is omitted. */
+    snapshot: z.string().max(100).optional(),
   }),
   /** Edits a setting of a guest, or the tags of several, through a plan. `disk` is the key of the device to edit. */
   z.strictObject({

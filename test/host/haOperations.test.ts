@@ -58,8 +58,7 @@ describe('HA operations in a real extension host', () => {
       removed[0] ?? '',
       startsWith(
         messagePattern(haImpactMessages.confirmQuestion, {
-          operation: title,
-          subject: vmLabel(150, 'scratch'),
+          action: haImpactMessages.removeFromHa({ subject: vmLabel(150, 'scratch') }),
         }),
         stops,
       ),

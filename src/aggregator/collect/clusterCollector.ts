@@ -194,6 +194,7 @@ export class ClusterCollector {
       this.#checks.crashes.recordTasks(tasks);
     });
     reader.endpoints.onDidWrite((path) => {
+      this.guestConfigs.recordWrite(path);
       const node = nodePowerPath.exec(path)?.[1];
       if (node === undefined) return;
       this.#rounds.shutdowns.recordRequest(decodeURIComponent(node), clock.now());

@@ -43,8 +43,10 @@ export const undecidedFlags: ReadonlyMap<string, Flag> = new Map<Flag, Flag>([
 export function undecidedQueries(
   terms: readonly SearchTerm[],
 ): { readonly flag: Flag; readonly terms: SearchTerm[] }[] {
-  const flagOf = ({ key, value }: SearchTerm): Flag | undefined =>
-    key === 'is' ? undecidedFlags.get(value) : undefined;
+  const flagOf = ({ key, value }: SearchTerm): Flag | undefined => {
+    if (key === 'snapshot') return 'snapshots-unknown';
+    return key === 'is' ? undecidedFlags.get(value) : undefined;
+  };
   const others = terms.filter((term) => flagOf(term) === undefined);
   return [...new Set(terms.flatMap((term) => flagOf(term) ?? []))].map((flag) => ({
     flag,
@@ -54,7 +56,10 @@ export function undecidedQueries(
 
 /** Whether a query needs the backups or snapshots of guests, which are loaded on demand. */
 export function needsProtectionData(terms: readonly SearchTerm[]): boolean {
-  return terms.some(({ key, value }) => key === 'is' && flags.has(value) && /backup|snapshot/.test(value));
+  return terms.some(
+    ({ key, value }) =>
+      key === 'snapshot' || (key === 'is' && flags.has(value) && /backup|snapshot/.test(value)),
+  );
 }
 
 /** Explains the first filter that does not exist; `null` if all do. An empty result would look like an all-clear. */

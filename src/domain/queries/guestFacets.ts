@@ -19,7 +19,7 @@ export const oldSnapshotDays = 30;
 export interface GuestProtection extends Pick<Guest, 'backup'> {
   readonly jobState: GuestCoverage['state'];
   /** `null` if the snapshots are unknown. */
-  readonly snapshotCount: number | null;
+  readonly snapshotNames: readonly string[] | null;
   readonly oldestSnapshotMs: number | null;
 }
 
@@ -74,6 +74,7 @@ export function guestFacets(model: FleetModel, queried: QueriedGuest, nowMs: num
     node: guest.node?.toLowerCase() ?? null,
     tags: guest.tags.map((tag) => tag.toLowerCase()),
     pool: guest.pool?.toLowerCase() ?? null,
+    snapshots: queried.protection?.snapshotNames?.map((name) => name.toLowerCase()),
     flags: new Set(flags.filter((flag) => flag !== false)),
   };
 }
@@ -86,7 +87,7 @@ export function guestSearchText({ record }: ClusterEntry, guest: Guest): string 
 }
 
 function protectionFlags({ guest, protection }: QueriedGuest, nowMs: number): (Flag | false)[] {
-  const areSnapshotsKnown = protection?.snapshotCount === 0 || protection?.oldestSnapshotMs != null;
+  const areSnapshotsKnown = protection?.snapshotNames?.length === 0 || protection?.oldestSnapshotMs != null;
   const snapshots = areSnapshotsKnown
     ? hasOldSnapshot(protection, nowMs) && 'old-snapshot'
     : 'snapshots-unknown';

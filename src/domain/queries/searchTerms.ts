@@ -1,6 +1,6 @@
 /** The syntax of search queries, which the search and the guest table share. */
 
-export const searchKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
+export const searchKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool', 'snapshot'] as const;
 export type SearchKey = (typeof searchKeys)[number];
 
 /** One condition of a query. `key` is `null` for free text. */
@@ -13,7 +13,7 @@ export interface SearchTerm {
 }
 
 /**
- * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, and
+ * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `snapshot:`, and
  * `is:` (see `filters.ts`), each optionally negated with `!`. Any other
  * colon is part of the word, so `vm:105` searches for that id.
  */
@@ -51,6 +51,8 @@ export interface Facets {
   readonly node: string | null;
   readonly tags: readonly string[];
   readonly pool: string | null;
+  /** The names of a guest's snapshots. Omitted if they are unknown. */
+  readonly snapshots?: readonly string[] | undefined;
   readonly flags: ReadonlySet<string>;
 }
 
@@ -63,13 +65,13 @@ export interface SearchableRecord extends Facets {
 export function matchesTerms(candidate: SearchableRecord, terms: readonly SearchTerm[]): boolean {
   for (const { key, value, negated } of terms) {
     const isMatch = key === null ? candidate.searchText.includes(value) : matchesFacet(candidate, key, value);
-    if (isMatch === negated) return false;
+    if (isMatch !== !negated) return false;
   }
   return true;
 }
 
-/** Whether an object matches `key:value`. */
-export function matchesFacet(facets: Facets, key: SearchKey, value: string): boolean {
+/** Whether an object matches `key:value`; `null` if that is unknown, which the negated term does not match either. */
+export function matchesFacet(facets: Facets, key: SearchKey, value: string): boolean | null {
   switch (key) {
     case 'state':
       return facets.states.some((state) => state.includes(value));
@@ -81,6 +83,8 @@ export function matchesFacet(facets: Facets, key: SearchKey, value: string): boo
       return facets.tags.includes(value);
     case 'pool':
       return facets.pool === value;
+    case 'snapshot':
+      return facets.snapshots?.includes(value) ?? null;
     case 'is':
       return facets.flags.has(value);
   }

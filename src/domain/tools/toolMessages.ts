@@ -20,7 +20,7 @@ export const toolMessages = defineMessages('tool', {
   minSeverity: 'The lowest severity to list.',
   sid: 'The ID of an HA resource, such as vm:101 or ct:200.',
   query:
-    'Words, an IP or MAC address, and filters, which must all match: is:down, is:frozen, is:outage (down or frozen), is:running, is:stopped, is:unknown, is:ha, is:no-backup, is:old-snapshot, node:NAME, tag:NAME, pool:NAME. A leading ! negates a filter.',
+    'Words, an IP or MAC address, and filters, which must all match: is:down, is:frozen, is:outage (down or frozen), is:running, is:stopped, is:unknown, is:ha, is:no-backup, is:old-snapshot, node:NAME, tag:NAME, pool:NAME, snapshot:NAME. A leading ! negates a filter.',
 
   clusters:
     'Summarizes each Proxmox VE cluster: its key, nodes, guests by state, worst problem, and whether it tolerates a node failure. Start here.',

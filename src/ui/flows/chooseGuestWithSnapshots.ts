@@ -3,7 +3,7 @@ import { routes } from '../../contract/routes.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { rejection } from '../operations/operationChecks.ts';
-import { guestIdFor } from './chooseGuests.ts';
+import { guestIdFor, onlySelectedGuest } from './chooseGuests.ts';
 import type { Flow, FlowContext } from './flowContext.ts';
 
 /** A picker waits this long for the snapshots, and does not request them in a larger fleet. */
@@ -16,7 +16,8 @@ export function onGuestWithSnapshots(
   run: (context: FlowContext, guestId: string, argument: unknown) => Promise<unknown>,
 ): Flow {
   return async (context, argument) => {
-    const id = guestIdFor(context, argument) ?? (await pick(context, placeHolder));
+    const id =
+      guestIdFor(context, argument ?? onlySelectedGuest(context)) ?? (await pick(context, placeHolder));
     if (id !== undefined) await run(context, id, argument);
   };
 }

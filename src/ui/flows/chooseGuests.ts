@@ -17,8 +17,8 @@ export function guestIdFor(context: FlowContext, argument: unknown): string | un
 }
 
 /**
- * Returns the guests that a command was invoked on. If there are none, prompts for one, limited to the node that the
- * command was invoked on, if any.
+ * Returns the guests that a command was invoked on, or that are selected in the active page. If there are none, prompts
+ * for one, limited to the node that the command was invoked on, if any.
  */
 export async function chooseGuests(
   context: FlowContext,
@@ -28,7 +28,10 @@ export async function chooseGuests(
   operation?: OperationCommand,
 ): Promise<string[]> {
   const { model } = context;
-  const commandTargets = (Array.isArray(selection) ? selection : [argument]).flatMap((item) => {
+  const rows: readonly unknown[] = Array.isArray(selection)
+    ? selection
+    : (context.selections.forCommand(argument) ?? [argument]);
+  const commandTargets = rows.flatMap((item) => {
     const row = knownRecordId(model, item) ?? '';
     return guestIdFor(context, item) ?? (model.resource(row) === undefined ? [] : row);
   });
@@ -57,9 +60,17 @@ export function onGuest(
   queryPrefix = 'is:guest',
 ): Flow {
   return async (context, argument, option) => {
-    const id = guestIdFor(context, argument) ?? (await pickGuest(context, queryPrefix, placeholder));
+    const id =
+      guestIdFor(context, argument ?? onlySelectedGuest(context)) ??
+      (await pickGuest(context, queryPrefix, placeholder));
     if (id !== undefined) await run(context, id, argument, option);
   };
+}
+
+/** Returns the guest that is selected in the active page, unless there are several. */
+export function onlySelectedGuest({ selections }: FlowContext): string | undefined {
+  const ids = selections.active();
+  return ids.length === 1 ? ids[0] : undefined;
 }
 
 /** Creates a command that runs on the selected guests, or prompts for one. */

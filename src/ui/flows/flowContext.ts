@@ -1,10 +1,15 @@
+import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FlowServices } from './flowServices.ts';
+import { PageSelections } from './pageSelections.ts';
 import { PlanRegistry } from './planRegistry.ts';
 
 /** The services and the state that all flows of a window share. */
 export interface FlowContext extends FlowServices {
   readonly plans: PlanRegistry;
+  readonly selections: PageSelections;
+  /** Fires when a run of operations that was started in this window has finished. */
+  readonly runFinished: Emitter<void>;
   /** The IDs of the rolling updates that were started in this window. */
   readonly startedRollingUpdates: Set<string>;
 }
@@ -15,5 +20,12 @@ export type Flow = (context: FlowContext, argument: unknown, selection: unknown)
 /** Creates the context of one window. */
 export function createFlowContext(services: FlowServices): FlowContext & Disposable {
   const plans = new PlanRegistry(services);
-  return { ...services, plans, startedRollingUpdates: new Set(), dispose: () => plans.dispose() };
+  return {
+    ...services,
+    plans,
+    selections: new PageSelections(),
+    runFinished: new Emitter(),
+    startedRollingUpdates: new Set(),
+    dispose: () => plans.dispose(),
+  };
 }

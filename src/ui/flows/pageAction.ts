@@ -24,9 +24,15 @@ export async function runPageAction(
     case 'taskLog':
       await openTaskLog(context, action);
       return;
-    case 'operate':
-      await run(operationLabels[action.operation].command, action.ids[0], action.ids);
+    case 'operate': {
+      const { operation, ids, snapshot } = action;
+      await run(
+        operationLabels[operation].command,
+        snapshot === undefined ? ids[0] : { id: ids[0], snapshot },
+        ids,
+      );
       return;
+    }
     case 'editGuest':
       await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
       return;

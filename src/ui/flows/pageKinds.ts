@@ -51,5 +51,12 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
 /** Creates the controller of a page. Returns `null` if the key is invalid. */
 export function createPage(context: FlowContext, type: PageType, pageKey: string): PageController | null {
   const { model, clock, host } = context;
-  return pageKinds[type](pageKey, { model, clock, run: host.runCommand, copy: host.copy }, context);
+  const services: PageServices = {
+    ...{ model, clock, run: host.runCommand, copy: host.copy },
+    onDidFinishRun: context.runFinished.event,
+    shareSelection: (selectedIds) =>
+      context.selections.add({ selectedIds, isPageActive: () => host.activePageKey(type) === page?.pageKey }),
+  };
+  const page = pageKinds[type](pageKey, services, context);
+  return page;
 }

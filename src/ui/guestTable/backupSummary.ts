@@ -19,7 +19,7 @@ export interface BackupSummary {
   /** What is wrong with the guest's jobs. */
   readonly warning: string | null;
   /** `null` if the snapshots are unknown. */
-  readonly snapshotCount: number | null;
+  readonly snapshotNames: readonly string[] | null;
   readonly oldestSnapshotName: string | null;
   readonly oldestSnapshotMs: number | null;
   /** Why the snapshots are unknown. */
@@ -55,7 +55,7 @@ export function toBackupSummaries(
         jobState: guest.state,
 
         warning: warningOf(guest),
-        snapshotCount: guest.snapshots?.length ?? null,
+        snapshotNames: guest.snapshots && internJson(guest.snapshots.map(({ name }) => name)),
         oldestSnapshotName: oldest?.name ?? null,
         oldestSnapshotMs: toLocal(oldest?.takenAtMs ?? null),
         snapshotsUnknownReason: guest.detailsReason,

@@ -1,4 +1,4 @@
-import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
+import { formatAge, formatBytes, formatNameList, formatPercent } from '../../base/format.ts';
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
@@ -209,12 +209,13 @@ export function backupCell(row: GuestRow, nowMs: number): GridCell {
 export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number): GridCell {
   if (backupSummary === undefined) return missingCell(owner.backupSummaries);
   const {
-    snapshotCount: count,
+    snapshotNames: names,
     oldestSnapshotName,
     oldestSnapshotMs,
     snapshotsUnknownReason,
   } = backupSummary;
-  if (count === null) return unknownCell(snapshotsUnknownReason);
+  if (names === null) return unknownCell(snapshotsUnknownReason);
+  const count = names.length;
   if (count === 0) return notApplicableCell(messages.noSnapshots());
   const name = nameText(oldestSnapshotName ?? '');
   const age =
@@ -222,7 +223,11 @@ export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number):
       ? commonMessages.unknown()
       : formatAge(Math.max(60_000, nowMs - oldestSnapshotMs));
   return {
-    line: [...(hasOldSnapshot(backupSummary, nowMs) ? warning(age) : [age]), ' ', { muted: name }],
-    hint: messages.snapshotHint({ name, count }),
+    line: [
+      ...(hasOldSnapshot(backupSummary, nowMs) ? warning(age) : [age]),
+      ' ',
+      { muted: count > 1 ? `${name} +${count - 1}` : name },
+    ],
+    hint: messages.snapshotHint({ names: nameText(formatNameList(names, 5)), count }),
   };
 }

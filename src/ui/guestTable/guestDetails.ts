@@ -107,6 +107,6 @@ export class GuestDetails implements Disposable {
 
 function countLoaded(backupSummaries: ReadonlyMap<number, BackupSummary>): number {
   return [...backupSummaries.values()].filter(
-    ({ snapshotCount, backup }) => snapshotCount !== null && backup.state !== 'unknown',
+    ({ snapshotNames, backup }) => snapshotNames !== null && backup.state !== 'unknown',
   ).length;
 }

@@ -36,7 +36,7 @@ const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>
   },
   last_backup: (row) => isoTime(lastBackupMsOf(row)),
   backup_job: ({ backupSummary }) => backupSummary?.jobState ?? 'unknown',
-  snapshots: ({ backupSummary }) => backupSummary?.snapshotCount ?? null,
+  snapshots: ({ backupSummary }) => backupSummary?.snapshotNames?.length ?? null,
   oldest_snapshot: ({ backupSummary }) => backupSummary?.oldestSnapshotName ?? null,
   oldest_snapshot_time: ({ backupSummary }) => isoTime(backupSummary?.oldestSnapshotMs),
 };

@@ -56,7 +56,7 @@ export class ClusterColumns {
   }
 
   #excludeByFacet(key: SearchKey, value: string, negated: boolean, matches: Uint8Array): void {
-    const isExcluded = this.#facets.map((facets) => matchesFacet(facets, key, value) === negated);
+    const isExcluded = this.#facets.map((facets) => matchesFacet(facets, key, value) !== !negated);
     const indexes = this.#facetIndexes;
     if (!isExcluded.includes(false)) matches.fill(0);
     else if (isExcluded.includes(true))

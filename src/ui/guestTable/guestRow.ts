@@ -105,7 +105,7 @@ export class GuestRowFactory {
       searchText: `${guestSearchText(entry, guest)}\n${addresses?.searchText.toLowerCase() ?? ''}`,
       facets: cached(
         this.#facets,
-        [facets.cluster, facets.states, node, tags, pool, flags].join('\0'),
+        [facets.cluster, facets.states, node, tags, pool, flags, facets.snapshots].join('\0'),
         () => ({ ...facets, flags: new Set(flags) }),
       ),
     };

@@ -1,5 +1,6 @@
 import { formatCount } from '../../base/format.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { GridInput } from '../../contract/grid.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
@@ -45,12 +46,21 @@ export class GuestTable implements Disposable {
   readonly #scope: GuestScope;
   readonly #onChange: () => void;
   readonly #list: GuestList;
+  readonly #disposables = new DisposableStore();
+  readonly #sharedSelection: ToggledSubscription;
 
   constructor(services: PageServices, scope: GuestScope, onChange: () => void) {
     this.#services = services;
     this.#scope = scope;
     this.#onChange = onChange;
-    this.#list = new GuestList(services, scope, onChange);
+    this.#list = this.#disposables.add(new GuestList(services, scope, onChange));
+    const selectedIds = () => [...this.#list.rows.selected].map(({ id }) => id);
+    this.#sharedSelection = this.#disposables.add(
+      new ToggledSubscription(() => services.shareSelection?.(selectedIds) ?? new DisposableStore()),
+    );
+    // An operation may have taken or deleted snapshots and backups.
+    if (services.onDidFinishRun !== undefined)
+      this.#disposables.add(services.onDidFinishRun(() => this.refresh()));
   }
 
   get view(): GuestView {
@@ -65,6 +75,7 @@ export class GuestTable implements Disposable {
   /** The table polls and reports changes only while it is visible. */
   setVisible(isVisible: boolean): void {
     this.#list.setVisible(isVisible);
+    this.#sharedSelection.set(isVisible);
   }
 
   /** Reads the backups, snapshots and addresses again. */
@@ -99,7 +110,7 @@ export class GuestTable implements Disposable {
   }
 
   dispose(): void {
-    this.#list.dispose();
+    this.#disposables.dispose();
   }
 
   #apply(control: Exclude<TableInput, 'export'>, value: string): void {
@@ -131,6 +142,7 @@ export class GuestTable implements Disposable {
       this.#services.model,
       rows.selected,
       view.preset === 'noBackup' || view.preset === 'noBackupJob',
+      termsOf(view).find(({ key, negated }) => key === 'snapshot' && !negated)?.value,
     );
     const links: Span[] = [
       ...(rows.selected.size > 0

@@ -100,7 +100,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupTooOld: 'The backup is older than the configured limit.',
 
   noSnapshots: 'The guest has no snapshots.',
-  snapshotHint: 'Snapshot "{name}". The guest has {count} {count:snapshot|snapshots}.',
+  snapshotHint: 'The guest has {count} {count:snapshot|snapshots}: {names}.',
 
   exportButton: 'Export CSV…',
   nothingToExport: 'The table has no rows.',

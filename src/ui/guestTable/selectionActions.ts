@@ -10,6 +10,7 @@ import {
   type OperationRejection,
   rejection,
 } from '../operations/operationChecks.ts';
+import type { GuestRow } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** Builds the operation buttons for the guests that are selected in the guest table. */
@@ -20,7 +21,7 @@ export const maxSelectedGuests = 1_000;
 const buttonOperations = ['start', 'shutdown', 'migrate'] as const;
 const menuOperations = [
   ['reboot', 'stop', 'suspend', 'resume'],
-  ['snapshot', 'backup'],
+  ['snapshot', 'delete_snapshot', 'backup'],
   ['add_to_ha', 'set_ha_state', 'remove_from_ha'],
 ] as const;
 
@@ -45,11 +46,13 @@ function createOperationCheck(
  * the count.
  *
  * @param shouldShowBackup whether the table lists guests that lack a backup.
+ * @param snapshot the snapshot that the table is filtered by, in lowercase.
  */
 export function selectionActions(
   model: FleetModel,
-  selected: ReadonlySet<{ readonly id: string }>,
+  selected: ReadonlySet<Pick<GuestRow, 'id' | 'backupSummary'>>,
   shouldShowBackup: boolean,
+  snapshot?: string,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
   const isSelectionTooLarge = selected.size > maxSelectedGuests;
   const guests = isSelectionTooLarge
@@ -58,12 +61,22 @@ export function selectionActions(
   const invalidSelectionReason = isSelectionTooLarge
     ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
     : messages.selectGuests();
+  // Proxmox distinguishes names by case, but the filter does not.
+  const snapshotNames = new Set(
+    snapshot === undefined || isSelectionTooLarge
+      ? []
+      : [...selected]
+          .flatMap(({ backupSummary }) => backupSummary?.snapshotNames ?? [])
+          .filter((name) => name.toLowerCase() === snapshot),
+  );
   const toButton = (operation: GuestRowOperation): ActionButton => {
     // A rejection with a remedy does not disable the button, because the command offers the remedy.
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
     const disabledReason =
       ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? invalidSelectionReason);
     const button = { ...operationButton(operation, ids, disabledReason), isReasonShownElsewhere: true };
+    if (operation === 'delete_snapshot' && snapshotNames.size === 1)
+      button.action = { kind: 'operate', operation, ids, snapshot: [...snapshotNames][0] };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });
@@ -80,6 +93,7 @@ export function selectionActions(
   return {
     buttons: [
       ...(shouldShowBackup ? [toButton('backup')] : []),
+      ...(snapshot === undefined ? [] : [toButton('delete_snapshot')]),
       ...buttonOperations.map(toButton),
       editButton(
         'tags',

@@ -13,6 +13,20 @@ import type { GuestRowOperation } from './operationChecks.ts';
 
 type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
 
+/** The operations whose title cannot be followed by the guest, as "Shut Down" can. */
+const actionTexts: Partial<Record<GuestRowOperation, (params: { subject: string }) => string>> = {
+  delete_snapshot: haImpactMessages.deleteSnapshotOf,
+  backup: haImpactMessages.backUp,
+  move_disk: haImpactMessages.moveDiskOf,
+  revert: haImpactMessages.revertChangesOf,
+  add_to_ha: haImpactMessages.addToHa,
+  remove_from_ha: haImpactMessages.removeFromHa,
+  set_ha_state: haImpactMessages.setStateOf,
+  change_ha_resource: haImpactMessages.changeHaSettingsOf,
+  migrate_with_ha: haImpactMessages.migrateWithHa,
+  relocate_with_ha: haImpactMessages.relocateWithHa,
+};
+
 const maxListed = 12;
 /** An operation that would run without any question is confirmed if at least this many guests are selected. */
 const largeBatchThreshold = 10;
@@ -43,17 +57,18 @@ export function operationConfirmation(
       lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
   }
   const name = plainText(cluster, 60);
+  const action = actionTexts[operation]?.({ subject }) ?? `${title} ${subject}`;
   return level === 'protected'
     ? {
         kind: 'typed',
-        title: `${title} ${subject}`,
+        title: action,
         prompt: `${lines.filter((line) => line !== '').join(' ')} ${haImpactMessages.typeClusterToContinue({ cluster: name })}`,
         expected: cluster,
         mismatchMessage: changeTextMessages.clusterNameMismatch(),
       }
     : {
         kind: 'modal',
-        title: haImpactMessages.confirmQuestion({ operation: title, subject, cluster: name }),
+        title: haImpactMessages.confirmQuestion({ action, cluster: name }),
         detail: lines.join('\n'),
         button: title,
       };

@@ -69,6 +69,10 @@ export interface PageServices {
   readonly run: (command: string, argument?: unknown) => Promise<void>;
   /** Copies text to the clipboard. */
   readonly copy: (text: string) => Promise<void>;
+  /** Lets commands from the Command Palette and from row menus act on the page's selected guests. */
+  readonly shareSelection?: (selectedIds: () => readonly string[]) => Disposable;
+  /** Fires when a run of operations that was started in this window has finished. */
+  readonly onDidFinishRun?: Event<void>;
 }
 
 /** Opens the page that a key identifies. Returns `null` if the key is invalid. */

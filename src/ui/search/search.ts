@@ -47,7 +47,7 @@ export interface SearchResult {
 }
 
 const maxHits = 200;
-const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
+const filterExamples = 'state: cluster: node: tag: pool: snapshot: is:ha is:problem is:down is:stopped';
 
 /**
  * Returns the objects that match a query, or all problems for an empty query. Exact matches come first, then prefix

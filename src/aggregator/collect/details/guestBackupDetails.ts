@@ -2,6 +2,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { type ExcludedDisk, findExcludedDisks } from '../../../contract/model/guests/excludedDisks.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { parseRemovalDate } from '../../../domain/snapshots/removalDate.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import { collectMessages } from '../collectMessages.ts';
@@ -23,15 +24,23 @@ const perGuestMs = 1_000;
 export interface BackupDetails {
   readonly excludedDisks: readonly ExcludedDisk[];
   /** The snapshots, oldest first, or why they could not be read. */
-  readonly snapshots: readonly { readonly name: string; readonly takenAtMs: number | null }[] | string;
+  readonly snapshots:
+    | readonly {
+        readonly name: string;
+        readonly takenAtMs: number | null;
+        readonly removeAfter: string | undefined;
+      }[]
+    | string;
 }
 
 /** Reads the excluded disks and the snapshots of a cluster's guests. This takes two requests per guest, so it is on demand. */
 export class GuestBackupDetails implements Disposable {
   readonly #view: GuestConfigView<BackupDetails>;
+  readonly #cache: GuestConfigCache;
   #guestCount = 0;
 
   constructor(cache: GuestConfigCache, throttle: GuestReadThrottle) {
+    this.#cache = cache;
     this.#view = cache.onDemandView<BackupDetails>(
       {
         currentOnly: true,
@@ -68,6 +77,7 @@ export class GuestBackupDetails implements Disposable {
         isReadable: clusters[0]?.freshness.error === null,
       },
     );
+    this.#view.invalidate(this.#cache.takeChangedSnapshots());
     if (vmid !== undefined) {
       this.#view.invalidate([vmid]);
       return this.#view.ensure([vmid], timeoutMs);
@@ -90,7 +100,11 @@ async function readSnapshots(
     const { rows, dropped } = await pveApi.snapshots.read(get, guest);
     if (dropped > 0) return collectMessages.unexpectedFormat();
     return rows
-      .map(({ name, snaptime }) => ({ name, takenAtMs: snaptime === null ? null : snaptime * 1000 }))
+      .map(({ name, snaptime, description }) => ({
+        name,
+        takenAtMs: snaptime === null ? null : snaptime * 1000,
+        removeAfter: parseRemovalDate(description) ?? undefined,
+      }))
       .sort((a, b) => (a.takenAtMs ?? 0) - (b.takenAtMs ?? 0));
   } catch (error) {
     return toFleetError(error, clock.now(), null).message;

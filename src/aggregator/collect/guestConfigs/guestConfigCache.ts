@@ -20,6 +20,10 @@ export interface GuestConfigCacheOptions {
   readonly throttle?: GuestReadThrottle;
 }
 
+/** How long a task that takes or deletes a snapshot is assumed to last. */
+const snapshotTaskMs = 120_000;
+const snapshotPath = /\/(?:qemu|lxc)\/(\d+)\/snapshot(?:$|[/?])/;
+
 /** Describes the value that a view caches for each guest. */
 export interface ViewDefinition<T> {
   /** Derives the value from a configuration. Returns `null` if the configuration is malformed. */
@@ -42,6 +46,8 @@ export class GuestConfigCache implements Disposable {
   readonly clock: Clock;
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
+  /** When this process last changed the snapshots of a guest, on the monotonic clock. */
+  readonly #snapshotWrites = new Map<number, number>();
   readonly #schedule = createSharedReadSchedule();
   readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
 
@@ -69,6 +75,20 @@ export class GuestConfigCache implements Disposable {
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
   onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestConfigView<T> {
     return this.#createView(definition, this.getImmediately, throttle, createSharedReadSchedule());
+  }
+
+  /** Records a write call to Proxmox. */
+  recordWrite(path: string): void {
+    const vmid = snapshotPath.exec(path)?.[1];
+    if (vmid !== undefined) this.#snapshotWrites.set(Number(vmid), this.clock.monotonicMs());
+  }
+
+  /** Returns the guests whose snapshots may have changed since the last call, because of this process's own calls. */
+  takeChangedSnapshots(): number[] {
+    const vmids = [...this.#snapshotWrites.keys()];
+    for (const [vmid, atMs] of this.#snapshotWrites)
+      if (this.clock.monotonicMs() - atMs > snapshotTaskMs) this.#snapshotWrites.delete(vmid);
+    return vmids;
   }
 
   /** Starts or stops refreshing the background views. */

@@ -98,7 +98,7 @@ function toProtection({ backup, state, snapshots }: GuestCoverage): GuestProtect
   return {
     backup,
     jobState: state,
-    snapshotCount: snapshots?.length ?? null,
+    snapshotNames: snapshots?.map(({ name }) => name) ?? null,
     oldestSnapshotMs: snapshots?.find(({ takenAtMs }) => takenAtMs !== null)?.takenAtMs ?? null,
   };
 }

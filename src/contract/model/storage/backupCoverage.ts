@@ -80,7 +80,15 @@ export const guestCoverageSchema = z.object({
     .default(null),
   /** The snapshots, oldest first. `null` until they have been read. */
   snapshots: z
-    .array(z.object({ name: z.string(), takenAtMs: lenientNumber, ageSeconds: lenientNumber }))
+    .array(
+      z.object({
+        name: z.string(),
+        takenAtMs: lenientNumber,
+        ageSeconds: lenientNumber,
+        /** The UTC date after which it should be removed, such as `2027-01-06`. Omitted if its description has none. */
+        removeAfter: z.string().optional().catch(undefined),
+      }),
+    )
     .nullable()
     .catch(null)
     .default(null),

@@ -21,6 +21,7 @@ import { runHaGroupOperation, runHaRuleOperation } from './haConfigOperations.ts
 import { runHaStackOperation } from './haStackOperations.ts';
 import { runNodeOperation } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
+import { pickSharedSnapshot } from './pickSharedSnapshot.ts';
 
 /** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
 export async function runOperationCommand(
@@ -33,9 +34,10 @@ export async function runOperationCommand(
     const placeholder = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
     const ids = await chooseGuests(context, [argument, selection], 'is:guest', placeholder, operation);
     const targets = isGuestOperation(operation) ? await narrowTargets(context, operation, ids) : ids;
-    const name = operation === 'delete_snapshot' ? argumentText(argument, 'snapshot') : undefined;
-    if (targets.length > 0)
-      await runGuestOperation(context, operation, targets, name === undefined ? undefined : { name });
+    if (targets.length === 0) return;
+    if (operation === 'delete_snapshot')
+      await deleteSnapshot(context, targets, argumentText(argument, 'snapshot'));
+    else await runGuestOperation(context, operation, targets);
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
   } else if (isKeyOf(downloadOperations, operation)) {
@@ -49,6 +51,17 @@ export async function runOperationCommand(
   } else if (isKeyOf(haGroupOperations, operation)) {
     await runHaGroupOperation(context, operation, argument);
   }
+}
+
+async function deleteSnapshot(
+  context: FlowContext,
+  ids: readonly string[],
+  name: string | undefined,
+): Promise<void> {
+  if (name === undefined && ids.length === 1) return runGuestOperation(context, 'delete_snapshot', ids);
+  const chosen = name === undefined ? await pickSharedSnapshot(context, ids) : { name, ids };
+  if (chosen !== undefined)
+    await runGuestOperation(context, 'delete_snapshot', chosen.ids, { name: chosen.name });
 }
 
 /** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */

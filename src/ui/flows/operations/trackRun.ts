@@ -65,6 +65,7 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
       },
     });
     void context.poller.refresh();
+    context.runFinished.fire();
     const { run } = follower;
     if (watchResult !== 'ended' || run === null || run.state !== 'done') return;
     const taskReference = task();

@@ -79,8 +79,7 @@ describe('the checks before an operation', () => {
     assert.equal(
       button?.title,
       haImpactMessages.confirmQuestion({
-        operation: operationLabels.shutdown.title,
-        subject: vmLabel(105, 'db-01'),
+        action: `${operationLabels.shutdown.title} ${vmLabel(105, 'db-01')}`,
         cluster: 'lab',
       }),
     );

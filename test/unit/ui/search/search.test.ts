@@ -165,7 +165,7 @@ describe('search', () => {
     assert.equal(
       searchFleet(noActivity, 'no such thing', builtAtMs).hint,
       searchMessages.noResults({
-        filters: 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+        filters: 'state: cluster: node: tag: pool: snapshot: is:ha is:problem is:down is:stopped',
       }),
     );
     assert.equal(searchFleet(noActivity, '', builtAtMs).hint, searchMessages.noProblems());
