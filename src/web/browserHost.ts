@@ -1,4 +1,5 @@
 import { redactText } from '../base/redact.ts';
+import type { CommandId } from '../contract/commandIds.ts';
 import { chosenProtectionSchema } from '../contract/intent/protection.ts';
 import { rowIdOf } from '../ui/flows/commandArguments.ts';
 import { commandTable } from '../ui/flows/commandTable.ts';
@@ -23,14 +24,18 @@ export function createBrowserHost(
   connection: Connection,
   log: MemoryLog,
 ): { readonly context: FlowContext; readonly router: Router } {
-  const commands = new Map<string, Flow>(
-    Object.entries({
-      ...commandTable,
-      'proxbox.view.openLog': async () => showText(webMessages.log(), log.text()),
-      'proxbox.connection.test': () => host.runCommand('proxbox.view.refresh'),
-      'proxbox.row.revealInTree': openRecord,
-    }),
-  );
+  const commands: Readonly<Record<CommandId, Flow>> = {
+    ...commandTable,
+    'proxbox.view.openLog': async () => showText(webMessages.log(), log.text()),
+    'proxbox.connection.test': () => host.runCommand('proxbox.view.refresh'),
+    'proxbox.row.revealInTree': openRecord,
+    // The console has one fixed connection, no demo of its own and no workspace, so its pages offer none of these.
+    'proxbox.connection.add': refuseEditorCommand,
+    'proxbox.demo.remove': refuseEditorCommand,
+    'proxbox.demo.stageFailure': refuseEditorCommand,
+    'proxbox.demo.start': refuseEditorCommand,
+    'workbench.trust.manage': refuseEditorCommand,
+  };
   const showError = (error: unknown): void => {
     log.error('A command failed', { error });
     void toasts.notify(
@@ -69,9 +74,7 @@ export function createBrowserHost(
     },
     async runCommand(id, argument, selection) {
       try {
-        const flow = commands.get(id);
-        if (flow === undefined) throw new UserFacingError(webMessages.editorOnly());
-        await flow(context, argument, selection);
+        await commands[id](context, argument, selection);
       } catch (error) {
         showError(error);
       }
@@ -86,6 +89,10 @@ export function createBrowserHost(
   const context = createFlowContext({ ...connection, host });
   const router = new Router(root, context);
   return { context, router };
+}
+
+function refuseEditorCommand(): never {
+  throw new UserFacingError(webMessages.editorOnly());
 }
 
 /** Without a tree, a record is revealed on the page that lists it. */

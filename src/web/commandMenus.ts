@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../base/parseJson.ts';
+import type { SharedCommandId } from '../contract/commandIds.ts';
 import { commandTable } from '../ui/flows/commandTable.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import type { MenuFlag } from '../ui/host/menus/menuConditions.ts';
@@ -13,7 +14,7 @@ import { webMessages } from './webMessages.ts';
 /** The build fills this in from the extension's manifest. `when` is the condition of the Command Palette. */
 declare const manifestCommands: Readonly<Record<string, { readonly title: string; readonly when: string }>>;
 
-type CommandItem = PickItem & { readonly command?: string };
+type CommandItem = PickItem & { readonly command?: SharedCommandId };
 
 /** These commands open an intent document for editing. */
 const documentCommands = ['proxbox.intent.newDocument', 'proxbox.guest.change'];
@@ -79,9 +80,13 @@ async function contextKeys({
   };
 }
 
+function isSharedCommand(command: string): command is SharedCommandId {
+  return Object.hasOwn(commandTable, command);
+}
+
 function commandItem(command: string): CommandItem | [] {
   const label = manifestCommands[command]?.title;
-  return label === undefined || !(command in commandTable) || documentCommands.includes(command)
+  return label === undefined || !isSharedCommand(command) || documentCommands.includes(command)
     ? []
     : { label, command };
 }

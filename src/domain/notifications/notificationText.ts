@@ -115,7 +115,9 @@ export function notificationButtons({
 }: NotificationContent): readonly NotificationButton[] {
   const [entry] = entries;
   const scope = entry !== undefined && entries.length === 1 ? entry.id : allClusters;
-  const status = [{ label: messages.showAlarms(), command: 'proxbox.showAlarms', argument: scope }];
+  const status: NotificationButton[] = [
+    { label: messages.showAlarms(), command: 'proxbox.showAlarms', argument: scope },
+  ];
   const [first, ...rest] = transitions;
   if (first === undefined) return status;
   const guest =

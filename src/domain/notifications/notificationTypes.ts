@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import {
   alarmKinds,
   causesNotification,
@@ -58,7 +59,7 @@ export interface NotificationSettings {
 /** A notification button that runs one of the extension's commands. */
 export interface NotificationButton {
   readonly label: string;
-  readonly command: string;
+  readonly command: CommandId;
   readonly argument: string | TaskReference;
 }
 

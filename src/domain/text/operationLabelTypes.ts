@@ -1,3 +1,5 @@
+import type { OperationCommandId } from '../../contract/commandIds.ts';
+
 /** The user-facing labels of one operation. */
 export interface OperationLabels {
   /** The title of its command and button: "Shut Down". */
@@ -5,7 +7,7 @@ export interface OperationLabels {
   /** The start of its progress notification, which is followed by the target: "Shutting down". */
   readonly progressTitle: string;
   readonly icon: string;
-  readonly command: `proxbox.${'guest' | 'node' | 'ha'}.${string}`;
+  readonly command: OperationCommandId;
   /** The disruption that it causes; `null` if there is none, in which case it needs no confirmation. */
   readonly warning: string | null;
   /** The kind of target, unless it is a guest or a node. */

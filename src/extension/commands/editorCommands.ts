@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import type { HostCommandId } from '../../contract/commandIds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { knownRecordId, rowIdOf } from '../../ui/flows/commandArguments.ts';
 import { pickerMessages } from '../../ui/flows/commandMessages.ts';
@@ -33,6 +34,9 @@ import { editFilter } from './view/editFilter.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
 import { setFilter } from './view/setFilter.ts';
 import { sortClusters } from './view/sortClusters.ts';
+
+/** The editor itself implements the `workbench` command. */
+type OwnCommandId = Exclude<HostCommandId, 'workbench.trust.manage'>;
 
 /** Each grouping has two menu commands: a plain one, and one with a check mark that is shown while it is selected. */
 const groupingCommands: Readonly<Record<GuestGrouping, readonly string[]>> = {
@@ -69,9 +73,9 @@ export function editorCommands(
     'proxbox.guest.editNotes': (argument, selection) =>
       argument instanceof vscode.Uri && argument.scheme === notesScheme
         ? notes.apply(argument)
-        : commandTable['proxbox.guest.editNotes']?.(context, argument, selection),
+        : commandTable['proxbox.guest.editNotes'](context, argument, selection),
   };
-  const own: Record<string, CommandHandler> = {
+  const own: Record<OwnCommandId, CommandHandler> & Record<string, CommandHandler> = {
     'proxbox.connection.add': () => addConnection(services),
     'proxbox.connection.edit': (argument) => editConnection(services, argument),
     'proxbox.connection.remove': (argument) => removeConnection(services, argument),

@@ -1,4 +1,5 @@
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
 import { approvalRequestRows } from '../approvals/approvalRequestRows.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
@@ -15,7 +16,7 @@ interface ListDefinition {
   readonly title: string;
   readonly rows: typeof activityRows;
   /** The labels of the page's buttons, by command. */
-  readonly commands: Readonly<Record<string, string>>;
+  readonly commands: Readonly<Partial<Record<CommandId, string>>>;
 }
 
 /** The commands that a row offers if its context value matches. */
@@ -23,7 +24,7 @@ const rowCommands = [
   { command: 'proxbox.run.pause', label: messages.pause(), pattern: /^run\+active$/ },
   { command: 'proxbox.run.resume', label: messages.resume(), pattern: /^run\+paused$/ },
   { command: 'proxbox.run.cancel', label: messages.cancelRemaining(), pattern: /^run\+/ },
-];
+] as const;
 
 /** Opens the list of approval requests. */
 export function openApprovalsPage(services: PageServices, poller: ChangesPoller): PageController {
@@ -87,13 +88,14 @@ class ChangeListPage extends BasePage implements PageController {
 
   async handle({ name, value }: PageInput): Promise<void> {
     const { run } = this.#services;
-    if (Object.hasOwn(this.#definition.commands, name)) return run(name);
+    if (Object.hasOwn(this.#definition.commands, name)) return run(name as CommandId);
     const row = this.#rows()
       .flatMap((parent) => [parent, ...parent.children])
       .find(({ id }) => id === value);
     if (row === undefined) return;
     if (name === 'open' && row.open !== null) return run(row.open.command, row.open.argument);
-    if (rowCommands.some(({ command }) => command === name)) return run(name, row);
+    const rowCommand = rowCommands.find(({ command }) => command === name);
+    if (rowCommand !== undefined) return run(rowCommand.command, row);
     this.#expanded.set(row.id, !this.#isExpanded(row));
     this.changed.fire();
   }

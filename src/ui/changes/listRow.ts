@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TaskReference } from '../../domain/model/taskReference.ts';
 
@@ -17,7 +18,7 @@ export interface ListRow {
   readonly children: readonly ListRow[];
   /** Whether a row with children is initially expanded. */
   readonly isExpanded: boolean;
-  readonly open: { readonly command: string; readonly argument: unknown } | null;
+  readonly open: { readonly command: CommandId; readonly argument: unknown } | null;
   /** The Proxmox task whose log can be opened from the row. */
   readonly task?: TaskReference | null;
 }

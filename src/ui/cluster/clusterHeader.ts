@@ -1,4 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
@@ -28,7 +29,7 @@ import { alarmKindsForBanner, clusterTabTones } from './tabTones.ts';
 /** Builds the header of the cluster page, which is shown above every tab. */
 
 /** The command for each control in the header. Each takes the cluster as its argument. */
-export const headerCommands: ReadonlyMap<string, string> = new Map([
+export const headerCommands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['overview', 'proxbox.showOverview'],
   ['refresh', 'proxbox.view.refresh'],
   ['createVm', 'proxbox.guest.createVm'],

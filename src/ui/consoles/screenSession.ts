@@ -2,13 +2,14 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import { type HostToScreenMessage, screenToHostSchema } from '../../contract/screen.ts';
 import type { ConsoleOpener } from './consoleOpener.ts';
 
 export interface ScreenServices {
   readonly logger: Logger;
   readonly host: {
-    runCommand(id: string, argument: unknown): Promise<void>;
+    runCommand(id: CommandId, argument: unknown): Promise<void>;
     notify(severity: 'error', text: string): Promise<unknown>;
   };
 }

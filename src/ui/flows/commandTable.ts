@@ -1,3 +1,4 @@
+import type { OperationCommandId, SharedCommandId } from '../../contract/commandIds.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { editMessages } from '../drafts/editMessages.ts';
 import { showAccess } from './access/manageAccess.ts';
@@ -68,16 +69,18 @@ const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
     editSetting(context, setting, id, argumentText(argument, 'disk')),
   );
 
-const operationCommands = Object.entries(operationLabels).map(([operation, { command }]): [string, Flow] => [
-  command,
-  (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
-]);
+const operationCommands = Object.fromEntries(
+  Object.entries(operationLabels).map(([operation, { command }]): [OperationCommandId, Flow] => [
+    command,
+    (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
+  ]),
+) as Record<OperationCommandId, Flow>;
 
 /**
  * The commands that every host has, by ID. The `deletion` commands apply to all approval requests, and the `off`
  * commands explain why an action is unavailable.
  */
-export const commandTable: Readonly<Record<string, Flow>> = {
+export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.showOverview': ({ host }) => host.openPage('proxbox.overview', ''),
   'proxbox.showAlarms': showAlarms,
   'proxbox.showGuests': showGuests,
@@ -113,7 +116,7 @@ export const commandTable: Readonly<Record<string, Flow>> = {
   'proxbox.alarm.markIntentionallyOff': markIntentionallyOff,
   'proxbox.alarm.unmarkIntentionallyOff': unmarkIntentionallyOff,
 
-  ...Object.fromEntries(operationCommands),
+  ...operationCommands,
   'proxbox.ha.recover': onGuests(
     pickerMessages.selectGuestToRecover(),
     recoverResources,

@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageHead } from '../../contract/page.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
@@ -9,7 +10,7 @@ import type { FlowContext } from './flowContext.ts';
 export const navigationInput = 'navigation';
 
 /** A page without a command has no parameters, and is listed only if a server supports changes. */
-const destinations: readonly (readonly [type: PageType, label: string, command?: string])[] = [
+const destinations: readonly (readonly [type: PageType, label: string, command?: CommandId])[] = [
   ['proxbox.overview', messages.overviewLink(), 'proxbox.showOverview'],
   ['proxbox.alarms', messages.alarmsLink(), 'proxbox.showAlarms'],
   ['proxbox.guests', messages.guestsLink(), 'proxbox.showGuests'],

@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
@@ -71,7 +72,7 @@ const commands = {
   acknowledge: 'proxbox.alarm.acknowledge',
   turnOnWrites: 'proxbox.intent.turnOnWrites',
   manageTrust: 'workbench.trust.manage',
-} as const satisfies Partial<Record<PageAction['kind'], string>>;
+} as const satisfies Partial<Record<PageAction['kind'], CommandId>>;
 
 async function openTaskLog(
   context: FlowContext,

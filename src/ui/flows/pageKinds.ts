@@ -31,7 +31,8 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.node': (key, services, { poller }) => openNodePage(key, services, poller),
   'proxbox.plan': (key, services, { plans, poller }) => openPlanPage(key, services, plans, poller),
   'proxbox.deletion': (key, services, { poller }) => openRequestPage(key, services, poller),
-  'proxbox.difference': (key, services, { netbox }) => openNetBoxPage(key, services, netbox),
+  'proxbox.difference': (key, services, { netbox, host }) =>
+    openNetBoxPage(key, { ...services, openExternal: host.openExternal }, netbox),
   'proxbox.access': (key, { clock }, context) => new AccessPage(key, createAccessSource(context, key), clock),
   'proxbox.updates': (key, services, { poller }) => openUpdatesPage(key, services, poller),
   'proxbox.rollingUpdate': (key, services, context) =>

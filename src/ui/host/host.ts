@@ -1,5 +1,6 @@
 import type { Event } from '../../base/event.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
@@ -66,7 +67,7 @@ export interface Host {
   openExternal(url: string): Promise<void>;
 
   /** Runs a command of the command table or of the host. The host shows the command's errors. */
-  runCommand(id: string, argument?: unknown, selection?: unknown): Promise<void>;
+  runCommand(id: CommandId, argument?: unknown, selection?: unknown): Promise<void>;
   readonly settings: HostSettings;
 
   /** Opens a terminal on the user's machine, and types a line without sending it. */

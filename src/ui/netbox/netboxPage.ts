@@ -18,6 +18,8 @@ import { netboxFactMessages, netboxViewMessages } from './netboxViewMessages.ts'
 import { adoptionText, deletionText } from './previewText.ts';
 import { subjectLabel } from './subjectLabel.ts';
 
+type NetBoxPageServices = PageServices & { readonly openExternal: (url: string) => Promise<void> };
+
 /** The page that lists the differences between Proxmox and NetBox. */
 
 /** Maximum number of rows per cluster. A full update also includes the rows that are not shown. */
@@ -28,7 +30,7 @@ const maxDifferences = 12;
 /** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
   pageKey: string,
-  services: PageServices,
+  services: NetBoxPageServices,
   poller: NetBoxPoller,
 ): PageController | null {
   return /^[a-z0-9-]{1,40}$/.test(pageKey) ? new NetBoxPage(pageKey, services, poller) : null;
@@ -36,13 +38,13 @@ export function openNetBoxPage(
 
 class NetBoxPage extends BasePage implements PageController {
   readonly pageKey: string;
-  readonly #services: PageServices;
+  readonly #services: NetBoxPageServices;
   readonly #poller: NetBoxPoller;
   #watch: Disposable | null = null;
   /** The subjects selected for a partial update. */
   #selected: readonly string[] = [];
 
-  constructor(pageKey: string, services: PageServices, poller: NetBoxPoller) {
+  constructor(pageKey: string, services: NetBoxPageServices, poller: NetBoxPoller) {
     super();
     this.pageKey = pageKey;
     this.#services = services;
@@ -123,7 +125,7 @@ class NetBoxPage extends BasePage implements PageController {
         return run(`proxbox.netbox.${name}`, target([]));
       case 'open':
         // Open only URLs that the server itself reported as NetBox pages.
-        if (this.#isReportedUrl(value)) return run('vscode.open', value);
+        if (this.#isReportedUrl(value)) return this.#services.openExternal(value);
     }
   }
 

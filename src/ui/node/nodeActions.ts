@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
@@ -14,7 +15,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 /** Builds the buttons in the header of the node page. */
 
 /** Maps the input name of each header button to the command that it runs with the node's ID. */
-export const nodeCommands: ReadonlyMap<string, string> = new Map([
+export const nodeCommands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['overview', 'proxbox.showOverview'],
   ['shell', 'proxbox.row.openConsole'],
   ['checkMaintenance', 'proxbox.node.maintenanceReadiness'],

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { matchesWords } from '../../base/matchesWords.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
@@ -25,7 +26,7 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
 
 /** The commands of the page's buttons, by the name of their input. */
-const commands: ReadonlyMap<string, string> = new Map([
+const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['addConnection', 'proxbox.connection.add'],
   ['startDemo', 'proxbox.demo.start'],
   ['stageFailure', 'proxbox.demo.stageFailure'],

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageHead, PageInput } from '../../contract/page.ts';
 import type { Banner, TableModel, TablePatch } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -66,7 +67,7 @@ export interface PageServices {
   readonly model: FleetModel;
   readonly clock: Clock;
   /** Runs an extension command. The command reports its own errors. */
-  readonly run: (command: string, argument?: unknown) => Promise<void>;
+  readonly run: (command: CommandId, argument?: unknown) => Promise<void>;
   /** Copies text to the clipboard. */
   readonly copy: (text: string) => Promise<void>;
   /** Lets commands from the Command Palette and from row menus act on the page's selected guests. */

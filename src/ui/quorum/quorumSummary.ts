@@ -1,5 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
@@ -42,7 +43,7 @@ export interface QuorumSummary {
   /** The alarms, then a table of the first twelve clusters with command links. */
   readonly tooltipMarkdown: string;
   /** The command that a click runs. */
-  readonly target: { readonly command: string; readonly argument: string | undefined };
+  readonly target: { readonly command: CommandId; readonly argument: string | undefined };
   /** False until there is a connection. */
   readonly visible: boolean;
   /** The delay until the text must be updated, or `null` if it only changes with the model. */

@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { problemIds } from '../../domain/effective/problemIds.ts';
@@ -35,7 +36,7 @@ export interface SearchHit {
   readonly isDisabled: boolean;
   readonly icon: string | null;
   readonly state: StateView;
-  readonly target: RowTarget;
+  readonly target: RowTarget<CommandId>;
 }
 
 export interface SearchResult {
@@ -329,10 +330,10 @@ function toHit(
   const state = displayedState(model, id);
   if (state === undefined) return undefined;
   const command = id.startsWith('node:') ? 'proxbox.openNode' : 'proxbox.row.revealInTree';
-  const defaultTarget: RowTarget = { kind: 'command', command, argument: id };
+  const defaultTarget: RowTarget<CommandId> = { kind: 'command', command, argument: id };
   const resource = model.resource(id);
   if (resource !== undefined) {
-    const target: RowTarget =
+    const target: RowTarget<CommandId> =
       resource.vmid === null
         ? defaultTarget
         : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
@@ -366,7 +367,7 @@ function hit(
   label: string,
   facts: readonly (string | null)[],
   state: StateView,
-  target: RowTarget,
+  target: RowTarget<CommandId>,
 ): SearchHit {
   return {
     id,

@@ -8,6 +8,7 @@ import { createConsoleClient } from '../../../src/client/consoleClient.ts';
 import { createFleetConnection } from '../../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../../src/client/httpTransport.ts';
 import { createIntentClient } from '../../../src/client/intentClient.ts';
+import type { SharedCommandId } from '../../../src/contract/commandIds.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import type { ModelConnection } from '../../../src/domain/model/fleetRecordLookup.ts';
 import { ChangesPoller } from '../../../src/ui/changes/changesPoller.ts';
@@ -70,7 +71,7 @@ export async function openFlows(
   const { host, answers, shown } = createScriptedHost(
     model,
     async (id, argument, selection): Promise<void> => {
-      await (commandTable[id] ?? assert.fail(`${id} is not in the command table`))(
+      await (commandTable[id as SharedCommandId] ?? assert.fail(`${id} is not in the command table`))(
         context,
         argument,
         selection,
@@ -106,8 +107,8 @@ export async function openFlows(
       answers.splice(0, answers.length, ...script);
       shown.prompts = [];
       await (Array.isArray(argument)
-        ? host.runCommand(`proxbox.${command}`, argument[0], argument)
-        : host.runCommand(`proxbox.${command}`, argument));
+        ? host.runCommand(`proxbox.${command}` as SharedCommandId, argument[0], argument)
+        : host.runCommand(`proxbox.${command}` as SharedCommandId, argument));
       assert.deepEqual(answers, [], shown.notifications.at(-1));
       return shown.prompts;
     },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
+import { operationCommandIds } from '../../../src/contract/commandIds.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/config/aggregatorConfig.ts';
 import { netboxContractMessages } from '../../../src/contract/netboxContractMessages.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
@@ -94,6 +95,12 @@ describe('manifest', () => {
     const declared = manifest.contributes.commands.map(({ command }) => command).sort();
     assert.deepEqual(
       Object.keys(commandTable).filter((id) => !declared.includes(id)),
+      [],
+    );
+  });
+  it('has a flow for the command of every operation', () => {
+    assert.deepEqual(
+      operationCommandIds.filter((id) => !Object.hasOwn(commandTable, id)),
       [],
     );
   });

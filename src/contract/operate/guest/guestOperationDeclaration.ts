@@ -1,3 +1,4 @@
+import type { OperationCommandId } from '../../commandIds.ts';
 import type { OptionDeclarations, OptionsOf } from '../optionDeclarations.ts';
 
 /** Types for declaring an operation on a guest. */
@@ -52,7 +53,7 @@ export interface GuestOperationDeclaration<
   /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
   readonly progressTitle: string;
   readonly icon: string;
-  readonly command: `proxbox.guest.${string}`;
+  readonly command: OperationCommandId;
   /** Position in a guest's context menu or one of its submenus. `null` if the operation is not in the menu. */
   readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
 

@@ -44,7 +44,7 @@ describe('the NetBox page', () => {
     await press('open', 'https://elsewhere.example.net/');
     assert.deepEqual(fixture.commands, []);
     await press('open', objectUrl);
-    assert.deepEqual(fixture.commands, [['vscode.open', objectUrl]]);
+    assert.deepEqual(fixture.commands, [['openExternal', objectUrl]]);
   });
 
   it('disables the update if there are no differences', async () => {

@@ -70,7 +70,13 @@ export async function openFixture(difference: () => NetBoxReport): Promise<PageF
   const commands: unknown[][] = [];
   const page = openNetBoxPage(
     'api',
-    { model, clock, run: async (...call) => void commands.push(call), copy: async () => undefined },
+    {
+      model,
+      clock,
+      run: async (...call) => void commands.push(call),
+      copy: async () => undefined,
+      openExternal: async (url) => void commands.push(['openExternal', url]),
+    },
     poller,
   );
   if (page === null) throw new Error('The NetBox page could not be opened.');
