@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Banner } from '../src/contract/pageElements.ts';
 import { defaultTimedText } from '../src/contract/timedText.ts';
 import { renderButtons } from './button.ts';
-import { isSupported, sendAction } from './host.ts';
+import { isSupported } from './host.ts';
 import { actionLink } from './links.ts';
 import { toneIcon } from './stateBadge.ts';
 import { stopwatch, withAge } from './timers.ts';
@@ -38,12 +38,12 @@ export function renderBanner(banner: Banner): TemplateResult {
     sinceMs === null ? summary : withAge(timedCondition ?? defaultTimedText(summary), stopwatch(sinceMs));
   const actions =
     isOneLine === true
-      ? buttons.filter(isSupported).map(({ label, action }) => actionLink(label, () => sendAction(action)))
+      ? buttons.filter(isSupported).map(({ label, action }) => actionLink(label, action))
       : renderButtons(buttons);
   const reasonSpan = reason === null ? nothing : html`<span>${reason}</span>`;
   const nextStepSpan = nextStep === null ? nothing : html`<span class="next">${nextStep}</span>`;
   // A brief banner with a next step leaves its reason to the tooltip.
-  return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
+  return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''} ${banner.isPrediction === true ? 'predicted' : ''}">
     ${toneIcon(icon, tone)}
     <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${summaryContent}</strong>
       ${isOneLine === true && nextStep !== null ? nextStepSpan : html`${reasonSpan} ${nextStepSpan}`}</p>

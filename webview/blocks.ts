@@ -1,11 +1,11 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Block, SectionBlock, TableChange } from '../src/contract/page.ts';
 import { renderBanner } from './banners.ts';
-import { renderDiagram } from './beforeAfterDiagram.ts';
 import { renderButtons } from './button.ts';
 import { renderCards, renderFacts } from './cards.ts';
 import { renderChanges } from './changeList.ts';
-import { renderChoices, renderFilter } from './controls.ts';
+import { renderMap } from './clusterMap.ts';
+import { renderChoices, renderFilter, renderNumberField } from './controls.ts';
 import { heading } from './heading.ts';
 import { LineChart, renderChart } from './lineChart.ts';
 import { renderList } from './listTable.ts';
@@ -38,7 +38,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return block.isNumbered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;
     }
     case 'buttons':
-      return html`<div class="buttons">${block.choices?.map(renderChoices)}${block.filter && renderFilter(block.filter)}${renderButtons(block.buttons)}</div>`;
+      return html`<div class="buttons">${block.choices?.map(renderChoices)}${block.filter && renderFilter(block.filter)}${block.numbers?.map(renderNumberField)}${renderButtons(block.buttons)}</div>`;
     case 'list':
       return renderList(block, (details) => renderBlock(details, level + 1));
     case 'table':
@@ -62,8 +62,8 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return html`<div class="columns">${block.blocks.map((child) => html`<div>${renderBlock(child, level)}</div>`)}</div>`;
     case 'choices':
       return renderChoices(block);
-    case 'diagram':
-      return renderDiagram(block);
+    case 'map':
+      return renderMap(block);
     case 'section':
       return renderSection(block, level);
   }

@@ -3,7 +3,6 @@ import type { CardsBlock, LineFact } from '../src/contract/page.ts';
 import type { Card, Fact } from '../src/contract/pageElements.ts';
 import { renderButtons } from './button.ts';
 import { heading } from './heading.ts';
-import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { renderLine } from './richText.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
@@ -21,12 +20,12 @@ export function renderFacts(facts: readonly (Fact | LineFact)[]): TemplateResult
 
 function renderValue({ value, state, action }: Fact): TemplateResult | string {
   if (state !== undefined && action !== undefined)
-    return html`<span class="state" title=${state.explanation}>${toneIcon(state.icon, state.tone)}${actionLink(value, () => sendAction(action))}</span>`;
+    return html`<span class="state" title=${state.explanation}>${toneIcon(state.icon, state.tone)}${actionLink(value, action)}</span>`;
   if (state !== undefined) {
     const { timedLabel: _, ...untimed } = state;
     return stateBadge({ ...untimed, label: value });
   }
-  return action === undefined ? value : actionLink(value, () => sendAction(action));
+  return action === undefined ? value : actionLink(value, action);
 }
 
 /** Renders a grid of cards. `level` is the heading level of their titles. */

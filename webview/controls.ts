@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { ref } from 'lit/directives/ref.js';
-import type { ChoicesBlock, FilterField } from '../src/contract/page.ts';
+import type { ChoicesBlock, FilterField, NumberField } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 
 /** Renders a page's form controls, which send their values to the extension host. */
@@ -27,16 +27,30 @@ export function renderChoices({ name, legend, control, options }: ChoicesBlock):
 /** The maximum length of an input value that the extension accepts. */
 const maxFilterLength = 400;
 
-/** Renders a filter field. While it has the focus, updates do not change its text, because they lag behind the typing. */
+/** Renders a filter field. */
 export function renderFilter({ name, label, value }: FilterField): TemplateResult {
-  const update = (field: Element | undefined): void => {
+  return html`<input type="search" class="filter" aria-label=${label} placeholder=${label} maxlength=${maxFilterLength}
+    spellcheck="false" ${ref(showUnlessFocused(value))} @input=${sendText(name)}>`;
+}
+
+/** Renders a labeled number field. */
+export function renderNumberField({ name, label, value, min, max, step }: NumberField): TemplateResult {
+  return html`<label class="number-field">${label}<input type="number" class="filter" min=${min} max=${max} step=${step}
+    ${ref(showUnlessFocused(value))} @input=${sendText(name)}></label>`;
+}
+
+/** Updates lag behind the typing, so they must not change a field that has the focus. */
+function showUnlessFocused(value: string): (field: Element | undefined) => void {
+  return (field) => {
     if (field instanceof HTMLInputElement && !field.matches(':focus')) field.value = value;
   };
-  const sendText = ({ target }: Event): void => {
-    if (target instanceof HTMLInputElement) sendAction({ kind: 'input', name, value: target.value });
+}
+
+function sendText(name: string): (event: Event) => void {
+  return ({ target }) => {
+    if (target instanceof HTMLInputElement)
+      sendAction({ kind: 'input', name, value: target.value.slice(0, maxFilterLength) });
   };
-  return html`<input type="search" class="filter" aria-label=${label} placeholder=${label} maxlength=${maxFilterLength}
-    spellcheck="false" ${ref(update)} @input=${sendText}>`;
 }
 
 /** Lets the key `/` focus the first filter field of the page. */

@@ -8,6 +8,8 @@ export interface PageBridge {
   saveLayout(id: string, layout: unknown): void;
   /** Buttons for other actions are left out. */
   supports(action: PageAction): boolean;
+  /** Present if pages have URLs. Returns `null` for an action that opens no page. */
+  addressOf?(action: PageAction): string | null;
 }
 
 let bridge: PageBridge;
@@ -30,6 +32,11 @@ export function sendAction(action: PageAction): void {
 /** Returns whether the host can run a button's action. */
 export function isSupported({ action }: ActionButton): boolean {
   return bridge.supports(action);
+}
+
+/** Returns the URL that an action opens, or `null`. */
+export function addressOf(action: PageAction): string | null {
+  return bridge.addressOf?.(action) ?? null;
 }
 
 /** Returns a table's saved layout. The caller must validate it, because another version may have written it. */

@@ -1,11 +1,25 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import type { PageAction } from '../src/contract/pageElements.ts';
+import { addressOf, sendAction } from './host.ts';
 
-/**
- * Renders a link that runs an action. The click must not propagate, because VS Code would scroll to the top for the
- * "#" URL.
- */
-export function actionLink(content: unknown, onClick: () => void, isTabStop = true): TemplateResult {
-  return html`<a href="#" tabindex=${isTabStop ? nothing : -1} @click=${(event: Event) => handleClick(event, onClick)}>${content}</a>`;
+/** Renders a link that runs an action, or a function of the page. It has a real URL if the host has one for the action. */
+export function actionLink(
+  content: unknown,
+  target: PageAction | (() => void),
+  isTabStop = true,
+): TemplateResult {
+  const isLocal = typeof target === 'function';
+  const onClick = isLocal ? (event: Event) => handleClick(event, target) : followLink(target);
+  return html`<a href=${(isLocal ? null : addressOf(target)) ?? '#'} tabindex=${isTabStop ? nothing : -1} @click=${onClick}>${content}</a>`;
+}
+
+/** Returns the click handler of a link. With a modifier key, the browser opens a real URL in a new tab or window. */
+export function followLink(action: PageAction): (event: MouseEvent) => void {
+  return (event) => {
+    const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey;
+    if (hasModifier && addressOf(action) !== null) event.stopPropagation();
+    else handleClick(event, () => sendAction(action));
+  };
 }
 
 /**
@@ -21,6 +35,7 @@ export function skipLink(targetId: string, text: string): TemplateResult {
   return html`<a class="skip" href=${`#${targetId}`} @click=${(event: Event) => handleClick(event, skip)}>${text}</a>`;
 }
 
+/** The click must not propagate, because VS Code would scroll to the top for the "#" URL. */
 function handleClick(event: Event, onClick: () => void): void {
   event.preventDefault();
   event.stopPropagation();

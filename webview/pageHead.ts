@@ -16,9 +16,7 @@ import { webviewMessages } from './webviewMessages.ts';
 /** Renders the frame that all pages share: breadcrumb, title with state, and actions. */
 export function renderTitleBar(head: PageHead): TemplateResult {
   const { breadcrumb = [], title, subtitle, state, choices = [], filter, buttons, menus = [] } = head;
-  const links = breadcrumb.map(
-    ({ label, action }) => html`<li>${actionLink(label, () => sendAction(action))}</li>`,
-  );
+  const links = breadcrumb.map(({ label, action }) => html`<li>${actionLink(label, action)}</li>`);
   const badges = head.banners.flatMap(({ badge, summary, reason }): Span[] =>
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );

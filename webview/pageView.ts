@@ -16,6 +16,7 @@ import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';
 import './page.css';
 import './frame.css';
+import './clusterMap.css';
 import './listTable.css';
 import './panels.css';
 import './table/grid.css';

@@ -1,7 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
-import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { meter, statusMarkers } from './miniCharts.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
@@ -31,7 +30,7 @@ function renderSpan(span: Span): RenderedSpan {
     const [style, text] =
       'badge' in span ? [`badge badge-${tone}`, span.badge] : [`colored edge-${tone}`, span.coloredText];
     const content = html`<span class=${style} title=${hint ?? nothing}>${text}</span>`;
-    return action === undefined ? content : actionLink(content, () => sendAction(action));
+    return action === undefined ? content : actionLink(content, action);
   }
   if ('icon' in span && span.label === '')
     return html`<span class="state">${toneIcon(span.icon, span.tone)}</span>`;
@@ -49,7 +48,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('link' in span)
     return actionLink(
       html`${span.link}${span.accessibleLabel === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.accessibleLabel })}</span>`}`,
-      () => sendAction(span.action),
+      span.action,
     );
   return html`<time datetime=${new Date(span.atMs).toISOString()}>${formatDay(span.atMs)} ${formatTime(span.atMs)}</time>`;
 }

@@ -18,8 +18,7 @@ export const webviewMessages = defineMessages('webview', {
   navigation: 'Pages',
   breadcrumb: 'Breadcrumb',
   detailsLabel: 'Details for {subject}',
-  before: 'Before',
-  after: 'After',
+  mapKeys: 'Use the arrow keys to move between nodes and guests.',
 
   showOnlyGuest: 'Show only this guest',
   legendOk: 'OK',

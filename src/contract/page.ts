@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { MapBlock } from './clusterMap.ts';
 import type { CountdownMilestone } from './countdown.ts';
 import type { GridColumn } from './grid.ts';
 import {
@@ -120,7 +121,16 @@ export interface ButtonsBlock {
   readonly choices?: readonly ChoicesBlock[];
   /** A text field in front of the buttons. */
   readonly filter?: FilterField;
+  /** Number fields in front of the buttons. */
+  readonly numbers?: readonly NumberField[];
   readonly buttons: readonly ActionButton[];
+}
+
+/** A field that sends its text to the page's controller under `name` as the user types. */
+export interface NumberField extends FilterField {
+  readonly min: number;
+  readonly max: number;
+  readonly step: number;
 }
 
 /** A table of up to a few hundred rows. Longer tables use `table`. */
@@ -297,28 +307,6 @@ export interface Choice {
   readonly isSelected: boolean;
 }
 
-/** A before-and-after diagram in columns. The page's text serves as its alternative for screen readers. */
-export interface DiagramBlock {
-  readonly kind: 'diagram';
-  /** A heading for the columns, such as "Nodes". */
-  readonly caption: string;
-  readonly columns: readonly DiagramColumn[];
-}
-
-export interface DiagramColumn {
-  readonly title: string;
-  readonly state: StateView;
-  /** Draws the column as offline. */
-  readonly isOffline: boolean;
-  readonly before: readonly DiagramCell[];
-  readonly after: readonly DiagramCell[];
-}
-
-export interface DiagramCell {
-  readonly label: string;
-  readonly state: StateView;
-}
-
 /** Labels with their values. */
 export interface FactsBlock {
   readonly kind: 'facts';
@@ -410,7 +398,7 @@ export type Block =
   | FactsBlock
   | ChartBlock
   | ChoicesBlock
-  | DiagramBlock
+  | MapBlock
   | SectionBlock;
 
 /** A top-level block. Updates replace the block with the same ID. */

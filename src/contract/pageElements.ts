@@ -144,6 +144,8 @@ export interface Banner {
   readonly timedCondition?: TimedText;
   /** Keeps the banner on one line, or on a few if it reports a problem, and shows its buttons as links. */
   readonly isOneLine?: boolean;
+  /** Draws the banner as an outline, so that it is not mistaken for an alarm. */
+  readonly isPrediction?: boolean;
   /** At the top of a page, only this label is shown, as a badge next to the title. The text becomes its tooltip. */
   readonly badge?: string;
 }

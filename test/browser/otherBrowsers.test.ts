@@ -60,7 +60,7 @@ describe('the browser console in other engines', () => {
       const longLists = [
         ['cluster?id=cluster:server.big', 'tbody tr'],
         ['node?id=big/big-n01', '.facts'],
-        ['what-if?id=["cluster:server.big",["big-n01"]]', 'tbody tr'],
+        ['what-if?id=["cluster:server.big",["big-n01"]]', '.map-node'],
       ];
       for (const [address = '', loaded] of [...Object.values(pages), ...longLists]) {
         await evaluate(`(() => {

@@ -18,7 +18,7 @@ export const pages: Record<PageType, readonly [address: string, loaded: string]>
   'proxbox.updates': ['updates', 'tbody tr'],
   'proxbox.timeline': ['timeline', 'tr[data-id]'],
   'proxbox.tasks': ['failed-tasks', 'live-table'],
-  'proxbox.whatIf': ['what-if?id=["cluster:server.lab",["pve1"]]', 'tbody tr'],
+  'proxbox.whatIf': ['what-if?id=["cluster:server.lab",["pve1"]]', '.map-node'],
   'proxbox.plan': ['plan?id=run:server/stop', '.changes'],
   'proxbox.approvalList': ['approvals', '.row-details a'],
   'proxbox.activityList': ['activity', 'tbody a'],

@@ -307,7 +307,7 @@ describe('changing guests with two-person approval', function () {
     );
     await waitForText(frame, /cad-licence/);
     await workbench.saveForReview('what-if');
-    await frame.getByLabel('pve2', { exact: true }).check();
+    await frame.getByRole('button', { name: /\(pve2\)/ }).click();
     await waitForText(
       frame,
       messagePattern(predictionPageMessages.quorumLostWithVotes, { votes: 1, needed: 2 }),

@@ -1,16 +1,12 @@
 import assert from 'node:assert/strict';
-import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
-import { lastKnownState, stateView } from '../../src/domain/states/states.ts';
 import { failoverStepMessages } from '../../src/ha/prediction/failoverStepMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
-import { failureReport } from '../../src/ui/prediction/failureReport.ts';
-import { maintenanceReport } from '../../src/ui/prediction/maintenanceReport.ts';
-import { predictionContent } from '../../src/ui/prediction/predictionContent.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { openPredictions } from '../support/predictionFixture.ts';
 import { guest, rule, service, snapshotWith } from '../unit/ha/snapshotBuilders.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -22,7 +18,10 @@ describe('what-if page in a browser', () => {
   before(async () => {
     shown = await openPage();
   });
-  after(() => shown.close());
+  after(() => {
+    predictions.fixture.model.dispose();
+    return shown.close();
+  });
   beforeEach(async () => {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
   });
@@ -44,19 +43,13 @@ describe('what-if page in a browser', () => {
       guest(200, 'pve3', { haManaged: 'notManaged' }),
     ],
   });
-  const freshness = stateView(freshnessStateMessages.live, 'neutral', 'pass', 'Up to date.');
-  const context = {
-    freshness,
-    breadcrumb: [],
-    buttons: [],
-    nodeId: (name: string) => `node:demo.prod/${name}`,
-    guestId: (vmid: number) => `guest:demo.prod/${vmid}`,
+  const predictions = openPredictions(snapshot);
+  const post = async (nodes: readonly string[], mode: 'failure' | 'maintenance' = 'failure') => {
+    await shown.show(predictions.open(nodes, mode).build(0), Date.now());
+    await shown.page.locator('#details details').evaluate((details) => details.setAttribute('open', ''));
   };
-  const post = (nodes: readonly string[]) =>
-    shown.show(
-      predictionContent({ nodes, mode: 'failure' }, failureReport(snapshot, 'prod', nodes), context),
-      Date.now(),
-    );
+  const card = (node: string) =>
+    shown.page.locator('.map-node', { has: shown.page.locator('.map-title', { hasText: node }) });
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
 
   it('shows the summary, each guest with its reason, and the timeline', async () => {
@@ -72,7 +65,7 @@ describe('what-if page in a browser', () => {
       ),
     );
     assert.match(text, messagePattern(predictionPageMessages.unmanagedDown, { count: 1 }));
-    assert.match(await shown.page.locator('tbody tr').first().innerText(), inOrder(gpuRuleReason));
+    assert.match(await shown.page.locator('#fixes tbody tr').first().innerText(), inOrder(gpuRuleReason));
     assert.match(
       await shown.page.locator('#timeline').innerText(),
       messagePattern(predictionPageMessages.timelineStep, {
@@ -82,29 +75,34 @@ describe('what-if page in a browser', () => {
     );
   });
 
-  it("shows each node's guests before on the left and after on the right", async () => {
+  it('is one tab stop, in which the arrow keys reach every node and guest', async () => {
     await post(['pve3']);
-    await shown.page.locator('#diagram details').evaluate((details) => details.setAttribute('open', ''));
-    const lists = await shown.page
-      .locator('.diagram > div')
-      .first()
-      .locator('ul')
-      .evaluateAll((found) =>
-        found.map((list) => list.getBoundingClientRect()).map(({ x, y }) => ({ x, y })),
-      );
-    const [before, after] = lists;
-    assert.ok(before !== undefined && after !== undefined);
-    assert.equal(before.y, after.y);
-    assert.ok(before.x < after.x);
+    assert.equal(await shown.page.locator('.map :is(a, button):not([tabindex="-1"])').count(), 1);
+    await card('pve1').getByRole('link', { name: 'pve1', exact: true }).focus();
+    for (const key of ['ArrowRight', 'ArrowDown', 'ArrowDown', 'Enter']) await shown.page.keyboard.press(key);
+    assert.deepEqual((await shown.sent()).at(-1), {
+      type: 'action',
+      action: { kind: 'open', id: 'guest:demo.prod/103' },
+    });
+  });
+
+  it('draws predicted problems as outlines', async () => {
+    await post(['pve3']);
+    const styles = await shown.page
+      .locator('#verdict .banner, .map .edge-fail')
+      .evaluateAll((found) => found.map((element) => getComputedStyle(element).borderTopStyle));
+    assert.deepEqual(styles, ['dashed', 'dashed', 'dashed', 'dashed']);
   });
 
   it('shows nothing in green while the data is stale', async () => {
     const green = shown.page.locator('#blocks .tone-ok');
     await post(['pve3']);
     assert.ok((await green.count()) > 0);
-    const stale = { ...context, freshness: lastKnownState(freshness) };
-    const report = failureReport(snapshot, 'prod', ['pve3']);
-    await shown.show(predictionContent({ nodes: ['pve3'], mode: 'failure' }, report, stale), Date.now());
+    const freshness = { ...snapshot.cluster.freshness, consecutiveFailures: 5 };
+    const stale = openPredictions({ ...snapshot, cluster: { ...snapshot.cluster, freshness } });
+    await stale.fixture.clock.advance(600_000);
+    await shown.show(stale.open(['pve3']).build(0), Date.now());
+    stale.fixture.model.dispose();
     assert.equal(await green.count(), 0);
   });
 
@@ -116,29 +114,18 @@ describe('what-if page in a browser', () => {
 
   it('requests a new prediction when another node is selected', async () => {
     await post(['pve3']);
-    await shown.page.getByLabel('pve2').check();
+    await card('pve2').getByRole('button').click();
     assert.deepEqual((await shown.sent()).at(-1), input('node', 'pve2'));
     await post(['pve2', 'pve3']);
     assert.match(
       await shown.page.locator('#figures').innerText(),
       messagePattern(predictionPageMessages.quorumLostWithVotes),
     );
-    assert.match(
-      await shown.page.locator('#nodes tbody tr').first().innerText(),
-      messagePattern(predictionPageMessages.nodeSelfFences),
-    );
+    assert.match(await card('pve1').innerText(), messagePattern(predictionPageMessages.nodeSelfFences));
   });
 
   it('shows the maintenance readiness of a node with its blockers', async () => {
-    const postMaintenance = (node: string) =>
-      shown.show(
-        predictionContent(
-          { nodes: [node], mode: 'maintenance' },
-          maintenanceReport(snapshot, 'prod', node),
-          context,
-        ),
-        Date.now(),
-      );
+    const postMaintenance = (node: string) => post([node], 'maintenance');
     await postMaintenance('pve3');
     const text = await shown.page.locator('main').innerText();
     assert.match(text, messagePattern(predictionPageMessages.blocked, { node: 'pve3' }));
@@ -152,18 +139,21 @@ describe('what-if page in a browser', () => {
     );
     assert.equal(await shown.page.locator('#timeline').count(), 0);
     assert.match(
-      await shown.page.locator('#nodes tr', { hasText: 'pve2' }).innerText(),
+      await shown.page
+        .getByRole('table', { name: predictionPageMessages.nodeLoad() })
+        .locator('tr', { hasText: 'pve2' })
+        .innerText(),
       inOrder(
         predictionPageMessages.nodeOnline(),
         commonMessages.usedOfTotal({ used: '8 GiB', total: '16 GiB' }),
         commonMessages.usedOfTotal({ used: '12 GiB', total: '16 GiB' }),
       ),
     );
-    assert.equal(await shown.page.getByRole('radio', { name: 'pve3' }).isChecked(), true);
-    await shown.page.getByRole('radio', { name: 'pve1' }).check();
+    assert.equal(await card('pve3').getByRole('button').count(), 0);
+    await card('pve1').getByRole('button').click();
     assert.deepEqual((await shown.sent()).at(-1), input('node', 'pve1'));
     await postMaintenance('pve1');
-    assert.equal(await shown.page.getByRole('radio', { name: 'pve3' }).isChecked(), false);
+    assert.equal(await card('pve3').getByRole('button').count(), 1);
     for (const theme of Object.keys(themes) as ThemeName[])
       await assertLayoutAndAccessibility(shown, 'maintenance', theme);
   });

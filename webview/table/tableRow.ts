@@ -1,7 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/pageElements.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
-import { sendAction } from '../host.ts';
 import { actionLink } from '../links.ts';
 import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
@@ -98,7 +97,7 @@ export function tableRow(
 
 /** Makes a cell with an action a link. It is not a tab stop, because the arrow keys move through the rows. */
 function withLink({ action }: Cell, content: TemplateResult): TemplateResult {
-  return action === undefined ? content : actionLink(content, () => sendAction(action), false);
+  return action === undefined ? content : actionLink(content, action, false);
 }
 
 /** Renders the values of the hidden columns below the row's name. */

@@ -30,6 +30,8 @@ export interface FailureTolerance extends StateView {
   readonly details: readonly string[];
   /** What the worst node failure would break. Set only if such a failure is not tolerated. */
   readonly cause?: 'quorum' | 'ceph' | 'guests';
+  /** The name of that node. */
+  readonly worstNode?: string;
 }
 
 const maxDetails = 3;
@@ -133,7 +135,7 @@ export function evaluateFailureTolerance(
       messages.runWhatIf(),
     );
     const cause = worst.downCount === null ? 'quorum' : worst.blocksCeph === true ? 'ceph' : 'guests';
-    return { ...withBadge(state, impactBadge(worst, impacts), worst.details), cause };
+    return { ...withBadge(state, impactBadge(worst, impacts), worst.details), cause, worstNode: worst.node };
   }
   const inconclusive = predictions.find(
     ({ quorum, resources, ceph }) =>

@@ -17,6 +17,7 @@ import { allocationCell, headroomCell } from '../capacity/memoryCells.ts';
 import { clusterCard } from '../haStatus/haCards.ts';
 import { emptyTableText, sectionsNotice } from '../haStatus/haTableNotices.ts';
 import { tableRow } from '../haStatus/haTables.ts';
+import { liveMap } from '../map/liveMap.ts';
 import { columns, liveTable, section } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { Rankings } from '../rankings/rankings.ts';
@@ -29,7 +30,7 @@ import type { ClusterTabView } from './clusterTabView.ts';
 
 const topCpu = 'topCpu';
 
-/** Creates the Nodes tab: the load of each node, the busiest guests, and the cluster's spare memory. */
+/** Creates the Nodes tab: the map, the load of each node, the busiest guests, and the cluster's spare memory. */
 export function nodesTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
   const { model, run } = services;
   const load = new ClusterLoad(services, clusterId, onChange);
@@ -54,6 +55,7 @@ export function nodesTab(services: PageServices, clusterId: string, onChange: ()
       }));
       const { title, state, facts } = clusterCard(model, entry);
       return [
+        { id: 'map', ...liveMap(model, entry) },
         liveTable('nodeList', clusterId, table),
         ...load.blocks,
         rankings.block([entry], nowMs),

@@ -27,9 +27,7 @@ export const commandMessages = defineMessages('command', {
 
   selectFailingNode:
     'Select a node to simulate its failure. To select multiple nodes, run What If… on the cluster.',
-  selectFailingNodes: 'Select the nodes to fail in the simulation',
   selectMaintenanceNode: 'Select a node to check for maintenance readiness',
-  nodesNotLoaded: 'Cannot make a prediction because the nodes of {cluster} have not been loaded yet.',
 
   overviewLink: 'Overview',
   alarmsLink: 'Alarms',

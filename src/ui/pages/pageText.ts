@@ -71,6 +71,7 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'buttons':
     case 'choices':
     case 'chart':
+    case 'map':
     case 'table':
     case 'grid':
     case 'toolbar':
@@ -93,8 +94,6 @@ function blockLines(block: Block | ContentBlock): string[] {
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':
       return block.strips.map((strip) => `- ${strip.text}`);
-    case 'diagram':
-      return block.columns.map(({ title, state }) => `- ${title}: ${state.label}`);
     case 'list':
       return block.rows.map(
         ({ cells }) =>

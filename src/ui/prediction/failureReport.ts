@@ -16,7 +16,7 @@ import { degradesCeph } from './cephDegradation.ts';
 import { failureVerdict } from './failureVerdict.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
 import { offlineNodeNotes } from './offlineNodeNotes.ts';
-import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
+import { outcomeRow, sortBySeverity, targetState } from './outcomeStates.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
 
@@ -39,24 +39,15 @@ export function failureReport(
     [...prediction.resources.map(failureOutcomeRow), ...unmanagedRows],
     prediction.frozen,
   );
-  const cells = cellsByNode(
+  const cause = blockedCause(
     snapshot,
-    new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
-    unmanagedRows,
-    rows,
+    prediction,
+    shuttingDownNodeNames(snapshot).filter((node) => !prediction.failedNodes.includes(node)),
   );
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    ...failureVerdict(
-      prediction,
-      areGuestsKnown(snapshot, prediction, downVmids),
-      blockedCause(
-        snapshot,
-        prediction,
-        shuttingDownNodeNames(snapshot).filter((node) => !prediction.failedNodes.includes(node)),
-      ),
-    ),
+    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction, downVmids), cause),
     offlineNodes: prediction.alreadyOffline,
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),
@@ -68,8 +59,9 @@ export function failureReport(
         ? [predictionPageMessages.cephDegrades()]
         : []),
     ],
-    columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
+    columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction)),
     outcomes: sortBySeverity(rows),
+    problems: { ...prediction, remainsQuorate: prediction.quorum.remainsQuorate, cause },
     timeline: prediction.timeline.map(({ atSeconds, text }) =>
       atSeconds === 0
         ? plainText(text, 200)
@@ -102,19 +94,14 @@ function areGuestsKnown(
   );
 }
 
-function nodeColumn(
-  node: string,
-  snapshot: ClusterSnapshot,
-  prediction: WhatIf,
-  cells: NodeCells | undefined,
-): NodeColumn {
+function nodeColumn(node: string, snapshot: ClusterSnapshot, prediction: WhatIf): NodeColumn {
   const isOffline = prediction.alreadyOffline.includes(node);
   const isAssumedFailed = !isOffline && prediction.failedNodes.includes(node);
   const willSelfFence = prediction.watchdogResets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: isOffline || isAssumedFailed,
+    isPredicted: isAssumedFailed || willSelfFence || (target !== undefined && hasMemoryShortage(target)),
     state: isAssumedFailed
       ? stateView(
           predictionPageMessages.nodeFailed,
@@ -130,8 +117,6 @@ function nodeColumn(
             predictionPageMessages.nodeSelfFencesExplanation(),
           )
         : targetState(node, snapshot, target),
-    before: cells?.before ?? [],
-    after: cells?.after ?? [],
     load: target ?? null,
   };
 }
@@ -156,6 +141,7 @@ function unmanagedGuestRows(
       id,
       name: plainText(name ?? '', 60),
       from: node ?? commonMessages.notReported(),
+      to: null,
       state,
       reason,
     };

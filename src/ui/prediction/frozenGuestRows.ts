@@ -20,6 +20,7 @@ export function withFrozenGuests(
       id: sid,
       name: plainText(name ?? '', 60),
       from: node ?? commonMessages.notReported(),
+      to: byId.get(sid)?.to ?? null,
       state: stateView(label, 'fail', 'debug-pause', reason),
       reason,
     });

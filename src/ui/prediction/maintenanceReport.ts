@@ -1,16 +1,20 @@
 import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
+import type { DrainPlan } from '../../contract/operate/drain.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { type BlockedCause, blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
+import { withDrainPlan } from './drainPlanRows.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
 import { offlineNodeNotes } from './offlineNodeNotes.ts';
+import { outcomeRow, sortBySeverity, targetState } from './outcomeStates.ts';
 import {
   countOutcomes,
   countTile,
@@ -20,7 +24,6 @@ import {
   quorumTile,
   totalOf,
 } from './outcomeTiles.ts';
-import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
 
@@ -30,12 +33,14 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  *
  * @param name the display name of the cluster.
  * @param liveCheck the aggregator's result for the live cluster.
+ * @param plan what Drain Node would do. It has the targets of the guests that HA does not move.
  */
 export function maintenanceReport(
   snapshot: ClusterSnapshot,
   name: string,
   node: string,
   liveCheck?: OutageCheck,
+  plan?: DrainPlan,
 ): PredictionReport {
   const localCheck = checkOutage(toOutageInputs(snapshot), node);
   // The live result is polled, so the stream can show a failure first.
@@ -43,24 +48,21 @@ export function maintenanceReport(
   const check = liveCheck === undefined || isLocalWorse ? localCheck : liveCheck;
   const prediction = maintenanceReadiness(snapshot, node, check);
   const shuttingDown = check.shuttingDownNodes.filter((other) => other !== node);
-  const remainingGuests = remainingGuestRows(prediction);
-  const rows = withFrozenGuests(
-    [...prediction.resources.map(outcomeRow), ...remainingGuests],
-    prediction.frozen,
-  );
-  const cells = cellsByNode(
+  const { rows: plannedRows, targets } = withDrainPlan(
     snapshot,
-    new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
-    remainingGuests,
-    rows,
+    prediction,
+    [...prediction.resources.map(outcomeRow), ...remainingGuestRows(prediction)],
+    plan,
   );
+  const rows = withFrozenGuests(plannedRows, prediction.frozen);
+  const cause = blockedCause(snapshot, prediction, shuttingDown);
   const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
   return {
     subtitle: predictionPageMessages.maintenanceSubtitle({
       node: plainText(node, 60),
       cluster: plainText(name, 60),
     }),
-    verdict: maintenanceVerdict(prediction, blockedCause(snapshot, prediction, shuttingDown)),
+    verdict: maintenanceVerdict(prediction, cause),
     offlineNodes: offlineNodeNames(snapshot),
     tiles: maintenanceTiles(prediction),
     reasons: [
@@ -70,8 +72,15 @@ export function maintenanceReport(
         ? [predictionPageMessages.cephDegradesWhileOff()]
         : []),
     ],
-    columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
+    columns: names.map((member) => nodeColumn(member, snapshot, { ...prediction, targets })),
     outcomes: sortBySeverity(rows),
+    problems: {
+      ...prediction,
+      targets,
+      unmanaged: [],
+      remainsQuorate: prediction.quorum.remainsQuorate,
+      cause,
+    },
     timeline: [],
     notes: [...prediction.missingInputs, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
@@ -188,19 +197,15 @@ function votesText({
   return `${quorum} ${marginAfter > 0 ? predictionPageMessages.votesToSpare({ count: marginAfter }) : predictionPageMessages.noVotesToSpare()}`;
 }
 
-function nodeColumn(
-  node: string,
-  snapshot: ClusterSnapshot,
-  prediction: MaintenanceReadiness,
-  cells: NodeCells = { before: [], after: [] },
-): NodeColumn {
+function nodeColumn(node: string, snapshot: ClusterSnapshot, prediction: MaintenanceReadiness): NodeColumn {
   const isMaintenanceNode = node === prediction.node;
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: isMaintenanceNode,
+    isPredicted: isMaintenanceNode
+      ? prediction.drain.state === 'inUse'
+      : target !== undefined && hasMemoryShortage(target),
     state: isMaintenanceNode ? maintenanceNodeState(prediction.drain) : targetState(node, snapshot, target),
-    ...cells,
     load: target ?? null,
   };
 }
@@ -258,7 +263,11 @@ function remainingGuestRows({ remainingGuests, node }: MaintenanceReadiness): Gu
       id: sid,
       name: plainText(name ?? '', 60),
       from: node,
-      state: stateView(predictionPageMessages.migratedByDrain, 'warn', 'arrow-swap', reason),
+      to: null,
+      state: {
+        ...stateView(predictionPageMessages.migratedByDrain, 'warn', 'arrow-swap', reason),
+        shortLabel: predictionPageMessages.needsDrainingTile(),
+      },
       reason,
     };
   });

@@ -1,6 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { Block, ChoicesBlock, Line, PageHead, Span, Tile } from '../../contract/page.ts';
+import type { MapBlock } from '../../contract/clusterMap.ts';
+import type { Block, Line, PageBlock, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
@@ -19,20 +20,25 @@ import {
 import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { toneIcons } from '../text/rowFormatting.ts';
+import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
-import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+import type { Fix } from './predictionFixes.ts';
+import { fixMessages, predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from './predictionReport.ts';
 
 /** Lays out the What If and Maintenance pages. */
 
-/** The freshness, links and buttons that a prediction page takes from its cluster. */
+/** The parts that a prediction page takes from its cluster. */
 export interface PredictionContext {
   readonly freshness: StateView;
   readonly breadcrumb: NonNullable<PageHead['breadcrumb']>;
   readonly buttons: readonly ActionButton[];
   readonly nodeId: (name: string) => string;
   readonly guestId: (vmid: number) => string;
+  readonly map: MapBlock;
+  readonly fixes: readonly Fix[];
+  /** Shown below the map. */
+  readonly extraBlocks: readonly PageBlock[];
 }
 
 interface Scenario {
@@ -57,7 +63,7 @@ export function unknownClusterContent(mode: PredictionMode): PageContent {
   };
 }
 
-/** Lays out a prediction: the verdict and its tiles, then the guests, the nodes and the sequence of events. */
+/** Lays out a prediction: the verdict and its tiles, the map, the fixes, and then the details. */
 export function predictionContent(
   scenario: Scenario,
   {
@@ -76,6 +82,8 @@ export function predictionContent(
   const { mode } = scenario;
   const { tone, headline, details, nextStep = null } = verdict;
   const result = mode === 'failure' ? withCondition(headline, scenario.nodes, offlineNodes) : headline;
+  const isUnanswered =
+    mode === 'failure' && scenario.nodes.length + offlineNodes.length === 0 && tone === 'ok';
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
   return {
@@ -84,36 +92,63 @@ export function predictionContent(
     title: titles[mode],
     subtitle,
     state: [{ state: dataState(context) }],
-    choices: [nodeChoices(scenario, columns, offlineNodes)],
     buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
     banners: [],
     summary: joinSentences(headline, ...details, nextStep),
     blocks: [
-      bannerBlock(
-        verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep),
-      ),
-      tiles('figures', ...(isCurrent(context) ? summaryTiles : summaryTiles.map(withoutOkTone))),
+      bannerBlock({
+        ...(isUnanswered
+          ? verdictBanner('verdict', { tone: 'busy', icon: 'info' }, messages.selectNode())
+          : verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep)),
+        isPrediction: true,
+      }),
+      ...(isUnanswered
+        ? []
+        : [tiles('figures', ...(isCurrent(context) ? summaryTiles : summaryTiles.map(withoutOkTone)))]),
+      { id: 'map', ...context.map },
+      ...fixSection(context.fixes),
+      ...context.extraBlocks,
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
-      section('outcomes', messages.affectedGuests(), guestList(outcomes, context)),
-      section('nodes', messages.nodeLoad(), nodeList(columns, context)),
       ...list('timeline', messages.timeline(), timeline, true),
       {
-        ...section('diagram', messages.beforeAndAfter(), {
-          kind: 'diagram',
-          caption: commonMessages.nodes(),
-          columns: columns.map(({ node, isOffline, state, before, after }) => ({
-            title: node,
-            state,
-            isOffline,
-            before,
-            after,
-          })),
-        }),
+        ...section(
+          'details',
+          messages.table(),
+          section('outcomes', messages.affectedGuests(), guestList(outcomes, context)),
+          section('nodes', messages.nodeLoad(), nodeList(columns, context)),
+        ),
         isCollapsed: true,
       },
     ],
   };
+}
+
+const maxFixes = 10;
+
+function fixSection(fixes: readonly Fix[]): PageBlock[] {
+  if (fixes.length === 0) return [];
+  const list: Block = {
+    kind: 'list',
+    caption: messages.whatToFix(),
+    isHeaderHidden: true,
+    columns: [{ title: messages.problem() }, { title: '', align: 'end' }],
+    rows: fixes.slice(0, maxFixes).map(({ tone, problem, button }) => ({
+      cells: [
+        [{ icon: toneIcons[tone], tone, label: toneLabels[tone] }, ` ${problem}`],
+        [{ link: button.label, action: button.action }],
+      ],
+    })),
+  };
+  const hiddenCount = fixes.length - maxFixes;
+  return [
+    section(
+      'fixes',
+      messages.whatToFix(),
+      list,
+      hiddenCount > 0 ? text(fixMessages.more({ count: hiddenCount })) : null,
+    ),
+  ];
 }
 
 /** Prefixes a result with its condition ("If pve1 fails"), so that it is not mistaken for an alarm. */
@@ -122,37 +157,6 @@ function withCondition(result: string, selected: readonly string[], offline: rea
   if (failing.length > 0)
     return messages.ifNodesFail({ nodes: failing.map(nameText).join(', '), count: failing.length, result });
   return offline.length === 0 ? result : messages.whileNodesOffline({ ...nodeListParams(offline), result });
-}
-
-/** An offline node has no checkbox, because it cannot be left out of a prediction. */
-function nodeChoices(
-  { nodes, mode }: Scenario,
-  columns: readonly NodeColumn[],
-  offline: readonly string[],
-): ChoicesBlock {
-  const options = columns.map(({ node }) => ({
-    value: node,
-    label: offline.includes(node) ? messages.offlineChoice({ node }) : node,
-    isSelected: nodes.includes(node),
-  }));
-  if (mode === 'maintenance')
-    return {
-      kind: 'choices',
-      name: 'node',
-      legend: messages.selectMaintenanceNode(),
-      control: 'single',
-      options,
-    };
-  return {
-    kind: 'choices',
-    name: 'node',
-    legend:
-      offline.length === 0
-        ? messages.selectFailedNodes()
-        : messages.selectAdditionalNodes(nodeListParams(offline)),
-    control: 'multiple',
-    options: options.filter(({ value }) => !offline.includes(value)),
-  };
 }
 
 /**

@@ -1,16 +1,20 @@
 import * as z from 'zod';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
+import type { DrainPlan } from '../../contract/operate/drain.ts';
+import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
 import { withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { type AddedGuests, fitAddedGuests } from '../../domain/prediction/addedGuests.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { downVmids } from '../../domain/prediction/predictFailure.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { checkAvailability } from '../operations/availability.ts';
@@ -19,11 +23,14 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { pageText } from '../pages/pageText.ts';
+import { addedGuestsBlock, noAddedGuests, parseAddedGuests } from './addedGuestsBlock.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
+import { predictionFixes } from './predictionFixes.ts';
+import { predictionMap } from './predictionMap.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
-import type { PredictionMode } from './predictionReport.ts';
+import type { PredictionMode, PredictionReport } from './predictionReport.ts';
 
 /** The What If and Maintenance pages. */
 
@@ -31,6 +38,8 @@ import type { PredictionMode } from './predictionReport.ts';
 const refreshDelayMs = 1_000;
 /** How often the Maintenance page asks the aggregator to check the live cluster. */
 const outageCheckIntervalMs = 15_000;
+/** A drain plan reads the configuration of every guest on the node. */
+const drainPlanIntervalMs = 120_000;
 
 /** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
 export interface PredictionParams {
@@ -61,6 +70,8 @@ class PredictionPage extends BasePage implements PageController {
   #params: PredictionParams;
   readonly #services: PageServices;
   readonly #outageCheck: PagePoller<OutageCheck | null>;
+  readonly #drainPlan: PagePoller<DrainPlan | null>;
+  #addedGuests = noAddedGuests;
   #timer: Disposable | null = null;
 
   constructor(params: PredictionParams, services: PageServices) {
@@ -71,6 +82,14 @@ class PredictionPage extends BasePage implements PageController {
       new PagePoller({
         read: () => this.#readOutageCheck(),
         intervalMs: () => outageCheckIntervalMs,
+        onChange: () => this.changed.fire(),
+        clock: services.clock,
+      }),
+    );
+    this.#drainPlan = this.disposables.add(
+      new PagePoller({
+        read: () => this.#readDrainPlan(),
+        intervalMs: () => drainPlanIntervalMs,
         onChange: () => this.changed.fire(),
         clock: services.clock,
       }),
@@ -99,9 +118,16 @@ class PredictionPage extends BasePage implements PageController {
     const name = clusterDisplayName(model, entry);
     const { value: check, error } = this.#outageCheck;
     const liveCheck = error === null && check !== null && check.node === nodes[0] ? check : undefined;
+    const plan = this.#drainPlan.value;
     const report =
       mode === 'maintenance'
-        ? maintenanceReport(snapshot, name, nodes[0] ?? '', liveCheck)
+        ? maintenanceReport(
+            snapshot,
+            name,
+            nodes[0] ?? '',
+            liveCheck,
+            plan !== null && plan.node === nodes[0] ? plan : undefined,
+          )
         : failureReport(snapshot, name, nodes, downVmids(model, clusterId));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
@@ -110,6 +136,8 @@ class PredictionPage extends BasePage implements PageController {
       ...column,
       state: withRelatedProblems(model, model.nodeId(clusterId, column.node), column.state),
     }));
+    const guests = mode === 'failure' ? parseAddedGuests(this.#addedGuests) : null;
+    const { fit, byNode } = this.#fit(snapshot, report, guests === 'invalid' ? null : guests);
     return predictionContent(
       this.#params,
       { ...report, columns },
@@ -119,8 +147,25 @@ class PredictionPage extends BasePage implements PageController {
         buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
         nodeId: (node) => model.nodeId(clusterId, node),
         guestId: (vmid) => model.guestId(clusterId, vmid),
+        map: predictionMap(model, entry, this.#params, report, byNode),
+        fixes: predictionFixes(model, entry, report.problems),
+        extraBlocks: mode === 'failure' ? [addedGuestsBlock(this.#addedGuests, fit)] : [],
       },
     );
+  }
+
+  #fit(snapshot: ClusterSnapshot, { problems }: PredictionReport, guests: AddedGuests | null) {
+    const isKnown = this.#services.model.staleReason(this.#params.clusterId) === null;
+    // Without quorum, no guest can be started.
+    const remaining = problems.remainsQuorate === false ? { resources: [], targets: [] } : problems;
+    const fit = guests !== null && isKnown ? fitAddedGuests(snapshot, remaining, guests) : null;
+    const byNode = new Map(
+      [...(fit?.countByNode ?? [])].map(([node, count]) => [
+        node,
+        { count, memoryBytes: count * (guests?.memoryBytes ?? 0) },
+      ]),
+    );
+    return { fit, byNode };
   }
 
   #drainButton(nodeId: string, isRecommended: boolean): ActionButton {
@@ -130,17 +175,37 @@ class PredictionPage extends BasePage implements PageController {
 
   handle({ name, value }: PageInput): void | Promise<void> {
     if (name === 'copy') return this.#services.copy(pageText(this.build()));
+    if (name === 'count' || name === 'memoryGib') {
+      this.#addedGuests = { ...this.#addedGuests, [name]: value };
+      this.changed.fire();
+    }
     if (name !== 'node') return;
     const { nodes, mode } = this.#params;
     const others = nodes.filter((node) => node !== value);
     const toggled = others.length < nodes.length ? others : [...nodes, value];
     this.#params = { ...this.#params, nodes: mode === 'maintenance' ? [value] : toggled };
     this.#outageCheck.refreshIfVisible();
+    this.#drainPlan.refreshIfVisible();
     this.changed.fire();
   }
 
   setVisible(isVisible: boolean): void {
-    this.#outageCheck.setVisible(isVisible && this.#params.mode === 'maintenance');
+    for (const poller of [this.#outageCheck, this.#drainPlan])
+      poller.setVisible(isVisible && this.#params.mode === 'maintenance');
+  }
+
+  /** Without a plan, as for a user who may not drain, the guests that HA does not move have no target. */
+  async #readDrainPlan(): Promise<DrainPlan | null> {
+    const { model } = this.#services;
+    const { clusterId, nodes } = this.#params;
+    const [node = ''] = nodes;
+    const entry = model.clusterEntry(clusterId);
+    if (entry === undefined) return null;
+    const params = { cluster: entry.record.key, node };
+    const emptyPlan: DrainPlan = { node, steps: [], stopped: null, warnings: [] };
+    return asFleetConnection(entry.connection)
+      .read(operationRoutes.drainPlan, { params })
+      .catch(() => emptyPlan);
   }
 
   async #readOutageCheck(): Promise<OutageCheck | null> {

@@ -16,17 +16,18 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   basedOnStaleData: 'Based on stale data',
   copyAsText: 'Copy as Text',
   concerns: 'Concerns',
-  selectMaintenanceNode: 'Node to take out of service',
-  selectFailedNodes: 'Nodes to fail',
-  selectAdditionalNodes: 'Additional nodes to fail ({nodes} already offline)',
-  offlineChoice: '{node} (offline)',
   notes: 'Caveats and warnings',
   affectedGuests: 'Affected guests',
   noGuestsAffected: 'No running guests will be affected.',
   outcome: 'Outcome',
   timeline: 'Timeline',
   timelineStep: 'After {duration}: {event}',
-  beforeAndAfter: 'Guests per node, before and after',
+  selectNode: 'Select "What if it fails?" on a node to see what would happen.',
+  undo: 'Undo',
+  checkThisNode: 'Check this node',
+  whatToFix: 'What to fix',
+  problem: 'Problem',
+  table: 'Details as a table',
   nodeLoad: 'Node load',
   memoryBefore: 'Memory before',
   memoryAfter: 'Memory after',
@@ -130,7 +131,6 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   unknownValue: 'unknown',
 
   guestUnchanged: 'Unchanged',
-  guestUnchangedExplanation: 'The guest will stay on its current node.',
   guestRecovers: 'Will restart on {node}',
   guestRecoversExplanation: 'Managed by HA',
   guestReassigned: 'Will be assigned to {node}',
@@ -143,12 +143,13 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestWaits: 'Will wait',
   guestDownUntilRecovery: 'Down until HA can recover it',
   migratedByDrain: 'Drain Node will try to migrate it',
+  drainMigrates: 'Drain Node will migrate it to {node}',
+  drainShutsDown: 'Will shut down',
+  drainAsks: 'Needs a decision',
   containerMigrationRestarts: 'Containers are restarted during migration.',
   guestStateNotReported: "The guest's state was not reported.",
   guestIgnored: 'Ignored by HA, so it will not be restarted.',
   guestUnmanaged: 'Not managed by HA, so it will not be restarted.',
-  guestsHidden: 'Not shown',
-  guestsHiddenExplanation: 'Affected guests are listed in the table.',
 });
 
 /** The cause of a predicted failure, and the next step. */
@@ -190,4 +191,34 @@ export const drainStatusMessages = defineMessages('drainStatus', {
   moved: '{moved} of {total} moved',
   moving: '{count} moving',
   stuck: '{count} stuck',
+});
+
+/** The problems that a prediction lists, and the buttons that address them. */
+export const fixMessages = defineMessages('predictionFix', {
+  guest: '{guest}: {reason}',
+  unmanaged: '{guest} is not managed by HA.',
+  severalUnmanaged: '{count} guests are not managed by HA.',
+  ignored: 'HA is set to ignore {guest}.',
+  disarmed: 'HA is disarmed.',
+  memory: '{node} would use {percent} of its memory after taking over {count} {count:guest|guests}.',
+  openQuorum: 'Show Quorum',
+  openCeph: 'Show Ceph',
+  openHardware: 'Show Hardware',
+  openPlacement: 'Show Placement',
+  moveGuests: 'Select Guests to Move',
+  more: '{count} more {count:problem is|problems are} listed in the table.',
+});
+
+/** Texts about guests that What If adds. */
+export const addedGuestsMessages = defineMessages('addedGuests', {
+  title: 'Do more guests fit?',
+  count: 'Guests to add',
+  memory: 'Memory each (GiB)',
+  invalid: 'Enter a whole number of guests up to {maxCount}, and a size from 0.25 to {maxGib} GiB.',
+  unknown: 'Could not determine whether they fit, because the data is stale or incomplete.',
+  fit: '{count} more {count:guest|guests} with {size} will fit.',
+  fitOvercommitted: '{count} more {count:guest|guests} with {size} will fit only by overcommitting memory.',
+  doNotFit: '{count} more {count:guest|guests} with {size} will not fit.',
+  limits:
+    'There is room for {maxCount} now, and for {maxCountByAllocation} if every VM uses all of its memory.',
 });

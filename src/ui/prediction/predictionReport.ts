@@ -1,28 +1,18 @@
-import type { TargetNode } from '../../contract/model/whatIf.ts';
+import type { TargetNode, WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tile } from '../../contract/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { BlockedCause } from './blockedCause.ts';
 
 /** The view model of the What If and Maintenance pages. */
 
 export type PredictionMode = 'failure' | 'maintenance';
 
-/** A guest in the before-and-after diagram. */
-export interface GuestCell {
-  /** `vm:105` or `ct:201`. */
-  readonly id: string;
-  /** "105 db-01". */
-  readonly label: string;
-  /** The predicted outcome. */
-  readonly state: StateView;
-}
-
-/** One node in the before-and-after diagram. */
+/** One node of a prediction. */
 export interface NodeColumn {
   readonly node: string;
-  readonly isOffline: boolean;
   readonly state: StateView;
-  readonly before: readonly GuestCell[];
-  readonly after: readonly GuestCell[];
+  /** Whether the state is assumed or predicted, rather than the node's real one. */
+  readonly isPredicted: boolean;
   /** Memory and CPU usage before and after; `null` if the node will not be running. */
   readonly load: TargetNode | null;
 }
@@ -33,8 +23,16 @@ export interface GuestOutcome {
   readonly id: string;
   readonly name: string;
   readonly from: string;
+  /** The node that it moves to, or `null` if it stays. */
+  readonly to: string | null;
   readonly state: StateView;
   readonly reason: string;
+}
+
+/** The parts of a prediction that the user can do something about. */
+export interface PredictedProblems extends Pick<WhatIf, 'resources' | 'targets' | 'unmanaged' | 'ceph'> {
+  readonly remainsQuorate: boolean | null;
+  readonly cause: BlockedCause | null;
 }
 
 /** The predicted effects of a node failure or of taking a node out of service. */
@@ -56,6 +54,7 @@ export interface PredictionReport {
   /** The cluster's nodes, sorted by name. */
   readonly columns: readonly NodeColumn[];
   readonly outcomes: readonly GuestOutcome[];
+  readonly problems: PredictedProblems;
   readonly timeline: readonly string[];
   /** Caveats about missing data and violated rules, one sentence each. */
   readonly notes: readonly string[];

@@ -18,7 +18,6 @@ import { predictionMessages } from '../../../src/ha/prediction/predictionMessage
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import { failureReport } from '../../../src/ui/prediction/failureReport.ts';
 import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
-import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -328,24 +327,6 @@ describe('the node failure diagram', () => {
     assert.deepEqual([beforeBytes, afterBytes, maxBytes, cpuAfter], [14 * gib, 18 * gib, 16 * gib, null]);
   });
 
-  it('draws the affected guests of a crowded node first and counts the rest', () => {
-    const crowd = Array.from({ length: 100 }, (_, index) => service(200 + index, 'pve1'));
-    const { columns } = page({ resources: [...crowd, service(900, 'pve3')] }, 'pve3');
-    const target = columns.find(({ after }) => after.some(({ id }) => id === 'vm:900'));
-    assert.equal(target?.node, 'pve2');
-    const { columns: back } = page({ resources: [service(900, 'pve1'), ...crowd] }, 'pve1');
-    const lost = back[0]?.before ?? [];
-    assert.deepEqual([lost.length, lost.at(-1)?.label], [81, commonMessages.andMore({ count: 21 })]);
-    const moved = [...crowd, service(900, 'pve3')];
-    const home = rule('home', {
-      kind: 'nodeAffinity',
-      nodes: [{ name: 'pve1', priority: 0 }],
-      resources: ['vm:900'],
-    });
-    const [first] = page({ resources: moved, rules: [home] }, 'pve3').columns[0]?.after ?? [];
-    assert.equal(first?.id, 'vm:900');
-  });
-
   it('keeps stuck and unmanaged guests on the failed node', () => {
     const snapshot = snapshotWith({
       rules: [strict],
@@ -363,22 +344,13 @@ describe('the node failure diagram', () => {
         guest(200, 'pve3', { haManaged: 'notManaged' }),
       ],
     });
-    const { columns } = failureReport(snapshot, 'prod', ['pve3']);
-    const drawn = columns.map(({ node, before, after }) => [
-      node,
-      ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
-    ]);
-    const unchanged = `VM 101 (guest-101): ${predictionPageMessages.guestUnchanged()}`;
-    const stuck = `VM 103 (guest-103): ${predictionPageMessages.guestStuck()}`;
-    const recovered = `VM 104 (guest-104): ${predictionPageMessages.guestRecovers({ node: 'pve2' })}`;
-    const down = [105, 200].map(
-      (vmid) => `VM ${vmid} (guest-${vmid}): ${predictionPageMessages.guestDown()}`,
-    );
-    assert.deepEqual(drawn, [
-      ['pve1', [unchanged], [unchanged]],
-      ['pve2', [], [recovered]],
-      ['pve3', [stuck, recovered, ...down], [stuck, ...down]],
-    ]);
+    const { outcomes } = failureReport(snapshot, 'prod', ['pve3']);
+    assert.deepEqual(Object.fromEntries(outcomes.map(({ id, to }) => [id, to])), {
+      'vm:103': null,
+      'vm:104': 'pve2',
+      'vm:105': null,
+      'vm:200': null,
+    });
   });
 });
 

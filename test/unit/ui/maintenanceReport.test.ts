@@ -35,15 +35,14 @@ describe('the maintenance report', () => {
     );
     assert.deepEqual(shown.reasons, [readinessMessages.noSpareVotes({ node: 'pve3' })]);
     assert.deepEqual(
-      shown.columns.map(({ node, load, after }) => [
+      shown.columns.map(({ node, load }) => [
         node,
         load && [load.beforeBytes, load.afterBytes, load.cpuAfter],
-        after.map(({ id }) => id),
       ]),
       [
-        ['pve1', [8 * gib, 12 * gib, null], ['vm:101', 'vm:103']],
-        ['pve2', [8 * gib, 8 * gib, 0.34], ['vm:102']],
-        ['pve3', null, []],
+        ['pve1', [8 * gib, 12 * gib, null]],
+        ['pve2', [8 * gib, 8 * gib, 0.34]],
+        ['pve3', null],
       ],
     );
   });
@@ -78,7 +77,7 @@ describe('the maintenance report', () => {
       ],
     );
     assert.deepEqual(
-      shown.columns.at(-1)?.after.map(({ id }) => id),
+      shown.outcomes.filter(({ to }) => to === null).map(({ id }) => id),
       ['vm:104', 'vm:200'],
     );
   });

@@ -15,6 +15,7 @@ import {
   undecidedSteps,
 } from '../../operations/drainText.ts';
 import { nodeShutdownLines } from '../../operations/nodeShutdownText.ts';
+import { predictionPageKey } from '../../prediction/predictionPage.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
@@ -158,7 +159,11 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
   if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
   await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
   const undecided = undecidedSteps(plan);
-
+  // The page draws the plan on the map, and then the progress.
+  await context.host.openPage(
+    'proxbox.whatIf',
+    predictionPageKey({ clusterId, nodes: [node], mode: 'maintenance' }),
+  );
   const choice = await context.host.ask(
     operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),

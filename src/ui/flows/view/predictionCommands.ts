@@ -1,46 +1,26 @@
-import { UserFacingError } from '../../host/userFacingError.ts';
 import { predictionPageKey } from '../../prediction/predictionPage.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import { commandMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
 
-/** Opens the What If page for a failure of the selected nodes. Prompts for nodes if none are selected. */
+/**
+ * Opens the What If page for a failure of the selected nodes. For another record, the user selects nodes on the map
+ * of its cluster. Without a record, it prompts for a node.
+ */
 export async function openWhatIf(context: FlowContext, argument: unknown, selection: unknown): Promise<void> {
   const { model } = context;
-  const commandTarget = knownRecordId(model, argument);
-  const rows = [...rowIdsOf(argument, selection), ...(commandTarget === null ? [] : [commandTarget])];
-  const ids = new Set(
-    rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(context, commandTarget),
-  );
-  const [first] = [...ids].filter((id) => model.node(id) !== undefined);
-  const clusterId = first === undefined ? undefined : model.clusterIdOf(first);
-  if (clusterId === undefined) return;
-  const nodes = [...ids]
+  const target =
+    knownRecordId(model, argument) ??
+    (await pickBySearch(context, 'is:node', commandMessages.selectFailingNode()))?.id;
+  const clusterId = model.clusterIdOf(target ?? '');
+  if (target === undefined || clusterId === undefined) return;
+  const selected = [...new Set([...rowIdsOf(argument, selection), target])]
     .filter((id) => model.clusterIdOf(id) === clusterId)
     .flatMap((id) => model.node(id)?.name ?? []);
+  const worstNode = model.failureTolerance(clusterId)?.worstNode;
+  const nodes = selected.length > 0 || worstNode === undefined ? selected : [worstNode];
   await context.host.openPage('proxbox.whatIf', predictionPageKey({ clusterId, nodes, mode: 'failure' }));
-}
-
-/** Prompts for several nodes of the given cluster or, without a cluster, for one node of any cluster. */
-async function pickNodes(context: FlowContext, commandTarget: string | null): Promise<readonly string[]> {
-  const { model } = context;
-  const clusterId = commandTarget === null ? undefined : model.clusterIdOf(commandTarget);
-  if (clusterId === undefined) {
-    const placeholder = commandMessages.selectFailingNode();
-    const hit = await pickBySearch(context, 'is:node', placeholder);
-    return hit === undefined ? [] : [hit.id];
-  }
-  const nodes = [...model.index(clusterId).ids.node];
-  if (nodes.length === 0)
-    throw new UserFacingError(
-      commandMessages.nodesNotLoaded({ cluster: model.cluster(clusterId)?.name ?? clusterId }),
-    );
-  const chosen = await context.host.pickMany(
-    nodes.map((id) => ({ id, label: model.node(id)?.name ?? id })),
-    { placeHolder: commandMessages.selectFailingNodes() },
-  );
-  return (chosen ?? []).map(({ id }) => id);
 }
 
 /** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */

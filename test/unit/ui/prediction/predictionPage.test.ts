@@ -14,6 +14,7 @@ import {
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
+import { mapOf } from '../../../support/predictionFixture.ts';
 import { assertIncludes, assertStartsWith } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
@@ -83,7 +84,7 @@ describe('the prediction page', () => {
       assertIncludes(pageText(content), predictionPageMessages.guestAlreadyDown());
       assert.ok(!pageText(content).includes('guest-104'));
       assert.deepEqual(
-        content.choices?.[0]?.options.map(({ value }) => value),
+        mapOf(content).nodes.flatMap(({ name, button }) => (button === null ? [] : name)),
         ['pve1', 'pve2'],
       );
       page.dispose();

@@ -55,6 +55,7 @@ import { openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { showNodePage } from '../../../support/nodePageHarness.ts';
+import { mapOf } from '../../../support/predictionFixture.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { TableFixture } from '../guestTable/support.ts';
 import { onlyConnection, openModel } from '../support.ts';
@@ -206,9 +207,9 @@ describe('every view of a node', () => {
       const predicted = (['failure', 'maintenance'] as const).map((mode) => {
         const key = predictionPageKey({ clusterId, nodes: ['pve3'], mode });
         const page = openPredictionPage(key, services) ?? assert.fail();
-        const [first] = statesIn(page.build(builtAtMs).blocks.find((block) => block.id === 'nodes'));
+        const [first] = mapOf(page.build(builtAtMs)).nodes;
         page.dispose();
-        return first?.tone;
+        return first?.state.tone;
       });
       assert.deepEqual(
         {

@@ -1,5 +1,4 @@
 import { compareNatural, plainText } from '../../base/text.ts';
-import { sidLabel } from '../../contract/guestName.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
@@ -10,22 +9,12 @@ import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
-import type { GuestCell, GuestOutcome, NodeColumn } from './predictionReport.ts';
+import type { GuestOutcome } from './predictionReport.ts';
 
-/** Builds the before-and-after diagram and the guest rows of the What If and Maintenance pages. */
-
-/** The number of guests drawn per node, affected guests first. The rest are only counted. */
-const maxCellsPerNode = 80;
+/** Builds the states of the guests and nodes on the What If and Maintenance pages. */
 
 /** Returns the predicted outcome for an HA resource as a state. */
-function outcomeState(predicted: ResourceOutcome | undefined): StateView {
-  if (predicted === undefined)
-    return stateView(
-      predictionPageMessages.guestUnchanged,
-      'neutral',
-      'circle-outline',
-      predictionPageMessages.guestUnchangedExplanation(),
-    );
+function outcomeState(predicted: ResourceOutcome): StateView {
   const reason = plainText(predicted.reason ?? '', 200);
   const node = plainText(predicted.to ?? '?', 60);
   switch (predicted.outcome) {
@@ -33,7 +22,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
       return stateView(
         predictionPageMessages.guestRecovers.message({ node }),
         'busy',
-        'arrow-right',
+        'debug-restart',
         reason === '' ? predictionPageMessages.guestRecoversExplanation() : reason,
       );
     case 'reassigned':
@@ -67,79 +56,6 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
   }
 }
 
-export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
-
-/**
- * Returns the guests on each node before and after the event. A guest without a target node stays on its original
- * node.
- *
- * @param unmanagedRows guests that stop with their node because HA does not recover them, including ignored HA
- * resources.
- * @param rows the table's rows, whose states take precedence.
- */
-export function cellsByNode(
-  { resources }: ClusterSnapshot,
-  outcomes: ReadonlyMap<string, ResourceOutcome>,
-  unmanagedRows: readonly GuestOutcome[] = [],
-  rows: readonly GuestOutcome[] = [],
-): ReadonlyMap<string, NodeCells> {
-  const nodes = new Map<string, { before: LazyCell[]; after: LazyCell[] }>();
-  const addCell = (node: string | null, side: 'before' | 'after', lazyCell: LazyCell): void => {
-    if (node === null) return;
-    const cells = nodes.get(node) ?? { before: [], after: [] };
-    nodes.set(node, cells);
-    cells[side].push(lazyCell);
-  };
-  const states = new Map(rows.map(({ id, state }) => [id, state]));
-  const downIds = new Set(unmanagedRows.map(({ id }) => id));
-  for (const { sid, name, node, configured } of resources) {
-    if (configured === false || downIds.has(sid)) continue;
-    const predicted = outcomes.get(sid);
-    const cell = (): GuestCell => ({
-      id: sid,
-      label: sidLabel(sid, name),
-      state: states.get(sid) ?? outcomeState(predicted),
-    });
-    const lazyCell = { isAffected: predicted !== undefined || states.has(sid), cell };
-    addCell(node, 'before', lazyCell);
-    addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
-  }
-  for (const { id, name, from, state } of unmanagedRows)
-    for (const side of ['before', 'after'] as const)
-      addCell(from, side, {
-        isAffected: true,
-        cell: () => ({ id, label: sidLabel(id, name), state: states.get(id) ?? state }),
-      });
-  return new Map(
-    [...nodes].map(([node, { before, after }]) => [
-      node,
-      { before: limitCells(before), after: limitCells(after) },
-    ]),
-  );
-}
-
-interface LazyCell {
-  readonly isAffected: boolean;
-  readonly cell: () => GuestCell;
-}
-
-function limitCells(cells: readonly LazyCell[]): GuestCell[] {
-  if (cells.length <= maxCellsPerNode) return cells.map(({ cell }) => cell());
-  const visibleCells = [...cells]
-    .sort((a, b) => Number(b.isAffected) - Number(a.isAffected))
-    .slice(0, maxCellsPerNode);
-  const state = stateView(
-    predictionPageMessages.guestsHidden,
-    'neutral',
-    'ellipsis',
-    predictionPageMessages.guestsHiddenExplanation(),
-  );
-  return [
-    ...visibleCells.map(({ cell }) => cell()),
-    { id: 'more', label: commonMessages.andMore({ count: cells.length - maxCellsPerNode }), state },
-  ];
-}
-
 /** Returns the table row for a resource's predicted outcome. */
 export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
   const state = outcomeState(predicted);
@@ -147,6 +63,7 @@ export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
     id: predicted.sid,
     name: plainText(predicted.name ?? '', 60),
     from: predicted.from ?? commonMessages.notReported(),
+    to: ['recovers', 'reassigned', 'moves'].includes(predicted.outcome) ? predicted.to : null,
     state,
     reason: state.explanation,
   };

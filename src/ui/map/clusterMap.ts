@@ -1,0 +1,42 @@
+import { compareNatural } from '../../base/text.ts';
+import type { MapBlock, MapNode } from '../../contract/clusterMap.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { displayedState } from '../../domain/effective/displayedState.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { notReportedState } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
+import type { MapChanges } from './mapChanges.ts';
+import { arrivalsByNode, nodeGuests } from './mapGuests.ts';
+import { nodeMemory } from './mapMemory.ts';
+import { mapMessages } from './mapMessages.ts';
+
+/** Builds the map of a cluster: its current state, with some changes drawn on top. */
+export function clusterMap(model: FleetModel, entry: ClusterEntry, changes: MapChanges): MapBlock {
+  const nodes = [...model.index(entry.id).ids.node]
+    .flatMap((id) => model.node(id) ?? [])
+    .sort((a, b) => compareNatural(a.name, b.name));
+  const arrivals = arrivalsByNode(model, entry.id, changes);
+  const toMapNode = (node: ClusterNode): MapNode => {
+    const id = model.nodeId(entry.id, node.name);
+    const change = changes.nodes?.get(node.name);
+    return {
+      id,
+      name: nameText(node.name),
+      menuTags: menuTags(model, id),
+      state: change?.state ?? withHealthyTone(displayedState(model, id) ?? notReportedState('')),
+      isPredicted: change?.state !== undefined,
+      memory: nodeMemory(model, entry, node, change),
+      button: changes.button?.(node.name) ?? null,
+      ...nodeGuests(model, entry.id, node.name, changes, arrivals.get(node.name) ?? [], nodes.length),
+    };
+  };
+  return {
+    kind: 'map',
+    caption: mapMessages.caption({ cluster: clusterDisplayName(model, entry) }),
+    predictionLabel: changes.isPrediction ? mapMessages.prediction() : null,
+    nodes: nodes.map(toMapNode),
+  };
+}

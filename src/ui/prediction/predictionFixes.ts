@@ -1,0 +1,141 @@
+import { formatPercent } from '../../base/format.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel, sidLabel } from '../../contract/guestName.ts';
+import { levelsOf } from '../../contract/model/usageLevel.ts';
+import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
+import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
+import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { usageTone } from '../pages/usageSpans.ts';
+import { fixMessages as messages } from './predictionPageMessages.ts';
+import type { PredictedProblems } from './predictionReport.ts';
+
+/** Pairs each predicted problem with the action that addresses it. */
+
+/** More guests without HA are listed as one problem. */
+const maxUnmanagedRows = 3;
+
+export interface Fix {
+  readonly tone: Tone;
+  readonly problem: string;
+  readonly button: ActionButton;
+}
+
+/** Returns the fixes, the most fundamental first. Without quorum, nothing else would help, so only that is listed. */
+export function predictionFixes(model: FleetModel, entry: ClusterEntry, problems: PredictedProblems): Fix[] {
+  const { cause, remainsQuorate, ceph, resources, targets } = problems;
+  const causeFix = (label: string, tab: string): Fix[] =>
+    cause === null
+      ? []
+      : [
+          {
+            tone: 'fail',
+            problem: joinSentences(cause.reason, cause.nextStep),
+            button: open(label, entry.id, tab),
+          },
+        ];
+  if (remainsQuorate === false) return causeFix(messages.openQuorum(), 'ha');
+  const isDisarmed = resources.some(({ outcome }) => outcome === 'waits');
+  const arm: Fix = {
+    tone: 'fail',
+    problem: messages.disarmed(),
+    button: operationButton('arm_ha', [entry.id]),
+  };
+  return [
+    ...(expectedBlockReasons(ceph).length > 0 ? causeFix(messages.openCeph(), 'storage') : []),
+    ...(isDisarmed && entry.record.fencing.state.startsWith('disarm') ? [arm] : []),
+    ...resources
+      .filter(({ outcome }) => isFailingOutcome(outcome) && outcome !== 'waits')
+      .map((resource) => resourceFix(model, entry.id, resource)),
+    ...unmanagedFixes(model, entry.id, problems.unmanaged),
+    ...targets.flatMap((target) => memoryFix(model, entry, target, resources)),
+  ];
+}
+
+function open(label: string, id: string, tab: string): ActionButton {
+  return { label, action: { kind: 'open', id, tab } };
+}
+
+function resourceFix(model: FleetModel, clusterId: string, predicted: ResourceOutcome): Fix {
+  const { sid, name, outcome, reason } = predicted;
+  const guestId = model.guestId(clusterId, Number(sid.split(':')[1]));
+  const isInError = model.resource(model.resourceId(clusterId, sid))?.crmState === 'error';
+  const button = isInError
+    ? recoverButton([guestId])
+    : outcome === 'fails'
+      ? open(messages.openHardware(), guestId, 'hardware')
+      : ((outcome === 'stuck' ? placementButton(model, clusterId, sid) : null) ??
+        open(messages.openPlacement(), guestId, 'ha'));
+  const problem = messages.guest({ guest: sidLabel(sid, name), reason: plainText(reason ?? '', 200) });
+  return { tone: 'fail', problem, button };
+}
+
+/** Returns the button that edits the one rule or group of a resource, or `null` if it has none or several. */
+function placementButton(model: FleetModel, clusterId: string, sid: string): ActionButton | null {
+  const { ids } = model.index(clusterId);
+  const groupName = model.resource(model.resourceId(clusterId, sid))?.group;
+  const groupId = [...ids.group].find((id) => model.group(id)?.name === groupName);
+  if (groupId !== undefined) return operationButton('change_ha_group', [groupId]);
+  const ruleIds = [...ids.rule].filter((id) => {
+    const rule = model.rule(id);
+    return rule !== undefined && rule.disabled !== true && rule.resources.includes(sid);
+  });
+  return ruleIds.length === 1 ? operationButton('change_ha_rule', ruleIds) : null;
+}
+
+function unmanagedFixes(model: FleetModel, clusterId: string, guests: PredictedProblems['unmanaged']): Fix[] {
+  const idOf = ({ vmid }: { vmid: number }): string => model.guestId(clusterId, vmid);
+  const ignored = guests.filter(
+    (guest) => model.resource(model.resourceId(clusterId, sidOf(guest))) !== undefined,
+  );
+  const unmanaged = guests.filter((guest) => !ignored.includes(guest));
+  const groups = unmanaged.length > maxUnmanagedRows ? [unmanaged] : unmanaged.map((guest) => [guest]);
+  return [
+    ...ignored.map(
+      (guest): Fix => ({
+        tone: 'fail',
+        problem: messages.ignored({ guest: guestLabel(guest) }),
+        button: operationButton('set_ha_state', [idOf(guest)]),
+      }),
+    ),
+    ...groups.map(
+      (group): Fix => ({
+        tone: 'fail',
+        problem:
+          group.length === 1
+            ? messages.unmanaged({ guest: group.map(guestLabel).join('') })
+            : messages.severalUnmanaged({ count: group.length }),
+        button: operationButton('add_to_ha', group.slice(0, 1_000).map(idOf)),
+      }),
+    ),
+  ];
+}
+
+function memoryFix(
+  model: FleetModel,
+  { id: clusterId, record }: ClusterEntry,
+  { node, incomingCount, afterBytes, maxBytes }: TargetNode,
+  resources: readonly ResourceOutcome[],
+): Fix[] {
+  const nodeId = model.nodeId(clusterId, node);
+  const nodeRecord = model.node(nodeId);
+  if (nodeRecord === undefined || !incomingCount || afterBytes === null || !maxBytes) return [];
+  const ratio = afterBytes / maxBytes;
+  if (usageTone(ratio, levelsOf(nodeRecord, 'memory', record.thresholds)) === null) return [];
+  const editRule = resources
+    .filter(({ to }) => to === node)
+    .map(({ sid }) => placementButton(model, clusterId, sid))
+    .find((button) => button !== null);
+  return [
+    {
+      tone: 'warn',
+      problem: messages.memory({ node: nameText(node), percent: formatPercent(ratio), count: incomingCount }),
+      button: editRule ?? open(messages.moveGuests(), nodeId, 'guests'),
+    },
+  ];
+}

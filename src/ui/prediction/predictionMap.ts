@@ -1,0 +1,41 @@
+import type { MapBlock } from '../../contract/clusterMap.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { clusterMap } from '../map/clusterMap.ts';
+import type { NodeChange } from '../map/mapChanges.ts';
+import { mapMessages } from '../map/mapMessages.ts';
+import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+import type { PredictionMode, PredictionReport } from './predictionReport.ts';
+
+/**
+ * Draws a prediction on the cluster map. Each node has the button that adds it to the scenario or removes it.
+ *
+ * @param added the new guests of each node.
+ */
+export function predictionMap(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { nodes: selected, mode }: { readonly nodes: readonly string[]; readonly mode: PredictionMode },
+  { columns, outcomes, offlineNodes }: PredictionReport,
+  added: ReadonlyMap<string, NonNullable<NodeChange['added']>>,
+): MapBlock {
+  const toChange = ({ node, state, isPredicted, load }: PredictionReport['columns'][number]): NodeChange => {
+    const guests = added.get(node);
+    return { load, ...(isPredicted && { state }), ...(guests && { added: guests }) };
+  };
+  const labelOf = (node: string): string | null => {
+    if (mode === 'maintenance') return selected.includes(node) ? null : messages.checkThisNode();
+    // An offline node is part of every prediction.
+    if (offlineNodes.includes(node)) return null;
+    return selected.includes(node) ? messages.undo() : mapMessages.whatIfItFails();
+  };
+  return clusterMap(model, entry, {
+    isPrediction: true,
+    guests: new Map(outcomes.map((outcome) => [Number(outcome.id.split(':')[1]), outcome])),
+    nodes: new Map(columns.map((column) => [column.node, toChange(column)])),
+    button(node): ActionButton | null {
+      const label = labelOf(node);
+      return label === null ? null : { label, action: { kind: 'input', name: 'node', value: node } };
+    },
+  });
+}
