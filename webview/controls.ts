@@ -9,6 +9,13 @@ import { sendAction } from './host.ts';
 /** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
 export function renderChoices({ name, legend, control, options }: ChoicesBlock): TemplateResult {
   const choose = (value: string): void => sendAction({ kind: 'input', name, value });
+  if (control === 'date')
+    return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
+      <input type="date" id=${`choice-${name}`} name=${name} min="2000-01-01" .value=${options[0]?.value ?? ''}
+        @change=${({ target }: Event) => {
+          // A year that is still being typed is below the minimum.
+          if (target instanceof HTMLInputElement && target.validity.valid) choose(target.value);
+        }}></span>`;
   if (control === 'list')
     return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
       <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {

@@ -20,7 +20,9 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const badges = head.banners.flatMap(({ badge, summary, reason }): Span[] =>
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
-  const dropdowns = choices.filter(({ control }) => control === 'list').map(renderChoices);
+  const dropdowns = choices
+    .filter(({ control }) => control === 'list' || control === 'date')
+    .map(renderChoices);
   // Dropdowns share the title's line only if the actions still fit.
   const dropdownPosition = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
   // Keyed from the end, so that an open More menu keeps its entries when a menu appears before it.
@@ -39,7 +41,7 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     ${filter === undefined ? nothing : renderFilter(filter)}
     <span class="head-actions">${renderButtons(buttons)}${keyedMenus}</span>
     ${dropdownPosition === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
-    ${choices.filter(({ control }) => control !== 'list').map(renderChoices)}
+    ${choices.filter(({ control }) => control === 'single' || control === 'multiple').map(renderChoices)}
   </header>`;
 }
 

@@ -352,7 +352,13 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
-  registerHistoryRoutes(registrar, { recorder: options.history, clusters: collector.readers, clock });
+  registerHistoryRoutes(registrar, {
+    recorder: options.history,
+    collector,
+    journal: writeServices?.store.audit ?? null,
+    addTaskActors,
+    clock,
+  });
   registerSignInRoutes(registrar, signIn);
   registerSessionRoutes(registrar, sessions);
   registerIdentityRoutes(registrar, {

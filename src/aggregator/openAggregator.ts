@@ -315,6 +315,11 @@ function startHistory({ config, store, writeServices, clusters, collector, clock
         },
       }));
     },
+    settings: {
+      guestConfigCache: (key) => collector.guestConfigCache(key),
+      records: (key) => collector.records(key),
+      journal: store?.audit ?? null,
+    },
     ...historyStorage(config.history, writeServices, clock),
     clock,
     readClusterTime: () => firstClusterTime(clusters.intentClusters),

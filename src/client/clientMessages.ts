@@ -31,4 +31,6 @@ export const clientMessages = defineMessages('client', {
     'Could not establish the WebSocket connection to the console ({reason}). If the server is behind a proxy, make sure that the proxy allows WebSocket connections.',
   consoleClosed: 'The console was closed.',
   consoleConnectionLost: 'The connection was lost.',
+  timelineOnly:
+    'This server lists only states and recent tasks. Update it to see changed settings and actions.',
 });

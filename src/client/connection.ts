@@ -1,11 +1,11 @@
 import type { Disposable } from '../base/lifecycle.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
-import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
+import type { History } from '../contract/model/history.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { RouteCaller } from '../contract/routeCall.ts';
 import type { FleetSource } from '../domain/store/fleetSource.ts';
-import type { EventsFilter, EventsQuery } from './timelineClient.ts';
+import type { EventsFilter, EventsQuery } from './historyClient.ts';
 
 /** A connection to one aggregator, with its current state. */
 export interface FleetConnection extends FleetSource, Disposable {
@@ -31,7 +31,7 @@ export interface FleetConnection extends FleetSource, Disposable {
    * Returns one page of the timeline, newest first. Rejects with `ClientError` (`unsupported` if there is no
    * timeline).
    */
-  events(query: EventsQuery): Promise<FleetEvents>;
+  events(query: EventsQuery): Promise<History>;
   /** Returns the timeline as the contents of a file. */
   exportEvents(filter: EventsFilter, format: 'json' | 'csv'): Promise<string>;
 }

@@ -16,9 +16,9 @@ import {
   fleetSnapshotSchema,
 } from '../contract/model/fleet.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
-import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import { fleetListNames } from '../contract/model/fleetLists.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
+import type { History } from '../contract/model/history.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { mayBeWrongServer } from '../contract/model/networkFailure.ts';
 import { routes } from '../contract/routes.ts';
@@ -32,11 +32,11 @@ import { ClientError, errorFromResponse, fleetError, toFleetError } from './clie
 import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
+import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './historyClient.ts';
 import type { HttpClient } from './httpClient.ts';
 import { ProxboxApiEndpoints } from './proxboxApiEndpoints.ts';
 import { pollProxboxApi, proxboxApiGuestDetail } from './proxboxApiPolling.ts';
 import { maxRetryAfterSeconds } from './retryAfter.ts';
-import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
 /** Keeps a `FleetStore` in sync with an aggregator by streaming or polling, and reconnects after failures. */
 
@@ -165,7 +165,7 @@ class StreamedConnection implements FleetConnection {
     return this.read(routes.clusterAddresses, { params: { cluster } });
   }
 
-  async events(query: EventsQuery): Promise<FleetEvents> {
+  async events(query: EventsQuery): Promise<History> {
     return readEvents(this.#api, query);
   }
 

@@ -296,8 +296,8 @@ export interface ChoicesBlock {
   readonly kind: 'choices';
   readonly name: string;
   readonly legend: string;
-  /** Radio buttons, checkboxes or a drop-down list. */
-  readonly control: 'single' | 'multiple' | 'list';
+  /** Radio buttons, checkboxes, a drop-down list, or a date field whose only option is its value, as `2026-03-01`. */
+  readonly control: 'single' | 'multiple' | 'list' | 'date';
   readonly options: readonly Choice[];
 }
 

@@ -14,8 +14,12 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Opens the page of a record, on a tab if one is given. */
   z.strictObject({ kind: z.literal('open'), id: z.string().max(400), tab: z.string().max(40).optional() }),
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
-  /** Opens the timeline of a cluster or guest, or of every cluster for `all`. */
-  z.strictObject({ kind: z.literal('timeline'), id: z.string().max(400) }),
+  /** Opens the history of a cluster, node or guest, or of every cluster for `all`. `vmids` selects guests of a cluster. */
+  z.strictObject({
+    kind: z.literal('timeline'),
+    id: z.string().max(400),
+    vmids: z.array(z.number()).max(1_000).optional(),
+  }),
   /** Opens the alarms that affect a record, or all alarms for `all`. */
   z.strictObject({ kind: z.literal('alarms'), id: z.string().max(400) }),
   /** Opens What If for this cluster. */

@@ -13,6 +13,7 @@ import { guestDetailSchema } from './model/guests/guestDetail.ts';
 import { guestBackupsSchema, guestFactsSchema } from './model/guests/guestFacts.ts';
 import { guestSearchQuerySchema, guestSearchSchema } from './model/guests/guestSearch.ts';
 import { guestSnapshotSchema } from './model/guests/guestSnapshot.ts';
+import { historyExportQuerySchema, historyQuerySchema, historySchema } from './model/history.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/maintenance.ts';
 import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
@@ -315,6 +316,29 @@ export const routes = {
     summary: 'Exports timeline events as JSON or CSV, newest first',
     params: noParams,
     query: fleetEventsExportQuerySchema,
+    mediaTypes: ['application/json', 'text/csv'],
+    reply: z.unknown(),
+  }),
+  history: route({
+    method: 'GET',
+    path: '/fleet/history',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Lists events, tasks, changed guest settings and journal entries with their users, newest first',
+    params: noParams,
+    query: historyQuerySchema,
+    reply: historySchema,
+  }),
+  historyExport: route({
+    method: 'GET',
+    path: '/fleet/history/export',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Exports the history as JSON or CSV, newest first',
+    params: noParams,
+    query: historyExportQuerySchema,
     mediaTypes: ['application/json', 'text/csv'],
     reply: z.unknown(),
   }),

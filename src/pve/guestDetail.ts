@@ -47,7 +47,7 @@ export type PveNodeGuest = z.infer<typeof pveNodeGuest>;
  * Keys whose values are secrets or may be: cloud-init's `cipassword` and `sshkeys`, and `env`, the environment that a
  * container from an application image is started with (PVE 9.1). `keyboard` is not one of them.
  */
-const isSecretConfigKey = (key: string): boolean => isSecretName(key) || /^env$|keys?\d*$/i.test(key);
+export const isSecretConfigKey = (key: string): boolean => isSecretName(key) || /^env$|keys?\d*$/i.test(key);
 
 /** Returns a guest's configuration as strings, without secret keys and with secrets in other values redacted. */
 export function redactedConfig(config: unknown): Record<string, string> | null {

@@ -26,4 +26,12 @@ export type PveTask = z.infer<typeof pveTaskRow>;
 export const pveTaskStatus = z.object({ status: pveText, exitstatus: pveText });
 
 /** Row of `/cluster/log`. */
-export const pveClusterLogRow = z.object({ msg: pveText });
+export const pveClusterLogRow = z.object({
+  msg: pveText,
+  node: pveText,
+  /** Includes the name of a token. */
+  user: pveText,
+  time: pveNumber,
+  /** Counts the lines of one node. It starts again when the node restarts. */
+  uid: pveNumber,
+});

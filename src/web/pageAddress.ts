@@ -1,8 +1,8 @@
 import { linkedPages } from '../contract/notificationRoutes.ts';
+import { allClusters } from '../domain/fleet/clusterNames.ts';
+import { failuresFilter, historyPageKey, toPageKey } from '../ui/history/historyFilter.ts';
 import { type PageType, pageTypes } from '../ui/host/pageTypes.ts';
 import { parseRollingPageKey, runPageKey } from '../ui/rolling/rollingPageKey.ts';
-import { failedTasksPageKey } from '../ui/tasks/failedTasksPage.ts';
-import { timelinePageKey } from '../ui/timeline/timelinePage.ts';
 import { connectionId } from './connection/connect.ts';
 
 /** Converts between pages and their URLs, which have the form `/ui/NAME?id=ID`. */
@@ -34,12 +34,10 @@ const routes: Readonly<Record<PageType, PageRoute>> = {
   'proxbox.guests': { name: 'guests' },
   'proxbox.capacity': { name: 'capacity' },
   'proxbox.updates': { name: 'updates' },
-  'proxbox.timeline': { name: 'timeline', defaultKey: timelinePageKey(null, null) },
-  'proxbox.tasks': { name: 'failed-tasks', defaultKey: failedTasksPageKey(null) },
+  'proxbox.timeline': { name: 'history', defaultKey: historyPageKey(null, null) },
   'proxbox.whatIf': { name: 'what-if' },
   'proxbox.plan': { name: 'plan' },
   'proxbox.approvalList': { name: 'approvals' },
-  'proxbox.activityList': { name: linkedPages.activity },
   'proxbox.deletion': withPrefix(linkedPages.request, `${connectionId}/`),
   'proxbox.access': { name: 'access', defaultKey: connectionId },
   'proxbox.difference': { name: 'netbox', defaultKey: connectionId },
@@ -53,12 +51,22 @@ const routes: Readonly<Record<PageType, PageRoute>> = {
   },
 };
 
+/** The addresses of the pages that History replaced, with the key that each has without an ID. */
+const formerHistoryKeys = new Map([
+  ['timeline', historyPageKey(null, null)],
+  [linkedPages.activity, historyPageKey(null, null)],
+  ['failed-tasks', toPageKey(failuresFilter(allClusters))],
+]);
+
 const maxIdLength = 2_000;
 
 /** Returns the page that a URL names, or `null`. */
 export function parseAddress({ pathname, searchParams }: URL): PageAddress | null {
   const type = pageTypes.find((candidate) => routes[candidate].name === pathname.split('/').at(-1));
   const id = searchParams.get('id');
+  const formerKey = formerHistoryKeys.get(pathname.split('/').at(-1) ?? '');
+  if (formerKey !== undefined)
+    return { type: 'proxbox.timeline', pageKey: id?.slice(0, maxIdLength) ?? formerKey };
   if (type === undefined || (id?.length ?? 0) > maxIdLength) return null;
   const { toKey = String, defaultKey = '' } = routes[type];
   return { type, pageKey: id === null ? defaultKey : toKey(id) };

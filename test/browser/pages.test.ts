@@ -27,6 +27,18 @@ describe('the pages of the browser console', () => {
         assert.deepEqual(faults, []);
       }).timeout(400_000);
 
+  it('open History from the addresses of the pages that it replaced', async () => {
+    const page = await site.visitAs('administrator', '', devices.desktop);
+    for (const [address, result] of [
+      ['timeline', ''],
+      ['activity', ''],
+      ['failed-tasks', 'failed'],
+    ] as const) {
+      await page.goto(site.url(address));
+      assert.equal(await page.locator('main select[name=result]').inputValue(), result);
+    }
+  });
+
   it('have a button for the menu of a row on a touch screen', async () => {
     const page = await site.visitAs('administrator', 'guests', devices.phone);
     await page.locator('tr[data-id] .row-menu').first().tap();

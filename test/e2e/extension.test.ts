@@ -13,13 +13,13 @@ import { settingProblemMessages } from '../../src/extension/settings/settingMess
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
+import { recordedStateMessages } from '../../src/ui/history/recordedStateMessages.ts';
 import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
-import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
@@ -43,8 +43,8 @@ import { launchWorkbench, type ThemeName, themes, type Workbench } from './suppo
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
 const clusterTab = clusterPageMessages.tab({ cluster: 'prod' });
-const timelineTab = timelinePageMessages.tab({
-  subtitle: timelinePageMessages.subtitle({ scope: 'prod', range: timelinePageMessages.lastHour() }),
+const timelineTab = historyPageMessages.tab({
+  subtitle: historyPageMessages.subtitle({ scope: 'prod', range: historyPageMessages.lastDay() }),
 });
 const prodQuorum = withVotes(quorumStateMessages.quorate(), 5, 5);
 
@@ -259,22 +259,22 @@ describe('the extension in a workbench', function () {
   });
 
   it("shows the outage on the cluster's timeline afterward", async () => {
-    await workbench.tree('Clusters').chooseInContextMenu('prod', 'Go To > Show Timeline');
+    await workbench.tree('Clusters').chooseInContextMenu('prod', 'Go To > Show History');
     const frame = await workbench.webviewFrame(timelineTab);
-    const change = messagePattern(timelinePageMessages.afterOffline, {
-      change: timelinePageMessages.repeatedState({ state: recordedStateMessages.online() }),
+    const change = messagePattern(historyPageMessages.afterOffline, {
+      change: historyPageMessages.repeatedState({ state: recordedStateMessages.online() }),
       duration: anyAge,
     });
     await waitForText(
       frame,
-      inSequence(/px-01/, messagePattern(timelinePageMessages.guestsRecovered, { change, count: 5 })),
+      inSequence(/px-01/, messagePattern(historyPageMessages.guestsRecovered, { change, count: 5 })),
     );
     const strip = (name: string): Promise<string | null> =>
       frame.locator(`svg[role=img][aria-label^="${name}"]`).getAttribute('aria-label');
     const stateChange = (from: string, to: string): RegExp =>
       inSequence(
-        messagePattern(timelinePageMessages.stateUntil, { state: from }),
-        messagePattern(timelinePageMessages.finalState, { state: to }),
+        messagePattern(historyPageMessages.stateUntil, { state: from }),
+        messagePattern(historyPageMessages.finalState, { state: to }),
       );
     assert.match(
       (await strip('px-01:')) ?? '',
@@ -295,7 +295,7 @@ describe('the extension in a workbench', function () {
   it("keeps a page's filter after switching to another page and back", async () => {
     const problems = (frame: Frame) =>
       frame.getByRole('button', { name: messagePattern(webviewMessages.problemsTab, { count: anyCount }) });
-    const filterLabel = webviewMessages.filterTable({ table: timelinePageMessages.eventsTitle() });
+    const filterLabel = webviewMessages.filterTable({ table: historyPageMessages.eventsTitle() });
     const frame = await workbench.webviewFrame(timelineTab);
     await problems(frame).click();
     await frame.getByLabel(filterLabel).fill('px-01');

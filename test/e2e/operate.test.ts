@@ -11,8 +11,8 @@ import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
+import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
-import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { containerLabel, vmLabel } from '../support/guestLabels.ts';
@@ -215,7 +215,8 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('lists the failed tasks and opens the log of one', async () => {
     await menu('lab', 'Go To > Show Failed Tasks');
-    const page = await workbench.webviewFrame(failedTaskMessages.title());
+    const subtitle = historyPageMessages.subtitle({ scope: 'lab', range: historyPageMessages.lastNight() });
+    const page = await workbench.webviewFrame(historyPageMessages.tab({ subtitle }));
     const row = page.locator('tbody tr', { hasText: 'no such dongle' }).first();
     await row.waitFor();
     await workbench.saveForReview('operate-failed-tasks');

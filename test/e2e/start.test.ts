@@ -72,7 +72,7 @@ describe('npm start', function () {
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
       const labels = await tree.openContextMenu('lab', 'Go To');
-      assert.ok(labels.includes('Show Timeline') && !labels.includes('Open in Proxmox'), labels.join(', '));
+      assert.ok(labels.includes('Show History') && !labels.includes('Open in Proxmox'), labels.join(', '));
       await closeMenus(page);
       assert.equal(await tree.pane.locator('.codicon-warning, .codicon-error').count(), 0);
       const shown = await page.locator('.part.statusbar, .notifications-toasts').allInnerTexts();

@@ -10,10 +10,9 @@ import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
 import { searchMessages } from '../../src/ui/search/searchMessages.ts';
-import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
@@ -148,14 +147,16 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
   });
 
-  it('storages and failed tasks have their own pages', async () => {
+  it('opens the pages for a storage and for failed tasks', async () => {
     const [storage] = parts.services.model.index('cluster:pages.lab').ids.storage;
     await vscode.commands.executeCommand('proxbox.cluster.capacity', storage);
     await vscode.commands.executeCommand('proxbox.cluster.capacity');
     await vscode.commands.executeCommand('proxbox.cluster.failedTasks', 'node:pages.lab/pve1');
     const { name, node } = parts.services.model.storage(storage ?? '') ?? assert.fail();
     const tab = capacityMessages.storageTab({ storage: storageLabel({ name, node }), cluster: 'lab' });
-    for (const label of [tab, capacityMessages.title(), failedTaskMessages.title()]) await waitForTab(label);
+    const subtitle = historyPageMessages.subtitle({ scope: 'lab', range: historyPageMessages.lastNight() });
+    for (const label of [tab, capacityMessages.title(), historyPageMessages.tab({ subtitle })])
+      await waitForTab(label);
     await closePages();
   });
 
@@ -292,26 +293,26 @@ describe('pages and searching in a real extension host', () => {
     assert.ok(resource && guest);
     await vscode.commands.executeCommand('proxbox.cluster.timeline', 'cluster:pages.lab');
     await waitForTab(
-      timelinePageMessages.tab({
-        subtitle: timelinePageMessages.subtitle({ scope: 'lab', range: timelinePageMessages.lastHour() }),
+      historyPageMessages.tab({
+        subtitle: historyPageMessages.subtitle({ scope: 'lab', range: historyPageMessages.lastDay() }),
       }),
     );
     await vscode.commands.executeCommand('proxbox.cluster.timeline', { id: resource });
     await waitForTab(
-      timelinePageMessages.tab({
-        subtitle: timelinePageMessages.subtitleForGuest({
+      historyPageMessages.tab({
+        subtitle: historyPageMessages.subtitleForGuest({
           scope: 'lab',
           guest: guestLabel(guest),
-          range: timelinePageMessages.lastDay(),
+          range: historyPageMessages.lastWeek(),
         }),
       }),
     );
     await vscode.commands.executeCommand('proxbox.cluster.timeline');
     await waitForTab(
-      timelinePageMessages.tab({
-        subtitle: timelinePageMessages.subtitle({
+      historyPageMessages.tab({
+        subtitle: historyPageMessages.subtitle({
           scope: commonMessages.allClusters(),
-          range: timelinePageMessages.lastHour(),
+          range: historyPageMessages.lastDay(),
         }),
       }),
     );

@@ -148,6 +148,8 @@ describe('a key that is limited to one cluster', function () {
         '/fleet/alarms/history',
         '/fleet/events',
         '/fleet/events/export',
+        '/fleet/history',
+        '/fleet/history/export',
         '/metrics',
         '/audit',
         '/audit/export',

@@ -43,7 +43,7 @@ describe('the local resources of guests', () => {
     await service.stop();
   });
 
-  it('are read while a stream is open, with one request per HA guest and per other stopped guest', async () => {
+  it('are read while a stream is open, once per HA guest, once per other stopped guest, and once per guest for the history', async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });
     end = await openStream(service);
     await until(
@@ -58,7 +58,7 @@ describe('the local resources of guests', () => {
       .guests.filter(
         (guest) => !guest.template && guest.status === 'stopped' && guest.haManaged !== 'managed',
       );
-    const read = managed().length + off.length;
+    const read = managed().length + off.length + service.collector.snapshot().guests.length;
     await until(() => configCalls(service) >= read);
     const rounds = (): number =>
       service.simulator.requests.get('lab')?.counts.byPath['GET /cluster/status'] ?? 0;

@@ -72,6 +72,7 @@ describe('secrets in texts from Proxmox', () => {
       '/fleet',
       '/fleet/clusters/lab/guests/103',
       '/fleet/failed-tasks?since=0',
+      '/fleet/history?failed=true',
       '/proxmox/cluster/ha/resources',
       '/proxmox/cluster/ha/groups',
       '/proxmox/cluster/ha/summary',

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { Emitter } from '../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../src/base/lifecycle.ts';
 import type { FleetConnection } from '../../src/client/connection.ts';
-import type { EventsQuery } from '../../src/client/timelineClient.ts';
+import type { EventsQuery } from '../../src/client/historyClient.ts';
 import type {
   Cluster,
   HaFencing,
@@ -19,10 +19,10 @@ import {
   type FleetSnapshot,
 } from '../../src/contract/model/fleet.ts';
 import type { FleetError } from '../../src/contract/model/fleetError.ts';
-import type { FleetEvent, FleetEvents } from '../../src/contract/model/fleetEvent.ts';
 import type { Guest } from '../../src/contract/model/guests/guest.ts';
 import type { GuestDetail } from '../../src/contract/model/guests/guestDetail.ts';
 import type { GuestLocalResources } from '../../src/contract/model/guests/guestLocalResources.ts';
+import type { History, HistoryEntry } from '../../src/contract/model/history.ts';
 import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
@@ -411,7 +411,7 @@ export function buildDetail(overrides: Partial<GuestDetail> = {}): GuestDetail {
 }
 
 /** An event in which a node of `prod` went offline. */
-export function buildEvent(overrides: Partial<FleetEvent> = {}): FleetEvent {
+export function buildEvent(overrides: Partial<HistoryEntry> = {}): HistoryEntry {
   const subject = overrides.subject ?? 'node:pve3';
   const atMs = overrides.atMs ?? builtAtMs;
   return {
@@ -434,10 +434,7 @@ export function buildEvent(overrides: Partial<FleetEvent> = {}): FleetEvent {
   };
 }
 
-export function buildEvents(
-  events: readonly FleetEvent[],
-  overrides: Partial<FleetEvents> = {},
-): FleetEvents {
+export function buildEvents(events: readonly HistoryEntry[], overrides: Partial<History> = {}): History {
   return {
     serverTimeMs: builtAtMs,
     persistence: 'store',
@@ -524,7 +521,7 @@ export class FakeConnection implements FleetConnection {
   watchers = 0;
   refreshes = 0;
   detail: () => Promise<GuestDetail> = async () => buildDetail();
-  timeline: (query: EventsQuery) => Promise<FleetEvents> = async () => buildEvents([]);
+  timeline: (query: EventsQuery) => Promise<History> = async () => buildEvents([]);
   /** Returns the response for a path, and throws for an unknown one. */
   responder: (path: string, query: Readonly<Record<string, string>>) => unknown = (path) => {
     throw new Error(`${path} is not there`);
@@ -580,7 +577,7 @@ export class FakeConnection implements FleetConnection {
     return Promise.resolve({ nodes: [], ca: null, error: null });
   }
 
-  events(query: EventsQuery): Promise<FleetEvents> {
+  events(query: EventsQuery): Promise<History> {
     return this.timeline(query);
   }
 

@@ -2,11 +2,9 @@ import assert from 'node:assert/strict';
 import { Emitter } from '../../src/base/event.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
-import { guestTaskMessages } from '../../src/ui/changes/guestTaskMessages.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import type { OpenPage, PageController } from '../../src/ui/pages/pageController.ts';
-import { failedTasksPageKey, openFailedTasksPage } from '../../src/ui/tasks/failedTasksPage.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { settle } from '../support/fakeClock.ts';
 import {
@@ -25,7 +23,6 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 const hostile = '<img src=x onerror="window.hacked=1">';
 const gib = 2 ** 30;
 const nowSeconds = builtAtMs / 1000;
-const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 
 const storages = [
   buildStorage('local-lvm', { usedRatio: 0.93 }),
@@ -58,20 +55,6 @@ const answers: Readonly<Record<string, unknown>> = {
     totalGuests: 3,
     loadedGuests: 2,
   },
-  '/fleet/failed-tasks': {
-    serverTimeMs: builtAtMs,
-    tasks: ['job errors', 'WARNINGS: 1', hostile].map((status, index) => ({
-      cluster: 'prod',
-      upid: `${upid}${index}`,
-      node: 'pve1',
-      type: 'vzdump',
-      vmid: 101,
-      user: 'root@pam',
-      startSeconds: nowSeconds - 3_600 * (index + 1),
-      endSeconds: nowSeconds - 3_600 * index,
-      status,
-    })),
-  },
   '/fleet/clusters/prod/guests/101/facts': {
     serverTimeMs: builtAtMs,
     cluster: 'prod',
@@ -102,11 +85,6 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
     openCapacityPage,
     'storage:demo.prod/local-lvm@pve1',
     messagePattern(capacityMessages.fullInDays, { days: /\d+/ }),
-  ],
-  failedTasks: [
-    openFailedTasksPage,
-    failedTasksPageKey(null),
-    messagePattern(guestTaskMessages.failed, { error: 'job errors' }),
   ],
   guestFacts: [
     openGuest,
@@ -170,22 +148,6 @@ describe('capacity, task and guest pages in a browser', () => {
     const drawn = (await shown.page.locator('canvas[title]').getAttribute('title')) ?? '';
     assert.match(drawn, /\b\d+ [A-Z][a-z]{2};/);
     assert.doesNotMatch(drawn, /00:00/);
-    page.dispose();
-  });
-
-  it('a failed task links to its log', async () => {
-    const page = await open('failedTasks');
-    await shown.page.setViewportSize({ width: 1280, height: 800 });
-    await shown.show(page.build(builtAtMs), builtAtMs);
-    await shown.page
-      .getByRole('row', { name: /job errors/ })
-      .getByRole('rowheader')
-      .getByRole('link')
-      .click();
-    assert.deepEqual((await shown.sent()).at(-1), {
-      type: 'action',
-      action: { kind: 'taskLog', id: 'cluster:demo.prod', upid: `${upid}0` },
-    });
     page.dispose();
   });
 });

@@ -8,6 +8,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   storages: ['', '--cluster prod'],
   guests: ['is:down tag:web', 'node:px-04 is:running', '10.0.0.5'],
   show: ['web-1', '101 --cluster lab --json'],
+  history: ['web-1', '--person root@pam --from 2026-03-01 --to 2026-03-31', '--failed'],
   snapshots: ['web-1', '--name before-upgrade'],
   runs: ['', '--cluster prod'],
   alarms: ['', '--min-severity warning'],

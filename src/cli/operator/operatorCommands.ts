@@ -30,6 +30,7 @@ import { ResultUnknownError } from './executeRun.ts';
 import { exportCommand } from './exportCommand.ts';
 import { clustersCommand, guestsCommand } from './fleetCommands.ts';
 import { guestCommands } from './guestCommands.ts';
+import { historyCommand } from './historyCommand.ts';
 import { nodesCommand, runsCommand, snapshotsCommand, storagesCommand } from './listCommands.ts';
 import { loginCommand, logoutCommand, serversCommand, useCommand } from './loginCommands.ts';
 import { drainCommand, returnCommand } from './nodeCommands.ts';
@@ -53,6 +54,7 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['show', showCommand],
   ['snapshots', snapshotsCommand],
   ['runs', runsCommand],
+  ['history', historyCommand],
   ['alarms', alarmsCommand],
   ['acknowledge', acknowledgeCommand],
   ['silence', silenceCommand],

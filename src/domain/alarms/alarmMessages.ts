@@ -24,7 +24,7 @@ export const alarmMessages = defineMessages('alarm', {
   openGuest: 'Open Guest',
   openStorage: 'Open Storage',
   openTaskLog: 'Open Task Log',
-  openTimeline: 'Timeline',
+  openTimeline: 'History',
   revealNode: 'Reveal Node',
   revealRule: 'Reveal Rule',
   moveDisk: 'Move Disk…',

@@ -4,6 +4,7 @@ import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { upidSchema } from '../../contract/intent/taskLog.ts';
 import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
+import { hasFailed } from '../../contract/model/history.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
@@ -123,6 +124,28 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
       const { lines, ...log } = await call(intentRoutes.taskLog, { params, timeoutMs });
       const problems = lines.filter((line) => /\b(?:ERROR|WARN(?:ING)?)\b/i.test(line));
       return { ...log, problems, lines: lines.slice(offset) };
+    },
+  ),
+  list_changes: defineTool(
+    'List Changes',
+    messages.changes(),
+    anyCluster.extend({
+      hours: period.shape.hours.unwrap().default(168).describe(messages.hours()),
+      vmid,
+      node: node.optional(),
+      person: z.string().min(1).max(200).optional().describe(messages.person()),
+      before,
+    }),
+    async (call, { hours, vmid, ...filter }) => {
+      const query = {
+        ...filter,
+        vmid: vmid?.toString(),
+        kind: 'config,task,action',
+        since: hoursAgo(hours),
+        limit,
+      };
+      const { events, ...page } = await call(routes.history, { query, timeoutMs });
+      return { ...page, events: problemsFirst(events, hasFailed) };
     },
   ),
   list_events: defineTool(

@@ -48,6 +48,9 @@ export const toolMessages = defineMessages('tool', {
     'Reports the backup jobs and last backups of Proxmox guests, 50 at a time. Guests with a problem come first. backup.state says whether a guest can be restored; state describes only its jobs.',
   updates: 'Lists the versions and pending updates of Proxmox nodes, and which need a reboot.',
   failedTasks: 'Lists recent Proxmox tasks that failed or had warnings.',
+  person: 'A user of the aggregator, or a Proxmox user or token such as root@pam.',
+  changes:
+    'Answers who changed what and when: guest settings with their old and new values, Proxmox tasks, and actions through the aggregator. It lists the newest 50, with failures first. actor is the person, and user is the Proxmox account. If both are missing, the person is unknown: never guess one. If next is set, older changes were omitted.',
   timeline:
     'Lists recent events in the Proxmox clusters, newest first, such as node failures, fencing and migrations. If next is set, older ones were omitted.',
 });

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { PageType } from '../../ui/host/pageTypes.ts';
-import { pageTypes } from '../../ui/host/pageTypes.ts';
+import { formerPageTypes, pageTypes } from '../../ui/host/pageTypes.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import type { PagePanel } from './pagePanel.ts';
 
@@ -24,8 +24,9 @@ export class PageManager implements Disposable {
 
   constructor(loadPages: () => Promise<PageLoader>) {
     this.#loadPages = loadPages;
-    for (const type of pageTypes) {
-      const serializer = vscode.window.registerWebviewPanelSerializer(type, {
+    const types = [...pageTypes.map((type) => [type, type] as const), ...Object.entries(formerPageTypes)];
+    for (const [savedType, type] of types) {
+      const serializer = vscode.window.registerWebviewPanelSerializer(savedType, {
         deserializeWebviewPanel: (panel, state: unknown) => this.#restore(type, panel, state),
       });
       this.#disposables.add(toDisposable(() => serializer.dispose()));

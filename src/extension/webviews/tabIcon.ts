@@ -7,7 +7,6 @@ const outlines: Readonly<Record<PageType, string>> = {
   'proxbox.alarms': 'M2 12h12l-2-3V6a4 4 0 0 0-8 0v3zM6 14h4',
   'proxbox.alarm': 'M8 2l7 12H1zM8 6v4M8 11v1.5',
   'proxbox.approvalList': 'M2 4l1 1 2-2M7 4h7M2 11l1 1 2-2M7 11h7',
-  'proxbox.activityList': 'M1 8h3l2-5 4 10 2-5h3',
   'proxbox.haStatus': 'M6 2h4v4H6zM1 10h4v4H1zM11 10h4v4h-4zM8 6v2M3 10V8h10v2',
   'proxbox.node': 'M2 3h12v4H2zM2 9h12v4H2zM4 5h2M4 11h2',
   'proxbox.guest': 'M2 3h12v8H2zM8 11v3M5 14h6',
@@ -20,7 +19,6 @@ const outlines: Readonly<Record<PageType, string>> = {
   'proxbox.rollingUpdate': 'M14 8a6 6 0 1 1-1-3.3M13 1v4H9',
   'proxbox.timeline': 'M14 8A6 6 0 1 1 2 8a6 6 0 0 1 12 0M8 4v4l3 2',
   'proxbox.capacity': 'M2 14h12M4 14V9M8 14V2M12 14V6',
-  'proxbox.tasks': 'M3 2h10v12H3zM6 6l4 4M10 6l-4 4',
   'proxbox.whatIf': 'M9 1L3 9h5l-1 6 6-8H8z',
 };
 

@@ -10,7 +10,7 @@ import {
 /** Builds the timeline of a node failure prediction. */
 
 /** The results of a prediction that determine its timeline. */
-export interface TimelineInput {
+export interface HistoryInput {
   readonly failedNodes: readonly string[];
   /** The lost nodes that are already offline. */
   readonly alreadyOffline: readonly string[];
@@ -37,7 +37,7 @@ export function timelineOf({
   isDisarmed,
   storageEvents,
   outcomes,
-}: TimelineInput): WhatIf['timeline'] {
+}: HistoryInput): WhatIf['timeline'] {
   const newlyFailedNodes = failedNodes.filter((name) => !alreadyOffline.includes(name));
   const initialEvents = [
     ...(alreadyOffline.length === 0

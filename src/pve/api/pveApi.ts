@@ -77,6 +77,7 @@ export const pveApi = {
   joinNodes: defineReader('/cluster/config/join', parseJoinNodes),
   /** Has 25 finished tasks per node. Omits the tasks of other users without `Sys.Audit` on `/`. */
   clusterTasks: defineListReader('/cluster/tasks', pveTaskRow),
+  /** Newest first, and 50 lines by default. Omits the lines of other users without `Sys.Syslog` on `/`. */
   clusterLog: defineListReader('/cluster/log', pveClusterLogRow, ['max']),
   backupJobs: defineListReader('/cluster/backup', pveBackupJob),
   /** Omits the jobs of guests that the token may not audit. */

@@ -14,8 +14,6 @@ import {
 
 /** The number of tasks per node in the cluster-wide list. */
 const tasksPerNode = 25;
-/** Syslog priorities. */
-const [errorPriority, infoPriority] = [3, 6];
 
 export const taskRoutes: readonly Route[] = [
   get('/cluster/tasks', null, (context) => {
@@ -38,17 +36,10 @@ export const taskRoutes: readonly Route[] = [
     return reply(rows);
   }),
   get('/cluster/log', null, (context) => {
-    const max = integerParameter(context.query, 'max', 0);
-    const rows = [...context.view.cluster.tasks.all]
-      .filter((task) => task.user === context.user || context.hasPrivilege('/', 'Sys.Syslog'))
-      .flatMap(logRows)
-      .sort((a, b) => b.time - a.time)
-      .map((row, index, { length }) => ({
-        ...row,
-        uid: length - index,
-        id: `${length - index}:${row.node}`,
-      }));
-    return reply(max === 0 ? rows : rows.slice(0, max));
+    const rows = context.view.cluster.tasks.clusterLog
+      .filter(({ user }) => user === context.user || context.hasPrivilege('/', 'Sys.Syslog'))
+      .slice(0, integerParameter(context.query, 'max', 50));
+    return reply(rows.map((row) => ({ ...row, tag: 'pvedaemon', id: `${row.uid}:${row.node}` })));
   }),
   get('/nodes/{node}/tasks', null, (context) => {
     const { query, view } = context;
@@ -100,16 +91,6 @@ export const taskRoutes: readonly Route[] = [
 function taskRow({ log: _log, warnings: _warnings, ...task }: Task): Record<string, unknown> {
   const [user, tokenid] = task.user.split('!');
   return { ...task, user, ...(tokenid === undefined ? {} : { tokenid }) };
-}
-
-/** Returns a task's cluster log rows. A node writes these before it adds the task to its list. */
-function logRows({ upid, node, pid, user, starttime, endtime, status = '' }: Task) {
-  const row = { node, pid, user, tag: 'pvedaemon' };
-  const started = { ...row, time: starttime, pri: infoPriority, msg: `starting task ${upid}` };
-  if (endtime === undefined) return [started];
-  const isSuccess = status === 'OK' || status.startsWith('WARNINGS');
-  const pri = isSuccess ? infoPriority : errorPriority;
-  return [started, { ...row, time: endtime, pri, msg: `end task ${upid} ${status}` }];
 }
 
 /** Returns the row of a running task, where the user still includes the token name. */

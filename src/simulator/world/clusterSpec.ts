@@ -15,6 +15,7 @@ import {
   timingsFor,
 } from './model.ts';
 import { buildPackages, type UpdateState } from './packages.ts';
+import { logPastChanges, type PastChange } from './pastChanges.ts';
 import { hashText, type Random } from './random.ts';
 import { type ReleaseName, releaseOf } from './release.ts';
 import { addFiles, buildStorage, initializeUsage, type StorageSpec } from './storageSpec.ts';
@@ -53,6 +54,7 @@ export interface ClusterSpec {
   readonly rebalances?: boolean;
   readonly shutdownPolicy?: SimCluster['shutdownPolicy'];
   readonly tagColors?: SimCluster['tagColors'];
+  readonly pastChanges?: readonly PastChange[];
   readonly nodeVlans?: SimCluster['nodeVlans'];
   readonly vnets?: SimCluster['vnets'];
   /** The initial HA master. Defaults to the first node. */
@@ -131,6 +133,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
   for (const node of nodes.values()) refreshNode(node, cluster.guestsByNode.get(node.name) ?? [], nowMs);
   initializeHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
   addPastTasks(cluster, random, nowMs, spec);
+  logPastChanges(cluster, spec.pastChanges ?? [], nowMs);
   return cluster;
 }
 

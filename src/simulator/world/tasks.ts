@@ -20,6 +20,22 @@ export interface Task {
   warnings: number;
 }
 
+/** A line of the cluster log; its time is in seconds since the epoch. */
+export interface LogLine {
+  /** Counts the lines in the order in which they were written. */
+  readonly uid: number;
+  readonly time: number;
+  /** The syslog priority. */
+  readonly pri: number;
+  readonly node: string;
+  readonly pid: number;
+  readonly user: string;
+  readonly msg: string;
+}
+
+const [errorPriority, infoPriority] = [3, 6];
+/** About as many lines as fit into Proxmox's ring buffer. */
+const maxLogLines = 800;
 const maxTasksPerNode = 1000;
 
 /** Stores a limited number of tasks per node, newest first. */
@@ -28,6 +44,7 @@ export class TaskStore {
   readonly #byUpid = new Map<string, Task>();
   readonly #unlisted = new Set<Task>();
   readonly #random: Random;
+  readonly #log: LogLine[] = [];
 
   constructor(random: Random) {
     this.#random = random;
@@ -44,6 +61,7 @@ export class TaskStore {
     list.unshift(task);
     this.#byNode.set(node, list);
     this.#byUpid.set(upid, task);
+    this.writeLog(task, `starting task ${upid}`, nowMs);
     // The oldest finished task is evicted; running tasks never are.
     const oldest =
       list.length > maxTasksPerNode ? list.findLastIndex(({ endtime }) => endtime !== undefined) : -1;
@@ -62,6 +80,33 @@ export class TaskStore {
     task.status = status;
     const isSuccess = status === 'OK' || status.startsWith('WARNINGS: ');
     task.log.push(isSuccess ? `TASK ${status}` : `TASK ERROR: ${status}`);
+    this.writeLog(
+      task,
+      `end task ${task.upid} ${status}`,
+      task.endtime * 1000,
+      isSuccess ? infoPriority : errorPriority,
+    );
+  }
+
+  /** Adds a line to the cluster log. Proxmox writes control characters as `#010`. */
+  writeLog(
+    { node, user, pid = 1_200 }: Pick<Task, 'node' | 'user'> & { readonly pid?: number },
+    text: string,
+    nowMs: number,
+    pri = infoPriority,
+  ): void {
+    const msg = text.replace(
+      /[^ -\uffff]/g,
+      (character) => `#${String(character.charCodeAt(0)).padStart(3, '0')}`,
+    );
+    const uid = (this.#log.at(-1)?.uid ?? 0) + 1;
+    this.#log.push({ uid, time: Math.floor(nowMs / 1000), pri, node, pid, user, msg });
+    if (this.#log.length > maxLogLines) this.#log.shift();
+  }
+
+  /** The cluster log, newest first. */
+  get clusterLog(): LogLine[] {
+    return this.#log.toSorted((a, b) => b.time - a.time || b.uid - a.uid);
   }
 
   /** Returns the tasks that a node lists, newest first. */

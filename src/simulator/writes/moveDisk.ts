@@ -80,6 +80,9 @@ function moveDisk(context: WriteContext): string {
             requireUnlocked(context, guest);
             const before = volumes.find(node, disk.volid);
             if (before === undefined) throw new Error(`volume '${disk.volid}' does not exist`);
+            const [noun, label] = isVm ? ['disk', 'VM'] : ['volume', 'CT'];
+            const line = `move ${noun} ${label} ${guest.vmid}: move --${noun} ${disk.key} --storage ${params.storage}`;
+            view.cluster.tasks.writeLog(task, line, nowMs);
             if (isVm) task.log.push(`create full clone of drive ${disk.key} (${disk.volid})`);
             const format = params.format ?? before.format;
             created = volumes.allocate(node, storage, {

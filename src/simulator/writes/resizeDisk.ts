@@ -6,7 +6,13 @@ import { diskDefaultKey, isCdrom, isDiskKey, parseDisk } from '../world/guestDis
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString, formatSize, parseSize } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
-import { forBothGuestTypes, requirePrivileges, requireUnlocked, type WriteContext } from './writeContext.ts';
+import {
+  forBothGuestTypes,
+  guestTypeLabel,
+  requirePrivileges,
+  requireUnlocked,
+  type WriteContext,
+} from './writeContext.ts';
 
 const size: Rule = text({ pattern: /^\+?\d+(?:\.\d+)?[KMGT]?$/ });
 
@@ -50,11 +56,13 @@ function resizeDisk(context: WriteContext): string {
       stages: [
         {
           fraction: 1,
-          run() {
+          run(task, nowMs) {
             const { volume, newBytes } = checkResize(context, guest, node);
             if (newBytes === volume.sizeBytes) return;
+            const { disk: key = '', size } = context.params;
+            const line = `update ${guestTypeLabel(guest.type)} ${guest.vmid}: resize --disk ${key} --size ${size}`;
+            view.cluster.tasks.writeLog(task, line, nowMs);
             view.cluster.volumes.resize(volume, newBytes);
-            const key = context.params.disk ?? '';
             const options = parseDisk(guest.type, guest.config.get(key) ?? '');
             options.set('size', formatSize(newBytes));
             guest.config.set(key, formatPropertyString(options, diskDefaultKey[guest.type]));

@@ -55,6 +55,8 @@ function updateSynchronously(context: WriteContext): null {
   const guest = guestFromPath(context);
   const change = checkChange(context, guest);
   requireIdle(context, guest);
+  // Proxmox does not log the update of a container.
+  if (guest.type === 'qemu') logUpdate(context, guest, context.view.nowMs);
   requireWritableConfig(context, guest);
   applyChange(context, guest, context.view.nodeOf(guest), context.view.nowMs, change, []);
   return null;
@@ -79,7 +81,7 @@ function updateInTask(context: WriteContext): string | null {
           fraction: 1,
           run(task, nowMs) {
             checkLockAndDigest(context, guest);
-            task.log.push(`update VM ${guest.vmid}: ${formatParams(params)}`);
+            task.log.push(logUpdate(context, guest, nowMs));
             applyChange(context, guest, node, nowMs, change, task.log);
           },
         },
@@ -92,10 +94,17 @@ function updateInTask(context: WriteContext): string | null {
   return null;
 }
 
-/** Formats parameters as the task log shows them. */
+/** Writes a VM's update to the cluster log, and returns the line. */
+function logUpdate({ view, user, params }: WriteContext, guest: SimGuest, nowMs: number): string {
+  const line = `update VM ${guest.vmid}: ${formatParams(params)}`;
+  view.cluster.tasks.writeLog({ node: view.nodeOf(guest), user }, line, nowMs);
+  return line;
+}
+
+/** Formats parameters as the logs show them. */
 function formatParams(params: Params): string {
   return Object.entries(params)
-    .filter(([key]) => key !== 'background_delay')
+    .filter(([key]) => key !== 'background_delay' && key !== 'digest')
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `-${key} ${key === 'cipassword' ? '<hidden>' : value}`)
     .join(' ');

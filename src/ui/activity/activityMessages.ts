@@ -38,7 +38,6 @@ export const activityMessages = defineMessages('activity', {
   timeNotReported: 'Time not reported',
 
   approvalsTitle: 'Approvals',
-  activityTitle: 'Activity',
   entryColumn: 'Entry',
   detailsColumn: 'Details',
   waitingForServer: 'Waiting for the server…',

@@ -71,6 +71,23 @@ export function activityRows(
   ];
 }
 
+/** Returns the rows of the runs and rolling updates that have not ended. */
+export function activeRunRows(
+  snapshots: readonly ChangesSnapshot[],
+  serverNowMs: (connectionId: string) => number,
+): ListRow[] {
+  return snapshots.flatMap((snapshot) => {
+    const { runs, rollingUpdates = [], connectionId } = snapshot;
+    const nowMs = serverNowMs(connectionId);
+    return [
+      ...rollingUpdates
+        .filter((run) => run.ended_at === null)
+        .map((run) => rollingUpdateRow(snapshot, run, nowMs)),
+      ...runs.filter(({ state }) => state !== 'done').map((run) => runRow(snapshot, run, nowMs)),
+    ];
+  });
+}
+
 function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListRow {
   const { connectionId } = snapshot;
   const state = runState(run);

@@ -41,7 +41,7 @@ export function taskOfEntry(connectionId: string, { cluster, outcome }: AuditEnt
 }
 
 /** Returns the result of an audit entry, using the same states as runs and approval requests. */
-export function journalState({ result, outcome }: AuditEntry): StateView {
+export function journalState({ result, outcome }: Pick<AuditEntry, 'result' | 'outcome'>): StateView {
   const finalState = outcomeState(auditedChangeSchema.parse(outcome).outcome);
   if (finalState !== null) return finalState;
   switch (result) {

@@ -1,4 +1,5 @@
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
+import { maxHistoryGuests } from '../../contract/model/history.ts';
 import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
@@ -139,7 +140,19 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
     });
   if (acknowledged !== null)
     facts.push({ label: messages.acknowledgment(), line: acknowledgementText(acknowledged) });
-  return [{ kind: 'facts', facts }, buttons(...alarmButtons(model, alarm))];
+  const [list, count] = [alarmButtons(model, alarm), alarm.actions.length];
+  return [
+    { kind: 'facts', facts },
+    buttons(...list.slice(0, count), recentChangesButton(alarm), ...list.slice(count)),
+  ];
+}
+
+/** Opens the history of an alarm's node or guest. For other objects, it shows the affected guests or else the cluster. */
+function recentChangesButton({ clusterId, recordId, guests, actions }: Alarm): ActionButton | null {
+  if (clusterId === null || actions.some(({ action }) => action.kind === 'timeline')) return null;
+  const vmids = guests.length > maxHistoryGuests ? [] : guests.map(({ id }) => Number(id.split('/').at(-1)));
+  const action = { kind: 'timeline', id: recordId, ...(vmids.length > 0 && { vmids }) } as const;
+  return { label: messages.recentChanges(), action };
 }
 
 /** Returns the actions of an alarm, followed by Acknowledge and Silence. */

@@ -74,4 +74,5 @@ export const alarmViewMessages = defineMessages('alarmView', {
   otherAlarms: 'Other active alarms ({count})',
   alarmNotFound:
     'This alarm was not found among the active and recent alarms of the clusters that you can see.',
+  recentChanges: 'Recent Changes',
 });

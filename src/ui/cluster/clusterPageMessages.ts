@@ -9,7 +9,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   ha: 'HA',
   backups: 'Backups',
   tasks: 'Tasks',
-  timeline: 'Show Timeline',
+  timeline: 'Show History',
   create: 'Create',
   createVm: 'Create VM…',
   createContainer: 'Create Container…',

@@ -43,6 +43,7 @@ import type { CopyFormat } from './row/copyRow.ts';
 import { copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
+import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
 import {
   openCluster,
   openHaStatus,
@@ -50,14 +51,12 @@ import {
   searchEverything,
   showAlarms,
   showCapacity,
-  showFailedTasks,
   showGuest,
   showNetBox,
   showUpdates,
 } from './view/openPages.ts';
 import { checkMaintenance, openWhatIf } from './view/predictionCommands.ts';
 import { refreshAll } from './view/refreshAll.ts';
-import { exportTimeline, openTimeline } from './view/timelineCommands.ts';
 
 const copy =
   (format: CopyFormat): Flow =>
@@ -94,8 +93,8 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.openHaStatus': openHaStatus,
   'proxbox.cluster.copySummary': copyClusterSummary,
   'proxbox.cluster.whatIf': openWhatIf,
-  'proxbox.cluster.timeline': openTimeline,
-  'proxbox.cluster.exportTimeline': exportTimeline,
+  'proxbox.cluster.timeline': openHistory,
+  'proxbox.cluster.exportTimeline': exportHistory,
   'proxbox.cluster.capacity': showCapacity,
   'proxbox.cluster.failedTasks': showFailedTasks,
   'proxbox.cluster.setProtection': chooseProtection,

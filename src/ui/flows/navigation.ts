@@ -15,11 +15,9 @@ const destinations: readonly (readonly [type: PageType, label: string, command?:
   ['proxbox.alarms', messages.alarmsLink(), 'proxbox.showAlarms'],
   ['proxbox.guests', messages.guestsLink(), 'proxbox.showGuests'],
   ['proxbox.approvalList', activityMessages.approvalsTitle()],
-  ['proxbox.activityList', activityMessages.activityTitle()],
   ['proxbox.capacity', messages.capacityLink(), 'proxbox.cluster.capacity'],
   ['proxbox.updates', messages.updatesLink(), 'proxbox.showUpdates'],
-  ['proxbox.timeline', messages.timelineLink(), 'proxbox.cluster.timeline'],
-  ['proxbox.tasks', messages.failedTasksLink(), 'proxbox.cluster.failedTasks'],
+  ['proxbox.timeline', messages.historyLink(), 'proxbox.cluster.timeline'],
 ];
 
 /** Returns the navigation row for a page of this type. */

@@ -22,6 +22,9 @@ export async function runPageAction(
       else if (action.id.startsWith('storage:')) await run('proxbox.cluster.capacity', action.id);
       else await run('proxbox.cluster.open', action.id, action.tab);
       return;
+    case 'timeline':
+      await run('proxbox.cluster.timeline', action.vmids === undefined ? action.id : action);
+      return;
     case 'taskLog':
       await openTaskLog(context, action);
       return;
@@ -60,7 +63,6 @@ export async function runPageAction(
 /** The command for each remaining kind of action. It receives the action's `id`, if there is one. */
 const commands = {
   reveal: 'proxbox.row.revealInTree',
-  timeline: 'proxbox.cluster.timeline',
   alarms: 'proxbox.showAlarms',
   whatIf: 'proxbox.cluster.whatIf',
   rollingUpdate: 'proxbox.rollingUpdate.open',

@@ -1,5 +1,5 @@
 import { AccessPage } from '../access/accessPage.ts';
-import { openActivityPage, openApprovalsPage } from '../activity/changeListPages.ts';
+import { openApprovalsPage } from '../activity/approvalsPage.ts';
 import { openAlarmPage } from '../alarms/alarmPage.ts';
 import { openAlarmsPage } from '../alarms/alarmsPage.ts';
 import { openRequestPage } from '../approvals/requestPage.ts';
@@ -7,6 +7,7 @@ import { openCapacityPage } from '../capacity/capacityPage.ts';
 import { openClusterPage } from '../cluster/clusterPage.ts';
 import { openGuestPage } from '../guest/guestPage.ts';
 import { openGuestsPage } from '../guestTable/guestsPage.ts';
+import { openHistoryPage } from '../history/historyPage.ts';
 import type { PageType } from '../host/pageTypes.ts';
 import { openNetBoxPage } from '../netbox/netboxPage.ts';
 import { openNodePage } from '../node/nodePage.ts';
@@ -15,8 +16,6 @@ import type { PageController, PageServices } from '../pages/pageController.ts';
 import { openPlanPage } from '../plans/planPage.ts';
 import { openPredictionPage } from '../prediction/predictionPage.ts';
 import { openRollingUpdatePage } from '../rolling/rollingUpdatePage.ts';
-import { openFailedTasksPage } from '../tasks/failedTasksPage.ts';
-import { openTimelinePage } from '../timeline/timelinePage.ts';
 import { openUpdatesPage } from '../updates/updatesPage.ts';
 import { createAccessSource } from './access/manageAccess.ts';
 import type { FlowContext } from './flowContext.ts';
@@ -41,11 +40,9 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.alarms': openAlarmsPage,
   'proxbox.alarm': openAlarmPage,
   'proxbox.approvalList': (_key, services, { poller }) => openApprovalsPage(services, poller),
-  'proxbox.activityList': (_key, services, { poller }) => openActivityPage(services, poller),
-  'proxbox.timeline': openTimelinePage,
+  'proxbox.timeline': (key, services, { poller }) => openHistoryPage(key, services, poller),
   'proxbox.guests': openGuestsPage,
   'proxbox.capacity': openCapacityPage,
-  'proxbox.tasks': openFailedTasksPage,
   'proxbox.whatIf': openPredictionPage,
 };
 

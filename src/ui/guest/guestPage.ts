@@ -20,9 +20,9 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import type { GuestActions } from './guestActions.ts';
 import { type GuestTab, guestPageHeader, guestTabs, tabBlocks } from './guestContent.ts';
 import { GuestDetailCache } from './guestDetailCache.ts';
+import { GuestHistory } from './guestHistory.ts';
 import type { GuestDetailResult } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { GuestTimeline } from './guestTimeline.ts';
 import { GuestView } from './guestView.ts';
 
 /** The guest page: polls a guest's details and handles the user's input. */
@@ -54,7 +54,7 @@ class GuestPage extends BasePage implements PageController {
   #timeframe: LoadTimeframe = 'hour';
   #tab: GuestTab = 'summary';
   /** Created when its tab is first selected. */
-  #timeline: GuestTimeline | null = null;
+  #timeline: GuestHistory | null = null;
   #isVisible = false;
   /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
@@ -168,7 +168,7 @@ class GuestPage extends BasePage implements PageController {
     this.#tab = tab;
     if (tab === 'timeline' && address !== null && clusterId !== null)
       this.#timeline ??= this.disposables.add(
-        new GuestTimeline(this.#services, clusterId, address.vmid, () => this.changed.fire()),
+        new GuestHistory(this.#services, clusterId, address.vmid, () => this.changed.fire()),
       );
     this.#timeline?.setVisible(this.#isVisible && tab === 'timeline');
     this.changed.fire();

@@ -20,7 +20,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   netboxTitle: 'NetBox',
   lastMove: 'Last move',
   moved: 'From {from} to {to} at {time}',
-  timeline: 'Timeline',
+  timeline: 'History',
   openInProxmox: 'Open in Proxmox',
 
   loading: 'Loading…',

@@ -13,12 +13,16 @@ export const pageTypes = [
   'proxbox.alarms',
   'proxbox.alarm',
   'proxbox.approvalList',
-  'proxbox.activityList',
   'proxbox.timeline',
   'proxbox.guests',
   'proxbox.capacity',
-  'proxbox.tasks',
   'proxbox.whatIf',
 ] as const;
 
 export type PageType = (typeof pageTypes)[number];
+
+/** The types of pages that earlier releases had, and the pages that restore their tabs. These accept the old keys. */
+export const formerPageTypes: Readonly<Record<string, PageType>> = {
+  'proxbox.activityList': 'proxbox.timeline',
+  'proxbox.tasks': 'proxbox.timeline',
+};

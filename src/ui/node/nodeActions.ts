@@ -54,7 +54,7 @@ export function nodeActions(
   const otherGroups: ActionButton[][] = [
     [
       pageButton('silence', messages.silence()),
-      { label: messages.timeline(), action: { kind: 'timeline', id: entry.id } },
+      { label: messages.timeline(), action: { kind: 'timeline', id } },
     ],
     [
       { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id } },

@@ -28,7 +28,7 @@ export const nodePageMessages = defineMessages('nodePage', {
   leaveMaintenance: 'Leave Maintenance Mode…',
   returnGuests: 'Return Guests…',
   silence: 'Silence Alarms…',
-  timeline: 'Show Cluster Timeline',
+  timeline: 'Show History',
   openInProxmox: 'Open in Proxmox',
   reveal: 'Reveal in Tree',
 

@@ -16,7 +16,7 @@ const labelKeys = ['vmid', 'name', 'hostname', 'newid', 'target'];
 const cloneKeys = ['template', 'full'];
 
 /** Proxmox stores these sizes in MiB. They are not rounded, because that could hide the change. */
-function withMemoryUnits(change: PlanChange): PlanChange {
+export function withMemoryUnits(change: PlanChange): PlanChange {
   if (!['memory', 'swap', 'balloon'].includes(change.key)) return change;
   const format = (mib: string | null): string | null => {
     if (mib === null || !/^[1-9]\d*$/.test(mib)) return mib;
@@ -62,7 +62,8 @@ function hardwareText({ key, before, after }: PlanChange): string | null {
     : changeText({ key: next.device, before: from, after: to });
 }
 
-function settingText(change: PlanChange): string {
+/** Describes the change of one setting. */
+export function settingText(change: PlanChange): string {
   const { key, after } = change;
   if (key === 'onboot' && after !== null)
     return after === '1' ? messages.startAtBoot() : messages.noStartAtBoot();

@@ -6,10 +6,10 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
+import { formatTimestamp } from '../history/timeText.ts';
 import { linkTo, problemRowTone } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { formatTimestamp } from '../timeline/timeText.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
 
 type ListedTask = GuestTask & { readonly vmid?: number | null };
@@ -79,7 +79,7 @@ export function taskList(
 /** Returns the Proxmox user of a task, along with the aggregator user if the task was started through an aggregator. */
 export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>): string {
   const account = user === null ? commonMessages.notReported() : nameText(user);
-  return actor == null ? account : messages.actorVia({ actor: nameText(actor), user: account });
+  return actor == null ? account : commonMessages.actorVia({ actor: nameText(actor), user: account });
 }
 
 function userCell({ actor, user }: ListedTask): Line {

@@ -9,7 +9,6 @@ export const taskListMessages = defineMessages('taskList', {
   duration: 'Duration',
   result: 'Result',
   openLog: 'Log for {task} at {time}',
-  actorVia: '{actor} (via {user})',
   via: 'via {user}',
 
   show: 'Show',

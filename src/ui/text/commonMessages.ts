@@ -3,6 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Labels that several views and pages share. */
 export const commonMessages = defineMessages('common', {
   notReported: 'Not reported',
+  actorVia: '{actor} via {user}',
   wasStopped: 'Was stopped',
   unknown: 'Unknown',
   none: 'None',

@@ -4,9 +4,9 @@ import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
 import { headerBanners } from '../../../src/ui/banners/headerBanners.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
+import { historyPageKey } from '../../../src/ui/history/historyFilter.ts';
+import { openHistoryPage } from '../../../src/ui/history/historyPage.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
-import { failedTasksPageKey, openFailedTasksPage } from '../../../src/ui/tasks/failedTasksPage.ts';
-import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { buildSite } from '../../support/overviewFleet.ts';
 import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
@@ -16,8 +16,7 @@ type Open = (cluster: string | null, services: PageServices) => PageController |
 
 const pages: Record<string, Open> = {
   capacity: (cluster, services) => openCapacityPage(cluster ?? '', services),
-  'failed tasks': (cluster, services) => openFailedTasksPage(failedTasksPageKey(cluster), services),
-  timeline: (cluster, services) => openTimelinePage(timelinePageKey(cluster, null), services),
+  timeline: (cluster, services) => openHistoryPage(historyPageKey(cluster, null), services),
 };
 
 const servicesOf = ({ model, clock }: ModelFixture): PageServices => ({
@@ -87,7 +86,7 @@ describe("alarm banners on a guest's timeline", () => {
   it('omit alarms that do not affect the guest', () => {
     const fixture = openModel({ demo: { ...buildFleet('prod'), ...full } });
     const page =
-      openTimelinePage(timelinePageKey('cluster:demo.prod', 101), servicesOf(fixture)) ?? assert.fail();
+      openHistoryPage(historyPageKey('cluster:demo.prod', 101), servicesOf(fixture)) ?? assert.fail();
     assert.deepEqual(firstLines(page), []);
     page.dispose();
   });

@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import type { FleetEvent } from '../../../src/contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../../src/contract/model/history.ts';
 import { FleetModel, type ModelConnection } from '../../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildEvent, builtAtMs, FakeConnection } from '../../support/fleetBuilders.ts';
@@ -48,12 +48,12 @@ export function guestEvent(
   to: string,
   fromNode = 'pve3',
   node = fromNode,
-): FleetEvent {
+): HistoryEntry {
   const atMs = builtAtMs - minutes * 60_000;
   return buildEvent({ kind: 'guest', subject: 'guest:101', vmid: 101, atMs, from, fromNode, to, node });
 }
 
 /** Builds the same event for the guest's HA resource. */
-export function haEvent(...args: Parameters<typeof guestEvent>): FleetEvent {
+export function haEvent(...args: Parameters<typeof guestEvent>): HistoryEntry {
   return { ...guestEvent(...args), kind: 'service', subject: 'vm:101' };
 }

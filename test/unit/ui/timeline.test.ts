@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { formatDay } from '../../../src/base/formatTime.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
-import type { EventsQuery } from '../../../src/client/timelineClient.ts';
-import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
+import type { EventsQuery } from '../../../src/client/historyClient.ts';
+import { type HistoryEntry, historyKinds } from '../../../src/contract/model/history.ts';
 import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
 import type { Banner, TableModel } from '../../../src/contract/pageElements.ts';
 import { allClusters } from '../../../src/domain/fleet/clusterNames.ts';
@@ -13,23 +13,23 @@ import { haStackStateMessages } from '../../../src/domain/states/haStackStateMes
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { guestTaskMessages } from '../../../src/ui/changes/guestTaskMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
-import { DiffedTable } from '../../../src/ui/table/diffedTable.ts';
-import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
-import { eventTable, type TimelineInput } from '../../../src/ui/timeline/eventTable.ts';
-import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
-import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
+import { changeText, eventRow, stateAfter, subjectText } from '../../../src/ui/history/eventRows.ts';
+import { eventTable, type HistoryInput } from '../../../src/ui/history/eventTable.ts';
+import { feedSources } from '../../../src/ui/history/feedSources.ts';
+import { historyContent } from '../../../src/ui/history/historyContent.ts';
+import { HistoryFeed } from '../../../src/ui/history/historyFeed.ts';
+import { type HistoryFilter, rangeMs, timeRangeOf } from '../../../src/ui/history/historyFilter.ts';
+import { historyPageMessages } from '../../../src/ui/history/historyPageMessages.ts';
+import { recordedStateMessages } from '../../../src/ui/history/recordedStateMessages.ts';
 import {
   gapSpans,
   type StripInput,
   stripText,
   subjectIntervals,
   toSegments,
-} from '../../../src/ui/timeline/strips.ts';
-import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
-import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
-import { rangeMs, type TimelineFilter } from '../../../src/ui/timeline/timelineFilter.ts';
-import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
-import { axisTicks, formatTimestamp } from '../../../src/ui/timeline/timeText.ts';
+} from '../../../src/ui/history/strips.ts';
+import { axisTicks, formatTimestamp } from '../../../src/ui/history/timeText.ts';
+import { DiffedTable } from '../../../src/ui/table/diffedTable.ts';
 import {
   buildEvent,
   buildEvents,
@@ -44,10 +44,10 @@ import { guestEvent, haEvent, type ModelFixture, onlyConnection, openModel } fro
 const minute = 60_000;
 const ago = (minutes: number): number => builtAtMs - minutes * minute;
 
-const defaultFilter: TimelineFilter = {
+const defaultFilter: HistoryFilter = {
   cluster: 'cluster:demo.prod',
   guest: null,
-  kinds: fleetEventKinds,
+  kinds: historyKinds,
   range: 'hour',
 };
 
@@ -59,9 +59,9 @@ interface PageParts {
 }
 
 /** Extracts the parts of the page that these tests check. */
-function pagePartsOf(input: TimelineInput): PageParts {
+function pagePartsOf(input: HistoryInput): PageParts {
   const events = new DiffedTable(() => eventTable(input));
-  const { blocks, choices = [], banners } = timelineContent(input, events);
+  const { blocks, choices = [], banners } = historyContent(input, events);
   const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
   return {
     strips: parts.flatMap((block) => (block.kind === 'strips' ? block.strips : [])),
@@ -72,15 +72,15 @@ function pagePartsOf(input: TimelineInput): PageParts {
 }
 
 /** Returns the page after its events have been loaded. */
-async function pageOf(fixture: ModelFixture, filter: TimelineFilter = defaultFilter): Promise<PageParts> {
+async function pageOf(fixture: ModelFixture, filter: HistoryFilter = defaultFilter): Promise<PageParts> {
   const { model } = fixture;
-  const feed = new TimelineFeed(feedSources(model, filter), () => builtAtMs - rangeMs[filter.range]);
+  const feed = new HistoryFeed(feedSources(model, filter), () => timeRangeOf(filter, builtAtMs).fromMs);
   await feed.refresh();
   return pagePartsOf({ model, filter, snapshot: feed.snapshot(), nowMs: builtAtMs });
 }
 
 function fixtureWith(
-  events: readonly FleetEvent[],
+  events: readonly HistoryEntry[],
   overrides: Parameters<typeof buildEvents>[1] = {},
 ): ModelFixture {
   const fixture = openModel({ demo: buildFleet('prod') });
@@ -96,14 +96,14 @@ const online = recordedStateMessages.online();
 const offline = recordedStateMessages.offline();
 const unknown = recordedStateMessages.unknown();
 const armed = haStackStateMessages.armed();
-const quorumLabel = timelinePageMessages.quorum();
+const quorumLabel = historyPageMessages.quorum();
 const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
 const runningOn = (node: string): string => onNode(guestStateMessages.running(), node);
 const downWith = (node: string): string => recordedStateMessages.downNodeOffline({ node });
 const timestamp = /.*\d\d:\d\d:\d\d/;
 
 describe('a guest that was destroyed', () => {
-  const ofGuest = (vmid: number, minutes: number, overrides: Partial<FleetEvent>): FleetEvent =>
+  const ofGuest = (vmid: number, minutes: number, overrides: Partial<HistoryEntry>): HistoryEntry =>
     buildEvent({
       ...{ id: `${vmid}/${minutes}`, kind: 'guest', subject: `guest:${vmid}`, vmid, name: null },
       ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...overrides },
@@ -129,14 +129,14 @@ describe('a guest that was destroyed', () => {
 
 describe('the timeline of a cluster that is not connected', () => {
   it('does not claim that there were no events', async () => {
-    assert.equal((await pageOf(fixtureWith([]))).table.emptyText, timelinePageMessages.noEvents());
+    assert.equal((await pageOf(fixtureWith([]))).table.emptyText, historyPageMessages.noEvents());
     const { table } = await pageOf(fixtureWith([]), { ...defaultFilter, cluster: 'cluster:removed.prod' });
-    assert.equal(table.emptyText, timelinePageMessages.noCluster());
+    assert.equal(table.emptyText, historyPageMessages.noCluster());
   });
 });
 
 describe('event descriptions', () => {
-  const changeOf = (overrides: Partial<FleetEvent>): string => changeText(buildEvent(overrides));
+  const changeOf = (overrides: Partial<HistoryEntry>): string => changeText(buildEvent(overrides));
 
   it('name the previous and the new state', () => {
     assert.equal(changeOf({}), `${online} → ${offline}`);
@@ -172,7 +172,7 @@ describe('event descriptions', () => {
     );
     assert.equal(
       changeOf({ kind: 'guest', subject: 'guest:104', from: null, to: 'stopped', node: 'pve1' }),
-      timelinePageMessages.newState({ state: onNode(guestStateMessages.stopped(), 'pve1') }),
+      historyPageMessages.newState({ state: onNode(guestStateMessages.stopped(), 'pve1') }),
     );
     assert.equal(
       changeOf({
@@ -221,6 +221,8 @@ describe('event descriptions', () => {
   it("give a task's name and result", () => {
     const task = { kind: 'task', subject: 'task:UPID', from: null, vmid: 101, detail: 'qmigrate' } as const;
     const migrate = guestTaskMessages.migrate();
+    const changeOf = (event: Partial<HistoryEntry>): string =>
+      `${changeText(buildEvent(event))}: ${stateAfter(buildEvent(event)).label}`;
     assert.equal(
       changeOf({ ...task, to: 'OK', endMs: builtAtMs }),
       `${migrate}: ${runStateMessages.completed()}`,
@@ -254,7 +256,7 @@ describe('event descriptions', () => {
     });
     assert.match(
       row.cells.details?.text ?? '',
-      messagePattern(timelinePageMessages.notBefore, { time: timestamp }),
+      messagePattern(historyPageMessages.notBefore, { time: timestamp }),
     );
   });
 });
@@ -262,7 +264,7 @@ describe('event descriptions', () => {
 describe('strips', () => {
   const segmentsOf = (input: StripInput) => toSegments(subjectIntervals(input), input);
   const window = { fromMs: ago(60), toMs: builtAtMs };
-  const segments = (events: readonly FleetEvent[], overrides: Partial<StripInput> = {}): string[] =>
+  const segments = (events: readonly HistoryEntry[], overrides: Partial<StripInput> = {}): string[] =>
     summarize(
       segmentsOf({
         window,
@@ -311,9 +313,9 @@ describe('strips', () => {
   });
 
   it('derive their gaps from the connection events', () => {
-    const reading = (minutes: number, from: string | null, to: string): FleetEvent =>
+    const reading = (minutes: number, from: string | null, to: string): HistoryEntry =>
       buildEvent({ kind: 'reading', subject: 'reading', atMs: ago(minutes), afterMs: null, from, to });
-    const spans = (...events: FleetEvent[]): number[][] =>
+    const spans = (...events: HistoryEntry[]): number[][] =>
       gapSpans(events, window).map(({ fromMs, toMs }) => [
         (builtAtMs - fromMs) / minute,
         (builtAtMs - toMs) / minute,
@@ -335,12 +337,12 @@ describe('strips', () => {
       gaps: [],
     });
     const until = (state: string, minutes: number) =>
-      timelinePageMessages.stateUntil({ state, time: formatTimestamp(ago(minutes), builtAtMs) });
+      historyPageMessages.stateUntil({ state, time: formatTimestamp(ago(minutes), builtAtMs) });
     assert.equal(
       stripText('pve3', list, builtAtMs),
-      `pve3: ${until(online, 40)}, ${until(offline, 30)}, ${timelinePageMessages.finalState({ state: online })}`,
+      `pve3: ${until(online, 40)}, ${until(offline, 30)}, ${historyPageMessages.finalState({ state: online })}`,
     );
-    assert.equal(stripText('pve3', [], builtAtMs), timelinePageMessages.stripEmpty({ subject: 'pve3' }));
+    assert.equal(stripText('pve3', [], builtAtMs), historyPageMessages.stripEmpty({ subject: 'pve3' }));
   });
 
   it('have an axis with a few round ticks', () => {
@@ -389,8 +391,8 @@ describe('timeline page', () => {
       page.strips.map(({ label }) => label),
       [
         quorumLabel,
-        timelinePageMessages.haManager(),
-        timelinePageMessages.haStack(),
+        historyPageMessages.haManager(),
+        historyPageMessages.haStack(),
         'pve1',
         'pve2',
         'pve3',
@@ -405,7 +407,8 @@ describe('timeline page', () => {
     assert.deepEqual(
       page.guests.map(({ value, label }) => [value, label]),
       [
-        ['', timelinePageMessages.allGuests()],
+        ['', historyPageMessages.allGuests()],
+        ...['pve1', 'pve2', 'pve3'].map((node) => [`node:${node}`, node]),
         ['101', 'VMID 101 (db-01)'],
       ],
     );
@@ -440,7 +443,7 @@ describe('timeline page', () => {
       `${unknown} 20-10`,
       `${runningOn('pve3')} 10-0`,
     ]);
-    assert.deepEqual(of(timelinePageMessages.haStack()), [
+    assert.deepEqual(of(historyPageMessages.haStack()), [
       `${armed} 60-20`,
       `${unknown} 20-10`,
       `${armed} 10-0`,
@@ -501,7 +504,7 @@ describe('timeline page', () => {
   });
 
   it("links each row's context menu to its record, unless the record no longer exists", async () => {
-    const about = async (overrides: Partial<FleetEvent>): Promise<string | null | undefined> => {
+    const about = async (overrides: Partial<HistoryEntry>): Promise<string | null | undefined> => {
       const page = await pageOf(fixtureWith([buildEvent({ id: 'one', atMs: ago(5), ...overrides })]));
       return page.table.rows[0]?.recordId;
     };
@@ -567,7 +570,7 @@ describe('timeline page', () => {
 
   it('keeps the loaded events and shows a banner when a refresh fails', async () => {
     const fixture = fixtureWith([buildEvent({ atMs: ago(30) })]);
-    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
+    const feed = new HistoryFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     onlyConnection(fixture).timeline = () =>
       Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
@@ -581,7 +584,7 @@ describe('timeline page', () => {
     assert.equal(page.table.rows.length, 1);
     assert.match(
       page.banners.at(-1)?.summary ?? '',
-      messagePattern(timelinePageMessages.loadFailed, { connection: 'demo' }),
+      messagePattern(historyPageMessages.loadFailed, { connection: 'demo' }),
     );
   });
 
@@ -592,7 +595,7 @@ describe('timeline page', () => {
     const page = await pageOf(fixture);
     assert.match(
       page.banners.at(-1)?.summary ?? '',
-      messagePattern(timelinePageMessages.notSupported, { connection: 'demo' }),
+      messagePattern(historyPageMessages.notSupported, { connection: 'demo' }),
     );
     for (const { segments } of page.strips) assert.ok(segments.every(({ tone }) => tone === 'unknown'));
   });
@@ -612,7 +615,7 @@ describe('timeline page', () => {
       retryAtMs: fixture.clock.now() + 1_000,
     });
     await fixture.clock.advance(10_000);
-    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
+    const feed = new HistoryFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     const page = pagePartsOf({
       model: fixture.model,
@@ -634,14 +637,15 @@ describe('a timeline with two queries to one server', () => {
       await new Promise(setImmediate);
       return buildEvents([]);
     };
-    const feed = new TimelineFeed([{ ...source, queries: [{ vmid: 101 }, {}] }], () => ago(60));
+    const feed = new HistoryFeed([{ ...source, queries: [{ vmid: 101 }, {}] }], () => ago(60));
     await feed.refresh();
     assert.equal(feed.snapshot().errors.get('demo')?.code, 'timeout');
   });
 });
 
 describe('loading events in pages', () => {
-  const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
+  const event = (index: number): HistoryEntry =>
+    buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
   const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
 
   function paged(fixture: ModelFixture): EventsQuery[] {
@@ -658,7 +662,7 @@ describe('loading events in pages', () => {
   it('loads older pages on demand, without gaps or duplicates', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const queries = paged(fixture);
-    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
+    const feed = new HistoryFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     assert.equal(feed.snapshot().events.length, 10);
     assert.equal(feed.snapshot().hasMore, true);
@@ -681,7 +685,7 @@ describe('loading events in pages', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
     onlyConnection(fixture).timeline = async () => buildEvents([task]);
-    const feed = new TimelineFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
+    const feed = new HistoryFeed(feedSources(fixture.model, defaultFilter), () => ago(60));
     await feed.refresh();
     let sinceMs = 0;
     onlyConnection(fixture).timeline = async (query) => {

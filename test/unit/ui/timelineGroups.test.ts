@@ -1,32 +1,33 @@
 import assert from 'node:assert/strict';
-import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
+import { type HistoryEntry, historyKinds } from '../../../src/contract/model/history.ts';
 import type { MissingPrivilege } from '../../../src/contract/model/missingPrivilege.ts';
 import type { TableRow } from '../../../src/contract/pageElements.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
-import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
-import { recordedStateMessages } from '../../../src/ui/timeline/recordedStateMessages.ts';
-import { timelinePageMessages } from '../../../src/ui/timeline/timelinePageMessages.ts';
+import { eventTable } from '../../../src/ui/history/eventTable.ts';
+import { historyPageMessages } from '../../../src/ui/history/historyPageMessages.ts';
+import { recordedStateMessages } from '../../../src/ui/history/recordedStateMessages.ts';
 import { buildEvent, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { guestEvent, haEvent, openModel } from './support.ts';
 
 const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 
 function rowsOf(
-  events: readonly FleetEvent[],
+  events: readonly HistoryEntry[],
   guest: number | null = null,
   missingReadPrivileges: MissingPrivilege[] = [],
 ): readonly TableRow[] {
   const { model } = openModel({ demo: buildFleet('prod', { missingReadPrivileges }) });
   return eventTable({
     model,
-    filter: { cluster: 'cluster:demo.prod', guest, kinds: fleetEventKinds, range: 'hour' },
+    filter: { cluster: 'cluster:demo.prod', guest, kinds: historyKinds, range: 'hour' },
     snapshot: {
       events: events.map((event, index) => ({ connectionId: 'demo', event: { ...event, id: `e${index}` } })),
       completeFromMs: new Map(),
       recordedFromMs: new Map(),
       errors: new Map(),
       notices: new Map(),
+      gaps: [],
       hasMore: false,
       isLoading: false,
     },
@@ -39,7 +40,7 @@ const changes = (rows: readonly TableRow[]): (string | undefined)[] =>
 const heads = (rows: readonly TableRow[]): TableRow[] =>
   rows.filter(({ parentId }) => parentId === undefined);
 
-function task(type: string, minutes: number, vmid: number | null): FleetEvent {
+function task(type: string, minutes: number, vmid: number | null): HistoryEntry {
   return buildEvent({
     kind: 'task',
     subject: `task:UPID:pve3:${type}`,
@@ -59,11 +60,11 @@ const fencing = recordedStateMessages.fencing();
 const runningOn = (node: string): string =>
   recordedStateMessages.onNode({ state: guestStateMessages.running(), node });
 const stopOnPve3 = `${runningOn('pve3')} → ${recordedStateMessages.onNode({ state: guestStateMessages.stopped(), node: 'pve3' })}`;
-const nodeSummary = timelinePageMessages.afterOffline({
-  change: timelinePageMessages.repeatedState({ state: online }),
+const nodeSummary = historyPageMessages.afterOffline({
+  change: historyPageMessages.repeatedState({ state: online }),
   duration: '10m',
 });
-const guestSummary = timelinePageMessages.afterDowntime({
+const guestSummary = historyPageMessages.afterDowntime({
   change: `${runningOn('pve3')} → ${runningOn('pve1')}`,
   duration: '6m',
 });
@@ -88,7 +89,7 @@ describe('groups of timeline events', () => {
     assert.equal(node?.cells.what?.text, changeTextMessages.node({ name: 'pve3' }));
     assert.equal(
       node?.cells.change?.text,
-      timelinePageMessages.guestsRecovered({ change: nodeSummary, count: 1 }),
+      historyPageMessages.guestsRecovered({ change: nodeSummary, count: 1 }),
     );
     assert.equal(node?.hasProblem, true, 'an outage remains a problem after it has ended');
     const parts = rows.filter(({ parentId }) => parentId === node?.id);
@@ -103,10 +104,10 @@ describe('groups of timeline events', () => {
 
   it('count the affected guests during an outage', () => {
     assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 2)))), [
-      timelinePageMessages.guestsDown({ change: `${online} → ${offline}`, count: 1 }),
+      historyPageMessages.guestsDown({ change: `${online} → ${offline}`, count: 1 }),
     ]);
     assert.deepEqual(changes(heads(rowsOf(loss.slice(0, 8)))), [
-      timelinePageMessages.guestsRecovered({ change: `${online} → ${fencing}`, count: 1 }),
+      historyPageMessages.guestsRecovered({ change: `${online} → ${fencing}`, count: 1 }),
     ]);
   });
 
@@ -115,7 +116,7 @@ describe('groups of timeline events', () => {
   });
 
   it('are a problem if a guest stopped unexpectedly', () => {
-    const shown = (...events: FleetEvent[]) =>
+    const shown = (...events: HistoryEntry[]) =>
       heads(rowsOf(events)).map(({ cells, hasProblem }) => [cells.change?.text, hasProblem]);
     const stop = guestEvent(20, 'running', 'stopped');
     assert.deepEqual(shown(stop), [[stopOnPve3, true]]);
@@ -123,8 +124,8 @@ describe('groups of timeline events', () => {
     assert.ok(shown(task('stopall', 20.1, null), stop).every(([, problem]) => problem === false));
     assert.deepEqual(shown(stop, guestEvent(19, 'stopped', 'running')), [
       [
-        timelinePageMessages.afterDowntime({
-          change: timelinePageMessages.repeatedState({ state: runningOn('pve3') }),
+        historyPageMessages.afterDowntime({
+          change: historyPageMessages.repeatedState({ state: runningOn('pve3') }),
           duration: '1m',
         }),
         true,
@@ -133,7 +134,7 @@ describe('groups of timeline events', () => {
   });
 
   it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
-    const isProblem = (events: readonly FleetEvent[], missing: MissingPrivilege[] = []) =>
+    const isProblem = (events: readonly HistoryEntry[], missing: MissingPrivilege[] = []) =>
       rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.hasProblem;
     const seenLate = { ...guestEvent(5, 'running', 'stopped'), afterMs: ago(55) };
     assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);

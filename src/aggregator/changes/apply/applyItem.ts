@@ -123,6 +123,8 @@ export async function applyItem(
       node: diff.payload.node,
       changes: replanned.prepared.changes.map(({ key }) => key),
       payload: diff.payload,
+      ...(diff.op === 'update' && { settings: replanned.prepared.changes }),
+      proxmox_users: options.cluster.users,
     },
   };
   const resolved = replanned.prepared.resolvedDiff ?? diff;

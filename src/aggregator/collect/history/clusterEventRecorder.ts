@@ -104,6 +104,11 @@ export class ClusterEventRecorder implements Disposable {
     );
   }
 
+  /** Stores the latest tasks. Never rejects. */
+  readTasks(): Promise<void> {
+    return this.#tasks.readIfOlder();
+  }
+
   /** Resolves when all queued changes were written or the write has failed. */
   async flush(): Promise<void> {
     await this.#pendingLoad;

@@ -1,7 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { csvCell } from '../../../base/csv.ts';
-import type { FleetEvent } from '../../../contract/model/fleetEvent.ts';
-import type { HistoryFilter, HistoryPosition, HistoryStore } from '../../store/records/historyStore.ts';
+import type { HistoryEntry } from '../../../contract/model/history.ts';
 
 const pageSize = 1_000;
 
@@ -23,24 +22,30 @@ const columns = [
   'id',
 ] as const;
 
-/** Exports timeline events, newest first, as JSON or as CSV (RFC 4180) with a header and ISO times in UTC. */
-export async function* exportEvents(
-  store: HistoryStore,
-  filter: HistoryFilter,
+/** The columns of an exported history. Those of the timeline are released, so they stay the same. */
+const historyColumns = [...columns, 'actor', 'settings', 'result', 'message'] as const;
+
+/** Returns a page of entries, and the position of the next one. */
+type ReadPage<Position> = (
+  before: Position | null,
+  limit: number,
+) => Promise<{ readonly events: readonly HistoryEntry[]; readonly next: Position | null }>;
+
+/** Exports the timeline or the history, newest first, as JSON or as CSV (RFC 4180) with a header and ISO times in UTC. */
+export async function* exportEvents<Position>(
+  readPage: ReadPage<Position>,
+  list: 'timeline' | 'history',
   format: 'json' | 'csv',
 ): AsyncGenerator<string> {
   const isCsv = format === 'csv';
+  const names = list === 'history' ? historyColumns : columns;
   let isFirst = true;
   // The header is sent with the first page, so that a store failure is detected before anything is sent.
-  let text = isCsv ? `${columns.join(',')}\r\n` : '[';
-  for (let before: HistoryPosition | null = null; ; ) {
-    const { events, next }: Awaited<ReturnType<HistoryStore['page']>> = await store.page(
-      filter,
-      before,
-      pageSize,
-    );
+  let text = isCsv ? `${names.join(',')}\r\n` : '[';
+  for (let before: Position | null = null; ; ) {
+    const { events, next }: Awaited<ReturnType<typeof readPage>> = await readPage(before, pageSize);
     for (const event of events) {
-      text += isCsv ? csvLine(event) : `${isFirst ? '\n' : ',\n'}${JSON.stringify(event)}`;
+      text += isCsv ? csvLine(event, names) : `${isFirst ? '\n' : ',\n'}${JSON.stringify(event)}`;
       isFirst = false;
     }
     yield text;
@@ -53,10 +58,11 @@ export async function* exportEvents(
   if (!isCsv) yield '\n]\n';
 }
 
-function csvLine(event: FleetEvent): string {
-  const { atMs, afterMs, endMs, ...rest } = event;
-  const record = { ...rest, time: iso(atMs), notBefore: iso(afterMs), end: iso(endMs) };
-  return `${columns.map((name) => csvCell(record[name])).join(',')}\r\n`;
+function csvLine(event: HistoryEntry, names: readonly (typeof historyColumns)[number][]): string {
+  const { atMs, afterMs, endMs, settings, ...rest } = event;
+  const times = { time: iso(atMs), notBefore: iso(afterMs), end: iso(endMs) };
+  const record = { ...rest, ...times, settings: settings && JSON.stringify(settings) };
+  return `${names.map((name) => csvCell(record[name] ?? null)).join(',')}\r\n`;
 }
 
 function iso(ms: number | null): string | null {

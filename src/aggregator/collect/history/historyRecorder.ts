@@ -4,9 +4,11 @@ import type { Logger } from '../../../base/logger.ts';
 import type { HistoryConfig } from '../../../contract/config/aggregatorConfig.ts';
 import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
 import { fleetListNames } from '../../../contract/model/fleetLists.ts';
+import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { HistoryStore } from '../../store/records/historyStore.ts';
 import type { FleetCollector, ListResult } from '../collector.ts';
 import { ClusterEventRecorder } from './clusterEventRecorder.ts';
+import { SettingsRecorder } from './settingsRecorder.ts';
 
 /** Records the timeline of all clusters, and prunes old events. */
 
@@ -15,6 +17,10 @@ export interface HistoryRecorderOptions {
   /** The current clusters. */
   readonly clusters: readonly { readonly key: string; readonly readTasks: () => Promise<ListResult> }[];
   readonly store: HistoryStore;
+  /** The sources of changed guest settings. Without them, settings are not recorded. */
+  readonly settings?: Pick<FleetCollector, 'guestConfigCache' | 'records'> & {
+    readonly journal: AuditJournal | null;
+  };
   readonly config: HistoryConfig;
   readonly clock: Clock;
   /** Returns the current time according to a cluster, in epoch milliseconds, or `null` if none responds. */
@@ -27,9 +33,13 @@ export interface HistoryRecorder {
   readonly config: HistoryConfig;
   /** Resolves when all changes observed so far are written. */
   flush(): Promise<void>;
+  /** Records the latest tasks and logged changes of a cluster, and any change to these guests. Never rejects. */
+  catchUp(cluster: string, vmids: readonly number[]): Promise<void>;
   dispose(): Promise<void>;
 }
 
+/** In a larger fleet, the settings of a guest are read only from its first change on. */
+const maxGuestsWithBaseline = 5_000;
 const pruneIntervalMs = 3_600_000;
 /** The delay before retrying when no cluster reported its time. */
 const timeRetryMs = 300_000;
@@ -48,9 +58,31 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     recorders.set(key, recorder);
     return recorder;
   };
+  const settingsRecorders = new Map<string, SettingsRecorder>();
+  const updateSettings = (key: string, { records, removed }: ClusterDelta): void => {
+    const { settings } = options;
+    const [cache, all] = [settings?.guestConfigCache(key), settings?.records(key)];
+    if (settings === undefined || cache == null || all == null) return;
+    const known = settingsRecorders.get(key);
+    if (known?.cache === cache) {
+      known.update(records, removed, all);
+      return;
+    }
+    // A reconfigured cluster has a new cache.
+    known?.dispose();
+    const readsAllGuests = (): boolean =>
+      options.clusters.reduce((sum, other) => sum + (settings.records(other.key)?.guests.length ?? 0), 0) <=
+      maxGuestsWithBaseline;
+    const { journal } = settings;
+    const recorder = new SettingsRecorder({ key, cache, store, journal, clock, logger, readsAllGuests });
+    settingsRecorders.set(key, recorder);
+    recorder.update(all, [], all);
+  };
   let pendingFlushes: Promise<unknown> = Promise.resolve();
   /** Removing a cluster from the aggregator must not be recorded as the removal of its nodes and guests. */
   const close = (key: string): void => {
+    settingsRecorders.get(key)?.dispose();
+    settingsRecorders.delete(key);
     const recorder = recorders.get(key);
     if (recorder === undefined) return;
     recorders.delete(key);
@@ -65,7 +97,10 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
       close(key);
       parts.delete(key);
     }
-    for (const [key, part] of parts) getOrCreateRecorder(key)?.update(part.records, part.removed);
+    for (const [key, part] of parts) {
+      getOrCreateRecorder(key)?.update(part.records, part.removed);
+      updateSettings(key, part);
+    }
   };
   apply(collector.snapshot(), []);
   const changes = collector.onDidChange((delta) => apply(delta.upserted, delta.removed));
@@ -102,12 +137,18 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     store,
     config,
     flush,
+    async catchUp(cluster, vmids) {
+      await Promise.all([
+        recorders.get(cluster)?.readTasks(),
+        settingsRecorders.get(cluster)?.catchUp(vmids),
+      ]);
+    },
     async dispose() {
       isDisposed = true;
       changes.dispose();
       watch?.dispose();
       pruneTimer?.dispose();
-      for (const recorder of recorders.values()) recorder.dispose();
+      for (const recorder of [...recorders.values(), ...settingsRecorders.values()]) recorder.dispose();
       await flush();
       await pendingPrune;
     },

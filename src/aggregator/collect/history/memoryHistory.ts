@@ -2,6 +2,8 @@ import { type Clock, systemClock } from '../../../base/clock.ts';
 import { canAccessCluster } from '../../../contract/clusterLimit.ts';
 import type { FleetEvent } from '../../../contract/model/fleetEvent.ts';
 import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../../contract/model/history.ts';
+import type { SettingsBaseline } from '../../store/records/historyStore.ts';
 import {
   type ClusterTask,
   classifyChange,
@@ -18,7 +20,7 @@ import { taskEvent } from '../../store/records/taskEvents.ts';
 
 interface Row {
   readonly row: number;
-  readonly event: FleetEvent;
+  readonly event: HistoryEntry;
 }
 
 /**
@@ -30,7 +32,9 @@ interface Row {
 export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = systemClock): HistoryStore {
   const clusters = new Map<string, Map<string, LastState & { readonly seq: number }>>();
   const rows: Row[] = [];
-  const taskRows = new Map<string, Row>();
+  /** The rows of tasks and changed settings, which can be saved repeatedly. */
+  const rowsById = new Map<string, Row>();
+  const baselines = new Map<string, SettingsBaseline>();
   let lastRowId = 0;
   /** Events before this time may have been dropped. */
   let droppedBeforeMs = 0;
@@ -41,7 +45,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     return lastStates;
   };
   /** Inserts an event in chronological order. */
-  const insert = (event: FleetEvent): Row => {
+  const insert = (event: HistoryEntry): Row => {
     lastRowId += 1;
     const row = { row: lastRowId, event };
     let index = rows.length;
@@ -53,10 +57,10 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
   const drop = (count: number): void => {
     for (const { event } of rows.splice(0, count)) {
       droppedBeforeMs = Math.max(droppedBeforeMs, event.atMs + 1);
-      taskRows.delete(event.id);
+      rowsById.delete(event.id);
     }
   };
-  const replace = (before: Row, event: FleetEvent): Row => {
+  const replace = (before: Row, event: HistoryEntry): Row => {
     const index = rows.indexOf(before);
     const row = { row: before.row, event };
     if (index !== -1) rows[index] = row;
@@ -103,6 +107,17 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
       return Promise.resolve();
     },
 
+    baseline: (cluster, vmid) => Promise.resolve(baselines.get(`${cluster}/${vmid}`) ?? null),
+    saveSettings(cluster, vmid, baseline, events) {
+      const key = `${cluster}/${vmid}`;
+      const storedSeq = baselines.get(key)?.seq;
+      if (baseline === null) baselines.delete(key);
+      else if (storedSeq === undefined || storedSeq === baseline.seq - 1) baselines.set(key, baseline);
+      else return Promise.resolve(false);
+      for (const event of events)
+        if (event.atMs >= droppedBeforeMs && !rowsById.has(event.id)) rowsById.set(event.id, insert(event));
+      return Promise.resolve(true);
+    },
     page: (filter, before, limit) => Promise.resolve(readPage(rows, filter, before, limit)),
 
     listRecordedSince: () =>
@@ -124,10 +139,10 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
   function saveTask(cluster: string, task: ClusterTask): void {
     const event = taskEvent(cluster, task);
     if (event.atMs < droppedBeforeMs) return;
-    const known = taskRows.get(event.id);
-    if (known === undefined) taskRows.set(event.id, insert(event));
+    const known = rowsById.get(event.id);
+    if (known === undefined) rowsById.set(event.id, insert(event));
     else if (known.event.endMs === null && event.endMs !== null)
-      taskRows.set(event.id, replace(known, event));
+      rowsById.set(event.id, replace(known, event));
   }
 }
 
@@ -167,7 +182,7 @@ function readPage(
   before: HistoryPosition | null,
   limit: number,
 ): HistoryPage {
-  const events: FleetEvent[] = [];
+  const events: HistoryEntry[] = [];
   let last: Row | null = null;
   for (let index = rows.length - 1; index >= 0; index -= 1) {
     const row = rows[index];
@@ -186,12 +201,14 @@ function isBefore({ event, row }: Row, position: HistoryPosition | null): boolea
   );
 }
 
-function matchesFilter(event: FleetEvent, filter: HistoryFilter): boolean {
-  const { clusters = null, cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
+function matchesFilter(event: HistoryEntry, filter: HistoryFilter): boolean {
+  const { clusters = null, cluster, vmid, vmids, subjects, node, kinds, sinceMs, untilMs } = filter;
   return (
     canAccessCluster({ clusters }, event.cluster) &&
     (cluster === undefined || event.cluster === cluster) &&
     (vmid === undefined || event.vmid === vmid) &&
+    (vmids === undefined || vmids.some((candidate) => candidate === event.vmid)) &&
+    (subjects === undefined || subjects.includes(event.subject)) &&
     (node === undefined || event.node === node || event.fromNode === node) &&
     (kinds === undefined || kinds.length === 0 || kinds.some((kind) => kind === event.kind)) &&
     (sinceMs === undefined || event.atMs >= sinceMs) &&

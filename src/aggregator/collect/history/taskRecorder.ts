@@ -25,7 +25,7 @@ export class TaskRecorder {
   readonly #options: TaskRecorderOptions;
   #lastReadMs = Number.NEGATIVE_INFINITY;
   #changedMs = Number.NEGATIVE_INFINITY;
-  #isReading = false;
+  #pendingRead: Promise<void> | null = null;
   /** The UPIDs of finished tasks that are already stored. */
   #finished = new Set<string>();
 
@@ -37,19 +37,23 @@ export class TaskRecorder {
   readIfDue(hasChanged: boolean): void {
     const nowMs = this.#options.clock.monotonicMs();
     if (hasChanged) this.#changedMs = nowMs;
-    if (
-      this.#isReading ||
-      nowMs - this.#lastReadMs < (this.#isCaughtUp(nowMs) ? idleIntervalMs : afterChangeIntervalMs)
-    )
-      return;
-    this.#lastReadMs = nowMs;
-    this.#isReading = true;
-    const { key, logger } = this.#options;
-    this.#read()
-      .catch((error: unknown) => logger.debug('could not add tasks to the timeline', { cluster: key, error }))
-      .finally(() => {
-        this.#isReading = false;
-      });
+    void this.readIfOlder(this.#isCaughtUp(nowMs) ? idleIntervalMs : afterChangeIntervalMs);
+  }
+
+  /** Reads the tasks unless that was done recently, and resolves when they are stored. Never rejects. */
+  async readIfOlder(maxAgeMs = afterChangeIntervalMs): Promise<void> {
+    const { key, logger, clock } = this.#options;
+    if (this.#pendingRead === null && clock.monotonicMs() - this.#lastReadMs >= maxAgeMs) {
+      this.#lastReadMs = clock.monotonicMs();
+      this.#pendingRead = this.#read()
+        .catch((error: unknown) =>
+          logger.debug('could not add tasks to the timeline', { cluster: key, error }),
+        )
+        .finally(() => {
+          this.#pendingRead = null;
+        });
+    }
+    await this.#pendingRead;
   }
 
   /** Whether tasks were read after the last change, and again after Proxmox had time to list all related tasks. */

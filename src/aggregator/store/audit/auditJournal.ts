@@ -46,7 +46,11 @@ export interface AuditCompletion {
 }
 
 /** Selects audit entries. A restriction to certain clusters also excludes the entries that belong to no cluster. */
-export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'> & Partial<ClusterLimit>;
+export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'> &
+  Partial<ClusterLimit> & {
+    /** Matches any of these targets. It must not be empty. */
+    readonly targets?: readonly string[] | undefined;
+  };
 
 export interface AuditJournalOptions {
   /** Pass a transaction to commit the rows with it. On PostgreSQL, all other journal writers wait until it ends. */
@@ -230,12 +234,13 @@ export class AuditJournal {
   }
 
   /** Selects the rows of the entries that match a filter, including their end rows. */
-  #selectMatching({ result, from, to, clusters = null, ...filters }: AuditFilter) {
+  #selectMatching({ result, from, to, clusters = null, targets, ...filters }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
       const expected = filters[column];
       if (expected !== undefined) select = select.where(`a.${column}`, '=', expected);
     }
+    if (targets !== undefined) select = select.where('a.target', 'in', targets);
     if (clusters !== null) select = select.where('a.cluster', 'in', clusters);
     if (from !== undefined) select = select.where('a.at_ms', '>=', Math.floor(from * 1000));
     if (to !== undefined) select = select.where('a.at_ms', '<=', Math.floor(to * 1000));

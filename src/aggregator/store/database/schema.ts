@@ -318,7 +318,7 @@ export interface TimelineEventsTable {
   /** The subject of the event. */
   lane: string;
   seq: number;
-  kind: FleetEventKind;
+  kind: FleetEventKind | 'config';
   vmid: number | null;
   name: string | null;
   at_ms: number;
@@ -329,9 +329,21 @@ export interface TimelineEventsTable {
   from_node: string | null;
   to_state: string | null;
   to_node: string | null;
+  /** For the kind `config`, the changed settings as JSON. */
   detail: string | null;
-  /** The user who started a task. */
+  /** The Proxmox user who started a task or changed settings. */
   actor: string | null;
+}
+
+/** The last known settings of each guest, without secrets. */
+export interface GuestSettingsTable {
+  cluster: string;
+  vmid: number;
+  seq: number;
+  read_at_ms: number;
+  settings_json: string;
+  /** The IDs of the log lines and journal entries that the settings already reflect. */
+  sources_json: string;
 }
 
 /** The endpoints that the NetBox plugin has registered. */
@@ -486,6 +498,7 @@ export interface StoreSchema {
   deletion_history: RequestHistoryTable;
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
+  guest_settings: GuestSettingsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
   leases: LeasesTable;
   people: PeopleTable;

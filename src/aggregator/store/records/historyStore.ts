@@ -1,5 +1,6 @@
 import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
-import type { FleetEvent, FleetEventKind } from '../../../contract/model/fleetEvent.ts';
+import type { FleetEventKind } from '../../../contract/model/fleetEvent.ts';
+import type { HistoryEntry, HistoryKind } from '../../../contract/model/history.ts';
 
 /** The storage interface of the timeline, and the rules that its implementations share. */
 
@@ -49,12 +50,26 @@ export interface ClusterTask {
   readonly status: string | null;
 }
 
+/** The last known settings of a guest, without secrets. */
+export interface SettingsBaseline {
+  /** Increases by one with each write, starting at 1. */
+  readonly seq: number;
+  readonly readAtMs: number;
+  readonly settings: Readonly<Record<string, string>>;
+  /** The IDs of the log lines and journal entries that the settings already reflect. */
+  readonly sources: readonly string[];
+}
+
 export interface HistoryFilter extends Partial<ClusterLimit> {
   readonly cluster?: string | undefined;
   readonly vmid?: number | undefined;
+  /** Matches any of these guests. It must not be empty. */
+  readonly vmids?: readonly number[] | undefined;
+  /** Matches any of these subjects. It must not be empty. */
+  readonly subjects?: readonly string[] | undefined;
   readonly node?: string | undefined;
   /** Empty matches every kind. */
-  readonly kinds?: readonly FleetEventKind[] | undefined;
+  readonly kinds?: readonly HistoryKind[] | undefined;
   readonly sinceMs?: number | undefined;
   readonly untilMs?: number | undefined;
 }
@@ -66,7 +81,7 @@ export interface HistoryPosition {
 }
 
 export interface HistoryPage {
-  readonly events: FleetEvent[];
+  readonly events: HistoryEntry[];
   /** The cursor for the next page, or `null` on the last page. */
   readonly next: HistoryPosition | null;
 }
@@ -85,6 +100,19 @@ export interface HistoryStore {
   /** Records a successful poll, and returns the current state of the subject `reading`. */
   recordPoll(cluster: string, atMs: number): Promise<LastState | null>;
   saveTasks(cluster: string, tasks: readonly ClusterTask[]): Promise<void>;
+  baseline(cluster: string, vmid: number): Promise<SettingsBaseline | null>;
+  /**
+   * Stores a guest's settings together with the `config` events that led to them. Stores nothing and returns false if
+   * another aggregator has stored this `seq`.
+   *
+   * @param baseline `null` removes the settings, because the guest no longer exists.
+   */
+  saveSettings(
+    cluster: string,
+    vmid: number,
+    baseline: SettingsBaseline | null,
+    events: readonly HistoryEntry[],
+  ): Promise<boolean>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
   /** Returns the start of each cluster's recorded history. `reading` events mark any later gaps. */

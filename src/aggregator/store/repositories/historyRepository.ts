@@ -1,16 +1,21 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
+import { z } from 'zod';
 import type { Clock } from '../../../base/clock.ts';
-import type { FleetEvent, FleetEventKind } from '../../../contract/model/fleetEvent.ts';
 import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
+import {
+  type HistoryEntry,
+  historyEntrySchema,
+  settingChangeSchema,
+} from '../../../contract/model/history.ts';
 import type {
   StoreSchema,
   TimelineEventRow,
   TimelineEventsTable,
   TimelineLaneRow,
 } from '../database/schema.ts';
+import type { SettingsBaseline } from '../records/historyStore.ts';
 import {
-  type ClusterTask,
   classifyChange,
   clockSkewMs,
   eventId,
@@ -90,7 +95,9 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
     async saveTasks(cluster, tasks) {
       const beforeMs = await readPruneCutoff(db);
       await db.transaction().execute(async (tx) => {
-        const rows = tasks.map((task) => taskRow(cluster, task)).filter(({ at_ms }) => at_ms >= beforeMs);
+        const rows = tasks
+          .map((task) => toRow(taskEvent(cluster, task)))
+          .filter(({ at_ms }) => at_ms >= beforeMs);
         rows.sort((a, b) => (a.lane < b.lane ? -1 : 1));
         for (const chunk of chunks(rows, rowsPerStatement)) {
           await tx
@@ -107,6 +114,36 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
             )
             .execute();
         }
+      });
+    },
+
+    async baseline(cluster, vmid) {
+      const row = await db
+        .selectFrom('guest_settings')
+        .selectAll()
+        .where((where) => where.and({ cluster, vmid }))
+        .executeTakeFirst();
+      if (row === undefined) return null;
+      return {
+        seq: row.seq,
+        readAtMs: row.read_at_ms,
+        settings: z.record(z.string(), z.string()).parse(JSON.parse(row.settings_json)),
+        sources: z.array(z.string()).parse(JSON.parse(row.sources_json)),
+      };
+    },
+
+    async saveSettings(cluster, vmid, baseline, events) {
+      const beforeMs = events.length === 0 ? 0 : await readPruneCutoff(db);
+      return db.transaction().execute(async (tx) => {
+        if (!(await replaceBaseline(tx, cluster, vmid, baseline))) return false;
+        const rows = events.filter(({ atMs }) => atMs >= beforeMs).map(toRow);
+        for (const chunk of chunks(rows, rowsPerStatement))
+          await tx
+            .insertInto('timeline_events')
+            .values(chunk.map(withoutNul))
+            .onConflict((conflict) => conflict.columns(['cluster', 'lane', 'seq']).doNothing())
+            .execute();
+        return true;
       });
     },
 
@@ -275,6 +312,39 @@ async function compareAndSet(
   return numUpdatedRows === 1n;
 }
 
+/** Returns false if the stored settings are not the predecessor of the new ones. */
+async function replaceBaseline(
+  db: Transaction<StoreSchema>,
+  cluster: string,
+  vmid: number,
+  baseline: SettingsBaseline | null,
+): Promise<boolean> {
+  if (baseline === null) {
+    await db
+      .deleteFrom('guest_settings')
+      .where((where) => where.and({ cluster, vmid }))
+      .execute();
+    return true;
+  }
+  const row = {
+    seq: baseline.seq,
+    read_at_ms: baseline.readAtMs,
+    settings_json: JSON.stringify(baseline.settings),
+    sources_json: JSON.stringify(baseline.sources),
+  };
+  const { numInsertedOrUpdatedRows } = await db
+    .insertInto('guest_settings')
+    .values({ cluster, vmid, ...row })
+    .onConflict((conflict) =>
+      conflict
+        .columns(['cluster', 'vmid'])
+        .doUpdateSet(row)
+        .where('guest_settings.seq', '=', baseline.seq - 1),
+    )
+    .executeTakeFirst();
+  return numInsertedOrUpdatedRows === 1n;
+}
+
 async function writeEvents(db: Transaction<StoreSchema>, events: readonly NewEvent[]): Promise<void> {
   for (const chunk of chunks(events, rowsPerStatement))
     await db.insertInto('timeline_events').values(chunk.map(withoutNul)).execute();
@@ -313,13 +383,15 @@ async function savePruneCutoff(db: Kysely<StoreSchema>, untilMs: number): Promis
 }
 
 function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, filter: HistoryFilter) {
-  const { clusters = null, cluster, vmid, node, kinds, sinceMs, untilMs } = filter;
+  const { clusters = null, cluster, vmid, vmids, subjects, node, kinds, sinceMs, untilMs } = filter;
   return [
     ...(clusters === null ? [] : [where('cluster', 'in', clusters)]),
     ...(cluster === undefined ? [] : [where('cluster', '=', cluster)]),
     ...(vmid === undefined ? [] : [where('vmid', '=', vmid)]),
+    ...(vmids === undefined ? [] : [where('vmid', 'in', vmids)]),
+    ...(subjects === undefined ? [] : [where('lane', 'in', subjects)]),
     ...(node === undefined ? [] : [where.or([where('to_node', '=', node), where('from_node', '=', node)])]),
-    ...(kinds === undefined || kinds.length === 0 ? [] : [where('kind', 'in', kinds)]),
+    ...(kinds === undefined || kinds.length === 0 ? [] : [where('kind', 'in', kinds as NewEvent['kind'][])]),
     ...(sinceMs === undefined ? [] : [where('at_ms', '>=', sinceMs)]),
     ...(untilMs === undefined ? [] : [where('at_ms', '<=', untilMs)]),
   ];
@@ -362,13 +434,13 @@ function eventRow(
   };
 }
 
-function taskRow(cluster: string, task: ClusterTask): NewEvent {
-  const event = taskEvent(cluster, task);
+/** Converts an event that is the only one of its subject. */
+function toRow(event: HistoryEntry): NewEvent {
   return {
-    cluster,
+    cluster: event.cluster,
     lane: event.subject,
     seq: 1,
-    kind: event.kind as FleetEventKind,
+    kind: event.kind as NewEvent['kind'],
     vmid: event.vmid,
     name: event.name,
     at_ms: event.atMs,
@@ -376,9 +448,9 @@ function taskRow(cluster: string, task: ClusterTask): NewEvent {
     end_ms: event.endMs,
     from_state: event.from,
     from_node: event.fromNode,
-    to_state: event.to,
+    to_state: event.result ?? event.to,
     to_node: event.node,
-    detail: event.detail,
+    detail: event.settings === undefined ? event.detail : JSON.stringify(event.settings),
     actor: event.user,
   };
 }
@@ -393,7 +465,7 @@ function toLastState(row: TimelineLaneRow): LastState {
   };
 }
 
-function toEvent(row: TimelineEventRow): FleetEvent {
+function toEvent(row: TimelineEventRow): HistoryEntry {
   return {
     id: eventId(row.cluster, row.lane, row.seq),
     cluster: row.cluster,
@@ -410,6 +482,12 @@ function toEvent(row: TimelineEventRow): FleetEvent {
     node: row.to_node,
     detail: row.detail,
     user: row.actor,
+    ...(row.kind === 'config' && {
+      to: null,
+      detail: null,
+      settings: z.array(settingChangeSchema).parse(JSON.parse(row.detail ?? '[]')),
+      result: historyEntrySchema.shape.result.parse(row.to_state),
+    }),
   };
 }
 

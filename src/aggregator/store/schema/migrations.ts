@@ -35,6 +35,7 @@ import { sessionTables } from './migrations/028Sessions.ts';
 import { missedOutages } from './migrations/029MissedOutages.ts';
 import { reportedOrphans } from './migrations/030ReportedOrphans.ts';
 import { restoresAndRenames } from './migrations/031RestoresAndRenames.ts';
+import { guestSettings } from './migrations/032GuestSettings.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -70,6 +71,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '029MissedOutages': { up: missedOutages },
     '030ReportedOrphans': { up: reportedOrphans },
     '031RestoresAndRenames': { up: restoresAndRenames },
+    '032GuestSettings': { up: guestSettings },
   };
 }
 

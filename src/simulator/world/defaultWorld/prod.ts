@@ -24,6 +24,12 @@ export function prodSpec(): ClusterSpec {
     scheduler: 'static',
     tagColors: { prod: 'c62828:ffffff', web: '1e88e5', db: '6a1b9a:ffffff' },
     nodeVlans: [40],
+    pastChanges: [
+      { vmid: 1011, user: 'dba@pve', ageHours: 20.4, keys: ['cores', 'memory'] },
+      { vmid: 1010, user: 'dba@pve', ageHours: 5.2, keys: ['memory'] },
+      { vmid: 1002, user: 'ci@pve!deploy', ageHours: 2.7, keys: ['tags'] },
+      { vmid: 1001, user: 'root@pam', ageHours: 0.6, keys: ['cores'] },
+    ],
     master: 'px-02',
     nodes: [1, 2, 3, 4, 5].map((index) => ({
       name: `px-0${index}`,

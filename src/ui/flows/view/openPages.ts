@@ -2,7 +2,6 @@ import { allClusters } from '../../../domain/fleet/clusterNames.ts';
 import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
 import { nodePageMessages } from '../../node/nodePageMessages.ts';
 import { tabInput } from '../../pages/blocks.ts';
-import { failedTasksPageKey } from '../../tasks/failedTasksPage.ts';
 import { knownRecordId, rowIdOf } from '../commandArguments.ts';
 import { commandMessages, pickerMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -30,13 +29,6 @@ export async function showCapacity({ model, host }: FlowContext, argument: unkno
   const id = knownRecordId(model, argument);
   const scopeId = id === null || model.storage(id) !== undefined ? id : model.clusterIdOf(id);
   await host.openPage('proxbox.capacity', scopeId ?? allClusters);
-}
-
-/** Opens the failed tasks of a node, of a record's cluster, or of all clusters. */
-export async function showFailedTasks({ model, host }: FlowContext, argument: unknown): Promise<void> {
-  const id = knownRecordId(model, argument);
-  const scopeId = id === null || model.node(id) !== undefined ? id : model.clusterIdOf(id);
-  await host.openPage('proxbox.tasks', failedTasksPageKey(scopeId ?? null));
 }
 
 /**

@@ -62,6 +62,7 @@ export function startTestServer(
       store: createMemoryHistory(1_000),
       config: { retentionDays: 30, maxRows: 1_000, readAlways: false },
       flush: () => Promise.resolve(),
+      catchUp: () => Promise.resolve(),
       dispose: () => Promise.resolve(),
     },
     keys,

@@ -6,9 +6,9 @@ import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { alarmKindsForBanner } from '../../../../src/ui/cluster/tabTones.ts';
 import { cephCards, cephStorageFacts } from '../../../../src/ui/haStatus/cephCard.ts';
+import { stripRows } from '../../../../src/ui/history/stripRows.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
-import { stripRows } from '../../../../src/ui/timeline/stripRows.ts';
 import { FakeCeph, type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
 import {
   buildGuest,

@@ -66,6 +66,11 @@ describe('the active alarms on the Alarms page', () => {
       [101, 106, 111].map((vmid) => ({ kind: 'open', id: `guest:c0.prod/${vmid}` })),
     );
     assert.equal(lineText(lines.get(messages.nextStep()) ?? ''), stateMessages.checkPowerAndNetwork());
+    assert.deepEqual(buttons.buttons.find(({ label }) => label === messages.recentChanges())?.action, {
+      kind: 'timeline',
+      id: 'node:c0.prod/pve2',
+      vmids: [101, 106, 111],
+    });
     await view.click(buttons.buttons.at(-1)?.action);
     assert.deepEqual(view.commands, [['proxbox.alarm.silence', { alarm: 'nodeLost node:c0.prod/pve2' }]]);
   });

@@ -10,7 +10,7 @@ import { Emitter } from '../../../../../src/base/event.ts';
 import { toDisposable } from '../../../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../../../src/base/logger.ts';
 import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../../../src/contract/model/fleet.ts';
-import type { FleetEvent } from '../../../../../src/contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../../../../src/contract/model/history.ts';
 import { FakeClock, settle } from '../../../../support/fakeClock.ts';
 import { buildDelta, buildError, buildFleet, buildSnapshot } from '../../../../support/fleetBuilders.ts';
 import { toListResult } from '../../../../support/listResults.ts';
@@ -107,7 +107,7 @@ export class RecordedFleet {
   }
 
   /** Returns all stored events, oldest first. */
-  async events(): Promise<FleetEvent[]> {
+  async events(): Promise<HistoryEntry[]> {
     const { events } = await this.store.page({}, null, 1_000);
     return events.reverse();
   }
@@ -119,7 +119,7 @@ export class RecordedFleet {
 }
 
 /** Formats an event as `kind subject from@node>to@node`. */
-export function formatEvent({ kind, subject, from, fromNode, to, node }: FleetEvent): string {
+export function formatEvent({ kind, subject, from, fromNode, to, node }: HistoryEntry): string {
   const side = (state: string | null, nodeName: string | null): string =>
     `${state}${nodeName === null ? '' : `@${nodeName}`}`;
   return `${kind} ${subject} ${side(from, fromNode)}>${side(to, node)}`;

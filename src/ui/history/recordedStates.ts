@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { haMasterSchema } from '../../contract/model/cluster.ts';
-import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
+import type { HistoryEntry, HistoryKind } from '../../contract/model/history.ts';
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire, parseWire } from '../../contract/wireNames.ts';
@@ -15,7 +15,7 @@ import { recordedStateMessages } from './recordedStateMessages.ts';
 /** Maps the states in recorded events to display states. */
 
 /** The state of a timeline subject at one point in time. */
-export type RecordedState = Pick<FleetEvent, 'kind' | 'subject'> & {
+export type RecordedState = Pick<HistoryEntry, 'kind' | 'subject'> & {
   readonly state: string;
   readonly node: string | null;
 };
@@ -76,7 +76,7 @@ function nodeOfflineState(node: string | null): StateView {
   );
 }
 
-function removedState(kind: FleetEventKind | 'unknown'): StateView {
+function removedState(kind: HistoryKind | 'unknown'): StateView {
   // Proxmox omits guests that the token may not see, so a deletion cannot be distinguished from a lost privilege.
   if (kind === 'guest')
     return stateView(

@@ -1,10 +1,10 @@
-import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../contract/model/history.ts';
 import type { StripSegment } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { formatRecordedState, type RecordedState } from './recordedStates.ts';
-import { timelinePageMessages } from './timelinePageMessages.ts';
 import { formatTimestamp } from './timeText.ts';
 
 /** Converts a subject's events into the state intervals and segments of its timeline strip. */
@@ -18,7 +18,7 @@ export interface TimeSpan {
 export interface StripInput {
   readonly window: TimeSpan;
   /** Events of one subject, oldest first. */
-  readonly events: readonly FleetEvent[];
+  readonly events: readonly HistoryEntry[];
   /** The current state; `null` if it is unknown. */
   readonly current: RecordedState | null;
   /** The time from which the events are complete. */
@@ -94,7 +94,7 @@ export function toSegments(
     toMs,
     label: state.label,
     tone: state.tone,
-    hint: timelinePageMessages.segmentHint({
+    hint: historyPageMessages.segmentHint({
       state: state.label,
       from: formatTimestamp(fromMs, window.toMs),
       to: formatTimestamp(toMs, window.toMs),
@@ -184,20 +184,20 @@ const maxAnnouncedStates = 12;
 
 /** Describes a strip for screen readers: "pve3: Online until 12:03:14, Offline until 12:05:20, then Online". */
 export function stripText(label: string, segments: readonly StripSegment[], nowMs: number): string {
-  if (segments.length === 0) return timelinePageMessages.stripEmpty({ subject: label });
+  if (segments.length === 0) return historyPageMessages.stripEmpty({ subject: label });
   const announced = segments.slice(-maxAnnouncedStates);
   const omitted = segments.length - announced.length;
   const parts = announced.map(({ label: state, toMs }, index) => {
     if (index < announced.length - 1)
-      return timelinePageMessages.stateUntil({ state, time: formatTimestamp(toMs, nowMs) });
-    return announced.length === 1 ? state : timelinePageMessages.finalState({ state });
+      return historyPageMessages.stateUntil({ state, time: formatTimestamp(toMs, nowMs) });
+    return announced.length === 1 ? state : historyPageMessages.finalState({ state });
   });
-  if (omitted > 0) parts.unshift(timelinePageMessages.earlierStates({ count: omitted }));
+  if (omitted > 0) parts.unshift(historyPageMessages.earlierStates({ count: omitted }));
   return `${label}: ${parts.join(', ')}`;
 }
 
 /** Returns the spans in which the cluster was not polled, given its polling events, oldest first. */
-export function gapSpans(events: readonly FleetEvent[], window: TimeSpan): TimeSpan[] {
+export function gapSpans(events: readonly HistoryEntry[], window: TimeSpan): TimeSpan[] {
   const spans: TimeSpan[] = [];
   let sinceMs: number | null = null;
   for (const [index, event] of events.entries()) {
@@ -215,7 +215,7 @@ export function gapSpans(events: readonly FleetEvent[], window: TimeSpan): TimeS
 
 /** Returns the spans in which a subject's state matched a predicate, given its events, oldest first. */
 export function matchingSpans(
-  events: readonly FleetEvent[],
+  events: readonly HistoryEntry[],
   current: RecordedState | null,
   window: TimeSpan,
   predicate: (state: string) => boolean,

@@ -1,12 +1,14 @@
 import { formatDuration } from '../../base/format.ts';
-import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../contract/model/history.ts';
 import type { TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { whoText } from './changeText.ts';
 import { type EventGroup, isStateEvent } from './eventGroups.ts';
 import { eventRow, type RowContext, stateAfter, stateBefore, summaryRow } from './eventRows.ts';
-import type { FeedEvent } from './timelineFeed.ts';
-import { timelinePageMessages } from './timelinePageMessages.ts';
+import type { FeedEvent } from './historyFeed.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
+import { formatTimestamp } from './timeText.ts';
 
 /** Formats groups of timeline events as expandable table rows. */
 
@@ -23,9 +25,10 @@ export function groupRows(
   const id = `event:${first.connectionId}.${first.event.id}`;
   if (others.length === 0 && group.guests.length === 0)
     return [eventRow(first.event, contextOf(first, id, parentId))];
-  const summary = summaryOf(group, (item) => contextOf(item, id, parentId).isUnexpected);
+  const context = contextOf(first, id, parentId);
+  const summary = summaryOf(group, (item) => contextOf(item, id, parentId).isUnexpected, context.nowMs);
   return [
-    summaryRow(summary.subjectEvent, contextOf(first, id, parentId), summary),
+    summaryRow(summary.subjectEvent, context, summary),
     ...group.events.map((item) =>
       eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id)),
     ),
@@ -34,11 +37,12 @@ export function groupRows(
 }
 
 interface Summary {
-  /** The event that provides the row's subject, with the time of the group's first event. */
-  readonly subjectEvent: FleetEvent;
+  /** The event that provides the row's subject, with the time of the group's first event or of the recovery. */
+  readonly subjectEvent: HistoryEntry;
   readonly state: StateView;
   readonly change: string;
   readonly details: string;
+  readonly who: string;
 }
 
 const downStates: ReadonlySet<string | null> = new Set([
@@ -55,7 +59,11 @@ const errorStates: ReadonlySet<string | null> = new Set(['error', 'io-error', 'i
 /** States in which HA has not finished recovery, or has failed. */
 const unresolvedStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
 
-function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEvent) => boolean): Summary {
+function summaryOf(
+  { events, guests }: EventGroup,
+  isUnexpected: (item: FeedEvent) => boolean,
+  nowMs: number,
+): Summary {
   const [{ event: first }] = events;
   const states = events.filter(({ event }) => isStateEvent(event));
   const powerEvents = states.filter(({ event }) => event.kind === 'guest');
@@ -81,31 +89,35 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
     before === null
       ? after.label
       : before.label === after.label
-        ? timelinePageMessages.repeatedState({ state: after.label })
+        ? historyPageMessages.repeatedState({ state: after.label })
         : `${before.label} → ${after.label}`;
   const formatOutage =
-    first.vmid === null ? timelinePageMessages.afterOffline : timelinePageMessages.afterDowntime;
-  const changeWithOutage =
-    downEvent === undefined || upMs === null || upMs <= downEvent.event.atMs
-      ? change
-      : formatOutage({ change, duration: formatDuration(upMs - downEvent.event.atMs) });
+    first.vmid === null ? historyPageMessages.afterOffline : historyPageMessages.afterDowntime;
+  const hasRecovered = downEvent !== undefined && upMs !== null && upMs > downEvent.event.atMs;
+  const changeWithOutage = hasRecovered
+    ? formatOutage({ change, duration: formatDuration(upMs - downEvent.event.atMs) })
+    : change;
   return {
-    subjectEvent: { ...start, atMs: first.atMs },
+    subjectEvent: { ...start, atMs: hasRecovered ? upMs : first.atMs },
     state,
     change: withGuestCounts(changeWithOutage, guests),
-    details: [...new Set(events.flatMap(({ event }) => event.user ?? []))]
-      .map((user) => timelinePageMessages.byUser({ user }))
-      .join(' · '),
+    details: hasRecovered
+      ? historyPageMessages.downSince({ time: formatTimestamp(downEvent.event.atMs, nowMs) })
+      : '',
+    // HA runs the tasks of a recovery as root@pam, but no person caused them.
+    who: states.some(({ event }) => isNodeFailure(event))
+      ? ''
+      : [...new Set(events.flatMap(({ event }) => (event.kind === 'task' ? whoText(event) : [])))].join(', '),
   };
 }
 
 /** Keeps an outage marked as a warning even though it has ended. */
 function asPastOutage(state: StateView): StateView {
-  return { ...state, tone: 'warn', explanation: timelinePageMessages.pastOutage() };
+  return { ...state, tone: 'warn', explanation: historyPageMessages.pastOutage() };
 }
 
 /** Whether a guest went down with its node. Older servers report this only for HA guests. */
-function isNodeFailure({ to }: FleetEvent): boolean {
+function isNodeFailure({ to }: HistoryEntry): boolean {
   return to === 'nodeLost' || to === 'fence';
 }
 
@@ -122,8 +134,8 @@ function withGuestCounts(change: string, guests: readonly EventGroup[]): string 
     return last === undefined || !upStates.has(last.to);
   });
   if (downGroups.length === guests.length)
-    return timelinePageMessages.guestsDown({ change, count: downGroups.length });
+    return historyPageMessages.guestsDown({ change, count: downGroups.length });
   return downGroups.length === 0
-    ? timelinePageMessages.guestsRecovered({ change, count: guests.length })
-    : timelinePageMessages.someGuestsDown({ change, count: downGroups.length, total: guests.length });
+    ? historyPageMessages.guestsRecovered({ change, count: guests.length })
+    : historyPageMessages.someGuestsDown({ change, count: downGroups.length, total: guests.length });
 }

@@ -1,18 +1,18 @@
-import type { EventsFilter } from '../../client/timelineClient.ts';
+import type { EventsFilter } from '../../client/historyClient.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
-import type { FeedSource } from './timelineFeed.ts';
-import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
+import type { FeedSource } from './historyFeed.ts';
+import { type HistoryFilter, includesAllStates, selectedClusters } from './historyFilter.ts';
 
 /** Returns the servers and queries that provide the events for a timeline filter. */
-export function feedSources(model: FleetModel, filter: TimelineFilter): FeedSource[] {
+export function feedSources(model: FleetModel, filter: HistoryFilter): FeedSource[] {
   return selectedConnections(model, filter).map(({ connection, cluster }) => {
     const offsetMs = (): number => model.clockOffsetMs(connection.id);
     return {
       connectionId: connection.id,
-      queries: queriesOf(cluster, filter.guest),
+      queries: queriesOf(cluster, filter),
       read: (query) => asFleetConnection(connection).events(query),
       toLocalTime: (serverMs) => serverMs + offsetMs(),
       toServerTime: (localMs) => localMs - offsetMs(),
@@ -27,7 +27,7 @@ export interface SelectedConnection {
 }
 
 /** Returns the connections that a filter covers. */
-export function selectedConnections(model: FleetModel, filter: TimelineFilter): SelectedConnection[] {
+export function selectedConnections(model: FleetModel, filter: HistoryFilter): SelectedConnection[] {
   const entries = selectedClusters(model, filter);
   if (filter.cluster !== allClusters)
     return entries.map(({ connection, record }) => ({ connection, cluster: record.key }));
@@ -36,13 +36,26 @@ export function selectedConnections(model: FleetModel, filter: TimelineFilter): 
   );
 }
 
+/** Returns the query for the entries that a filter selects in a cluster, or in all clusters of a server. */
+export function toEventsFilter(cluster: string | null, filter: HistoryFilter): EventsFilter {
+  const { guest, guests, node, person, isFailedOnly } = filter;
+  return {
+    ...(cluster !== null && { cluster }),
+    ...(guest !== null && { vmid: guest }),
+    ...(guests !== undefined && { vmids: guests }),
+    ...(node !== undefined && { node }),
+    ...(person !== undefined && { person }),
+    ...(isFailedOnly === true && { isFailedOnly }),
+  };
+}
+
 /** For a single guest, also queries the events that explain its state: quorum, nodes, fencing and polling gaps. */
-function queriesOf(cluster: string | null, guest: number | null): readonly EventsFilter[] {
-  const clusterFilter = cluster === null ? {} : { cluster };
-  return guest === null
-    ? [clusterFilter]
+function queriesOf(cluster: string | null, filter: HistoryFilter): readonly EventsFilter[] {
+  const query = toEventsFilter(cluster, filter);
+  return filter.guest === null || !includesAllStates(filter)
+    ? [query]
     : [
-        { ...clusterFilter, vmid: guest },
-        { ...clusterFilter, kinds: ['quorum', 'node', 'fencing', pollingEventName] },
+        query,
+        { ...(cluster !== null && { cluster }), kinds: ['quorum', 'node', 'fencing', pollingEventName] },
       ];
 }

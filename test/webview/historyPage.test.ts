@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
+import { type HistoryEntry, historyKinds } from '../../src/contract/model/history.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { eventTable, type HistoryInput } from '../../src/ui/history/eventTable.ts';
+import { feedSources } from '../../src/ui/history/feedSources.ts';
+import { historyContent } from '../../src/ui/history/historyContent.ts';
+import { HistoryFeed } from '../../src/ui/history/historyFeed.ts';
+import { type HistoryFilter, timeRangeOf } from '../../src/ui/history/historyFilter.ts';
+import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
+import { recordedStateMessages } from '../../src/ui/history/recordedStateMessages.ts';
 import { DiffedTable } from '../../src/ui/table/diffedTable.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
-import { eventTable, type TimelineInput } from '../../src/ui/timeline/eventTable.ts';
-import { feedSources } from '../../src/ui/timeline/feedSources.ts';
-import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
-import { timelineContent } from '../../src/ui/timeline/timelineContent.ts';
-import { TimelineFeed } from '../../src/ui/timeline/timelineFeed.ts';
-import { rangeMs, type TimelineFilter } from '../../src/ui/timeline/timelineFilter.ts';
-import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
@@ -22,7 +22,7 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
 const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 
-const service = (vmid: number, minutes: number, from: string, to: string, node = 'pve3'): FleetEvent =>
+const service = (vmid: number, minutes: number, from: string, to: string, node = 'pve3'): HistoryEntry =>
   buildEvent({
     kind: 'service',
     subject: `vm:${vmid}`,
@@ -36,7 +36,7 @@ const service = (vmid: number, minutes: number, from: string, to: string, node =
   });
 
 /** A node fails and is fenced, its resource is recovered, and polling fails for a while. */
-const failoverEvents: readonly FleetEvent[] = [
+const failoverEvents: readonly HistoryEntry[] = [
   buildEvent({ atMs: ago(200) }),
   buildEvent({ kind: 'fencing', atMs: ago(190), from: 'offline', to: 'fence' }),
   service(101, 190, 'started', 'fence'),
@@ -89,45 +89,45 @@ describe('timeline page in a browser', () => {
     await shown.page.setViewportSize({ width: 1280, height: 800 });
   });
 
-  const choice: TimelineFilter = {
+  const choice: HistoryFilter = {
     cluster: 'cluster:demo.prod',
     guest: null,
-    kinds: fleetEventKinds,
+    kinds: historyKinds,
     range: 'sixHours',
   };
-  let facts: TimelineInput;
+  let facts: HistoryInput;
   const table = new DiffedTable(() => eventTable(facts));
   const post = async (
-    events: readonly FleetEvent[] = failoverEvents,
-    over: Partial<TimelineFilter> = {},
+    events: readonly HistoryEntry[] = failoverEvents,
+    over: Partial<HistoryFilter> = {},
     next: string | null = null,
   ): Promise<void> => {
     const chosen = { ...choice, ...over };
     const fixture = openModel({ demo: buildFleet('prod') });
     onlyConnection(fixture).timeline = async () => buildEvents(events, { next });
-    const feed = new TimelineFeed(
+    const feed = new HistoryFeed(
       feedSources(fixture.model, chosen),
-      () => builtAtMs - rangeMs[chosen.range],
+      () => timeRangeOf(chosen, builtAtMs).fromMs,
     );
     await feed.refresh();
     facts = { model: fixture.model, filter: chosen, snapshot: feed.snapshot(), nowMs: builtAtMs };
-    await shown.show(timelineContent(facts, table), builtAtMs);
+    await shown.show(historyContent(facts, table), builtAtMs);
     fixture.model.dispose();
   };
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
-  const changes = (): Promise<string[]> => shown.page.locator('tbody td:nth-of-type(2)').allInnerTexts();
+  const changes = (): Promise<string[]> => shown.page.locator('tbody td:nth-of-type(3)').allInnerTexts();
   const sentLast = async (): Promise<unknown> => (await shown.sent()).at(-1);
 
   it('filters event types with one menu that stays open', async () => {
     await post(failoverEvents, { kinds: ['task'] });
-    const label = timelinePageMessages.someEventTypes({ count: 1, total: fleetEventKinds.length });
+    const label = historyPageMessages.someEventTypes({ count: 1, total: historyKinds.length });
     await shown.page.getByRole('button', { name: label }).click();
     await shown.page.getByRole('menuitemcheckbox', { checked: true }).click();
     assert.deepEqual(await sentLast(), input('kind', 'task'));
     await post(failoverEvents, { kinds: [] });
     assert.equal(
       await shown.page.getByRole('menuitemcheckbox', { checked: false }).count(),
-      fleetEventKinds.length,
+      historyKinds.length,
     );
     await shown.page.keyboard.press('Escape');
   });
@@ -138,7 +138,7 @@ describe('timeline page in a browser', () => {
     assert.ok(count < failoverEvents.length);
     assert.match(
       (await shown.page.locator('#status').textContent()) ?? '',
-      messagePattern(timelinePageMessages.summary, { count }),
+      messagePattern(historyPageMessages.summary, { count }),
     );
   });
 
@@ -170,15 +170,15 @@ describe('timeline page in a browser', () => {
     await post();
     assert.deepEqual(await changes(), [
       `${onNode(haResourceStateMessages.started(), 'pve3')} → ${haResourceStateMessages.migratingFromNode({ node: 'pve3' })}`,
-      recordedStateMessages.connected(),
-      recordedStateMessages.noResponse(),
-      timelinePageMessages.guestsRecovered({
-        change: timelinePageMessages.afterOffline({
+      historyPageMessages.guestsRecovered({
+        change: historyPageMessages.afterOffline({
           change: `${recordedStateMessages.online()} → ${recordedStateMessages.maintenance()}`,
           duration: '2h 20m',
         }),
         count: 1,
       }),
+      recordedStateMessages.connected(),
+      recordedStateMessages.noResponse(),
     ]);
     const strips = shown.page.locator('svg[role=img]');
     const words = await strips.evaluateAll((list) => list.map((each) => each.getAttribute('aria-label')));
@@ -192,8 +192,8 @@ describe('timeline page in a browser', () => {
           recordedStateMessages.fencing,
           recordedStateMessages.offline,
           recordedStateMessages.unknown,
-        ].map((state) => messagePattern(timelinePageMessages.stateUntil, { state: state() })),
-        timelinePageMessages.finalState({ state: recordedStateMessages.maintenance() }),
+        ].map((state) => messagePattern(historyPageMessages.stateUntil, { state: state() })),
+        historyPageMessages.finalState({ state: recordedStateMessages.maintenance() }),
       ),
     );
     const tones = await strips
@@ -224,7 +224,7 @@ describe('timeline page in a browser', () => {
     assert.equal((await changes()).length, 9);
     await shown.page.keyboard.press('ArrowLeft');
     const filter = shown.page.getByLabel(
-      webviewMessages.filterTable({ table: timelinePageMessages.eventsTitle() }),
+      webviewMessages.filterTable({ table: historyPageMessages.eventsTitle() }),
     );
     await filter.fill('matches-nothing');
     assert.deepEqual(await changes(), []);
@@ -232,7 +232,7 @@ describe('timeline page in a browser', () => {
     const [, guest, ...steps] = await changes();
     assert.equal(
       guest,
-      timelinePageMessages.afterDowntime({
+      historyPageMessages.afterDowntime({
         change: ['pve3', 'pve1'].map((node) => onNode(haResourceStateMessages.started(), node)).join(' → '),
         duration: '12m',
       }),
@@ -246,16 +246,16 @@ describe('timeline page in a browser', () => {
     await post();
     await shown.page.getByLabel(commonMessages.timeRange(), { exact: true }).selectOption('week');
     assert.deepEqual(await sentLast(), input('range', 'week'));
-    await shown.page.getByLabel(commonMessages.guest(), { exact: true }).selectOption('101');
+    await shown.page.getByLabel(historyPageMessages.object(), { exact: true }).selectOption('101');
     assert.deepEqual(await sentLast(), input('guest', '101'));
     await shown.page.getByRole('button', { name: '102 (guest-102)' }).click();
     assert.deepEqual(await sentLast(), input('guest', '102'));
     await shown.page.getByLabel(commonMessages.cluster(), { exact: true }).selectOption('all');
     assert.deepEqual(await sentLast(), input('cluster', 'all'));
-    await shown.page.getByRole('button', { name: timelinePageMessages.eventTypes() }).click();
-    await shown.page.getByRole('menuitemcheckbox', { name: timelinePageMessages.tasks() }).click();
+    await shown.page.getByRole('button', { name: historyPageMessages.eventTypes() }).click();
+    await shown.page.getByRole('menuitemcheckbox', { name: historyPageMessages.tasks() }).click();
     assert.deepEqual(await sentLast(), input('kind', 'task'));
-    await shown.page.getByText(timelinePageMessages.export()).click();
+    await shown.page.getByText(historyPageMessages.export()).click();
     assert.deepEqual(await sentLast(), input('export'));
   });
 
@@ -268,9 +268,9 @@ describe('timeline page in a browser', () => {
     assert.match(await shown.page.locator('.table-head h2').innerText(), /5000/);
     assert.match(
       await shown.page.locator('#states').innerText(),
-      messagePattern(timelinePageMessages.moreGuests),
+      messagePattern(historyPageMessages.moreGuests),
     );
-    await shown.page.getByText(timelinePageMessages.loadOlder()).click();
+    await shown.page.getByText(historyPageMessages.loadOlder()).click();
     assert.deepEqual(await sentLast(), input('more'));
   });
 

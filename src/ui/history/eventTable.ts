@@ -1,6 +1,8 @@
-import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import { fleetEventKinds, pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
+import { pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import { explainsStop, type StoppingTask } from '../../contract/model/guests/unexpectedStop.ts';
+import type { HistoryEntry } from '../../contract/model/history.ts';
+import { historyKinds } from '../../contract/model/history.ts';
+import type { ListBlock } from '../../contract/page.ts';
 import type { Column, PageAction, TableModel } from '../../contract/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -8,38 +10,48 @@ import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { isChange } from './changeText.ts';
 import { groupEvents } from './eventGroups.ts';
 import type { RowContext } from './eventRows.ts';
 import { groupRows } from './groupRows.ts';
-import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
-import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
-import { timelinePageMessages } from './timelinePageMessages.ts';
+import type { FeedEvent, FeedSnapshot } from './historyFeed.ts';
+import { type HistoryFilter, includesAllStates, matchesEntry, selectedClusters } from './historyFilter.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
 
 /** Builds the event table of the timeline page. */
 
 const columns: readonly Column[] = [
-  { id: 'time', title: timelinePageMessages.timeColumn(), priority: 1 },
-  { id: 'what', title: timelinePageMessages.subjectColumn(), priority: 1 },
-  { id: 'change', title: timelinePageMessages.eventColumn(), priority: 1 },
-  { id: 'details', title: timelinePageMessages.detailsColumn(), priority: 3 },
-  { id: 'kind', title: commonMessages.type(), priority: 3 },
+  { id: 'time', title: historyPageMessages.timeColumn(), priority: 1 },
+  { id: 'who', title: historyPageMessages.whoColumn(), priority: 2 },
+  { id: 'what', title: historyPageMessages.subjectColumn(), priority: 1 },
+  { id: 'change', title: historyPageMessages.eventColumn(), priority: 1 },
+  { id: 'result', title: historyPageMessages.resultColumn(), priority: 2 },
+  { id: 'details', title: historyPageMessages.detailsColumn(), priority: 3 },
 ];
+const rollingPrefix = 'rolling-update/';
+
 const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), priority: 2 };
 
 /** The inputs from which the timeline page is built. */
-export interface TimelineInput {
+export interface HistoryInput {
   readonly model: FleetModel;
-  readonly filter: TimelineFilter;
+  readonly filter: HistoryFilter;
   readonly snapshot: FeedSnapshot;
   readonly nowMs: number;
+  /** The people that the page has listed under earlier filters. */
+  readonly knownPeople?: Iterable<string>;
+  /** The list of unfinished runs, if there are any. */
+  readonly runs?: ListBlock | null;
 }
 
 /** Returns the loaded events that match the filter, grouped as in the table. */
-function visibleGroups({ model, filter, snapshot }: TimelineInput): ReturnType<typeof groupEvents> {
+function visibleGroups({ model, filter, snapshot }: HistoryInput): ReturnType<typeof groupEvents> {
   const keys = new Set(selectedClusters(model, filter).map(clusterKeyOf));
   const visibleEvents = snapshot.events.filter(
     ({ connectionId, event }) =>
-      keys.has(`${connectionId}.${event.cluster}`) &&
+      (keys.has(`${connectionId}.${event.cluster}`) ||
+        (event.cluster === '' && filter.cluster === allClusters)) &&
+      matchesEntry(filter, event) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
       (event.kind === 'unknown' ? areAllKindsSelected(filter) : filter.kinds.includes(event.kind)),
   );
@@ -50,17 +62,17 @@ function clusterKeyOf({ connection, record }: ClusterEntry): string {
   return `${connection.id}.${record.key}`;
 }
 
-function areAllKindsSelected({ kinds }: TimelineFilter): boolean {
-  return kinds.length === fleetEventKinds.length;
+function areAllKindsSelected({ kinds }: HistoryFilter): boolean {
+  return kinds.length === historyKinds.length;
 }
 
 /** Returns the number of top-level rows. A group of related events counts as one. */
-export function eventRowCount(input: TimelineInput): number {
+export function eventRowCount(input: HistoryInput): number {
   return visibleGroups(input).length;
 }
 
 /** Returns the table of the loaded events that match the filter. */
-export function eventTable(input: TimelineInput): TableModel {
+export function eventTable(input: HistoryInput): TableModel {
   const { model, filter, snapshot, nowMs } = input;
   const entries = selectedClusters(model, filter);
   const isSingleCluster = filter.cluster !== allClusters;
@@ -70,7 +82,9 @@ export function eventTable(input: TimelineInput): TableModel {
   const isUnexpected = (item: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     item.event.kind === 'guest' &&
     item.event.to === 'stopped' &&
+    // A guest that is being created has no status yet.
     item.event.from !== null &&
+    item.event.from !== 'unknown' &&
     (entry === undefined || missingPrivilegeFor(entry.record, 'tasks') === null) &&
     !wasRequested(item);
   const formerName = createFormerNameLookup(snapshot.events);
@@ -101,27 +115,35 @@ export function eventTable(input: TimelineInput): TableModel {
     };
   };
   const rows = visibleGroups(input).flatMap((group) => groupRows(group, contextOf));
-  const noEvents = areAllKindsSelected(filter)
-    ? timelinePageMessages.noEvents()
-    : timelinePageMessages.noEventsOfType();
+  const noEvents = noEventsText(input);
   const hasFailed = entries.some(({ connection }) => snapshot.errors.has(connection.id));
-  const loadedText = hasFailed ? timelinePageMessages.eventsNotLoaded() : noEvents;
-  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : loadedText;
+  const loadedText = hasFailed ? historyPageMessages.eventsNotLoaded() : noEvents;
+  const emptyText = entries.length === 0 ? historyPageMessages.noCluster() : loadedText;
   return {
     id: 'events',
-    title: timelinePageMessages.eventsTitle(),
+    title: historyPageMessages.eventsTitle(),
     columns: isSingleCluster ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    emptyText: snapshot.isLoading ? timelinePageMessages.loading() : emptyText,
-    notice: snapshot.hasMore ? timelinePageMessages.olderNotLoaded() : null,
+    emptyText: snapshot.isLoading ? historyPageMessages.loading() : emptyText,
+    notice: snapshot.hasMore ? historyPageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [
-      { key: 'day', label: timelinePageMessages.groupByDay() },
-      { key: 'subject', label: timelinePageMessages.groupBySubject() },
-      { key: 'kind', label: timelinePageMessages.groupByType() },
-      ...(isSingleCluster ? [] : [{ key: 'cluster', label: timelinePageMessages.groupByCluster() }]),
+      { key: 'day', label: historyPageMessages.groupByDay() },
+      { key: 'subject', label: historyPageMessages.groupBySubject() },
+      { key: 'who', label: historyPageMessages.groupByPerson() },
+      { key: 'kind', label: historyPageMessages.groupByType() },
+      ...(isSingleCluster ? [] : [{ key: 'cluster', label: historyPageMessages.groupByCluster() }]),
     ],
   };
+}
+
+function noEventsText({ filter, snapshot }: HistoryInput): string {
+  if (!areAllKindsSelected(filter)) return historyPageMessages.noEventsOfType();
+  if (filter.isFailedOnly)
+    return snapshot.gaps.length > 0 || snapshot.hasMore
+      ? historyPageMessages.noFailuresIncomplete()
+      : historyPageMessages.noFailures();
+  return includesAllStates(filter) ? historyPageMessages.noEvents() : historyPageMessages.noMatches();
 }
 
 /** Returns a lookup for the names of guests that were destroyed after an event. Their VMIDs may have been reused. */
@@ -143,14 +165,28 @@ function createFormerNameLookup(events: readonly FeedEvent[]): (item: FeedEvent)
   };
 }
 
-function openActionOf(model: FleetModel, entry: ClusterEntry, { event }: FeedEvent): PageAction | null {
+function openActionOf(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { connectionId, event }: FeedEvent,
+): PageAction | null {
+  if (event.kind === 'action' && event.subject.startsWith(rollingPrefix))
+    return {
+      kind: 'input',
+      name: 'rollingUpdate',
+      value: `${connectionId}/${event.subject.slice(rollingPrefix.length)}`,
+    };
+  if (event.runUuid !== undefined)
+    return { kind: 'input', name: 'run', value: `${connectionId}/${event.runUuid}` };
   if (event.kind === 'task')
     return { kind: 'taskLog', id: entry.id, upid: event.subject.slice('task:'.length) };
   if (event.vmid !== null) {
     const id = model.guestId(entry.id, event.vmid);
     return model.guest(id) === undefined ? null : { kind: 'open', id };
   }
-  return event.kind === pollingEventName ? null : { kind: 'open', id: entry.id, tab: 'ha' };
+  return event.kind === pollingEventName || event.kind === 'action'
+    ? null
+    : { kind: 'open', id: entry.id, tab: 'ha' };
 }
 
 /**
@@ -160,7 +196,7 @@ function openActionOf(model: FleetModel, entry: ClusterEntry, { event }: FeedEve
 function recordIdForEvent(
   model: FleetModel,
   entry: ClusterEntry,
-  { kind, subject, vmid, node }: Pick<FleetEvent, 'kind' | 'subject' | 'vmid' | 'node'>,
+  { kind, subject, vmid, node }: Pick<HistoryEntry, 'kind' | 'subject' | 'vmid' | 'node'>,
 ): string | null {
   const existingId = (recordId: string): string | null => {
     const id = toFleetId(entry.connection.id, recordId);
@@ -170,7 +206,7 @@ function recordIdForEvent(
   if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(requestedStatePrefix, ''))}`);
   if (vmid !== null) return existingId(`guest:${qualifyName(String(vmid))}`);
   if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
-  if ((kind === 'node' || kind === 'fencing' || kind === 'task') && node !== null)
+  if ((kind === 'node' || kind === 'fencing' || isChange({ kind })) && node !== null)
     return existingId(`node:${qualifyName(node)}`);
   return entry.id;
 }
@@ -198,6 +234,6 @@ function createRequestedStopCheck(events: readonly FeedEvent[], nowMs: number): 
   };
 }
 
-function toTask({ detail, vmid, node, atMs, endMs }: FleetEvent): StoppingTask {
+function toTask({ detail, vmid, node, atMs, endMs }: HistoryEntry): StoppingTask {
   return { type: detail, vmid, node, startMs: atMs, endMs };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
-import { GuestTimeline } from '../../../../src/ui/guest/guestTimeline.ts';
-import { timelinePageMessages } from '../../../../src/ui/timeline/timelinePageMessages.ts';
+import { GuestHistory } from '../../../../src/ui/guest/guestHistory.ts';
+import { historyPageMessages } from '../../../../src/ui/history/historyPageMessages.ts';
 import { buildFleet } from '../../../support/fleetBuilders.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
@@ -11,12 +11,12 @@ describe("a guest's Timeline tab", () => {
     const { model, clock } = fixture;
     onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('unsupported', '')));
     const services = { model, clock, run: async () => {}, copy: async () => {} };
-    const timeline = new GuestTimeline(services, 'cluster:c0.prod', 101, () => {});
+    const timeline = new GuestHistory(services, 'cluster:c0.prod', 101, () => {});
     timeline.setVisible(true);
     await clock.advance(250);
     const blocks = timeline.blocks(clock.now());
     assert.equal(blocks[0]?.id, 'timeline:c0');
-    assert.ok(!JSON.stringify(blocks).includes(timelinePageMessages.noEvents()));
+    assert.ok(!JSON.stringify(blocks).includes(historyPageMessages.noEvents()));
     timeline.dispose();
   });
 });

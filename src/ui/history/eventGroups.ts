@@ -1,5 +1,5 @@
-import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import type { FeedEvent } from './timelineFeed.ts';
+import type { HistoryEntry } from '../../contract/model/history.ts';
+import type { FeedEvent } from './historyFeed.ts';
 
 /** Groups related timeline events, such as all events of one node failure. */
 
@@ -79,7 +79,8 @@ interface PendingGroup {
 }
 
 /** Returns the node or guest by which an event is grouped; `null` if it is never grouped. */
-function groupKeyOf({ kind, subject, vmid, detail }: FleetEvent): string | null {
+function groupKeyOf({ kind, subject, vmid, detail }: HistoryEntry): string | null {
+  if (kind === 'action') return null;
   const node = /^(?:node|lrm):(.+)$/.exec(subject)?.[1];
   if (node !== undefined) return `node:${node}`;
   if (vmid === null) return null;
@@ -89,8 +90,8 @@ function groupKeyOf({ kind, subject, vmid, detail }: FleetEvent): string | null 
 }
 
 /** Whether an event reports the state of a node or guest, rather than a task or a request. */
-export function isStateEvent({ subject }: FleetEvent): boolean {
-  return /^(?:node|guest|vm|ct):/.test(subject);
+export function isStateEvent({ kind, subject }: HistoryEntry): boolean {
+  return kind !== 'action' && /^(?:node|guest|vm|ct):/.test(subject);
 }
 
 /** Moves the groups of guests that went down with a node under that node's group. */

@@ -1,23 +1,14 @@
+import type { Disposable } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import type { CommandId } from '../../contract/commandIds.ts';
 import type { Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
-import { approvalRequestRows } from '../approvals/approvalRequestRows.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { ListRow } from '../changes/listRow.ts';
-import { BasePage } from '../pages/basePage.ts';
-import { pageButton, problemRowTone, text } from '../pages/blocks.ts';
-import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { problemRowTone } from '../pages/blocks.ts';
+import type { PageServices } from '../pages/pageController.ts';
 import { activityMessages as messages } from './activityMessages.ts';
-import { activityRows } from './activityRows.ts';
+import type { activityRows } from './activityRows.ts';
 
-/** Shows the rows of the Approvals and Activity views as pages. */
-
-interface ListDefinition {
-  readonly title: string;
-  readonly rows: typeof activityRows;
-  /** The labels of the page's buttons, by command. */
-  readonly commands: Readonly<Partial<Record<CommandId, string>>>;
-}
+/** Shows rows of the Approvals and Activity views as a list on a page. */
 
 /** The commands that a row offers if its context value matches. */
 const rowCommands = [
@@ -26,69 +17,54 @@ const rowCommands = [
   { command: 'proxbox.run.cancel', label: messages.cancelRemaining(), pattern: /^run\+/ },
 ] as const;
 
-/** Opens the list of approval requests. */
-export function openApprovalsPage(services: PageServices, poller: ChangesPoller): PageController {
-  return new ChangeListPage(
-    { title: messages.approvalsTitle(), rows: approvalRequestRows, commands: {} },
-    services,
-    poller,
-  );
-}
-
-/** Opens the list of runs and journal entries. */
-export function openActivityPage(services: PageServices, poller: ChangesPoller): PageController {
-  const commands = {
-    'proxbox.audit.verify': messages.verifyJournal(),
-    'proxbox.audit.export': messages.exportJournal(),
-  };
-  return new ChangeListPage(
-    { title: messages.activityTitle(), rows: activityRows, commands },
-    services,
-    poller,
-  );
-}
-
-class ChangeListPage extends BasePage implements PageController {
-  readonly pageKey = '';
-  readonly #definition: ListDefinition;
+/** A list of approval requests or runs. It polls while it is visible. */
+export class ChangeList implements Disposable {
+  readonly #toRows: typeof activityRows;
   readonly #services: PageServices;
   readonly #poller: ChangesPoller;
+  readonly #onChange: () => void;
   readonly #polling: ToggledSubscription;
+  readonly #subscription: Disposable;
   /** The rows that the user has expanded or collapsed. */
   readonly #expanded = new Map<string, boolean>();
 
-  constructor(definition: ListDefinition, services: PageServices, poller: ChangesPoller) {
-    super();
-    this.#definition = definition;
+  constructor(
+    toRows: typeof activityRows,
+    services: PageServices,
+    poller: ChangesPoller,
+    onChange: () => void,
+  ) {
+    this.#toRows = toRows;
     this.#services = services;
     this.#poller = poller;
-    this.#polling = this.disposables.add(new ToggledSubscription(() => poller.watch()));
-    this.disposables.add(poller.onDidChange(() => this.changed.fire()));
+    this.#onChange = onChange;
+    this.#polling = new ToggledSubscription(() => poller.watch());
+    this.#subscription = poller.onDidChange(onChange);
   }
 
-  build(): PageContent {
-    const { title, commands } = this.#definition;
-    const isLoaded = this.#poller.snapshots.length > 0;
-    return {
-      tab: title,
-      title,
-      subtitle: '',
-      state: '',
-      summary: title,
-      buttons: Object.entries(commands).map(([command, label]) => pageButton(command, label)),
-      banners: [],
-      blocks: [
-        {
-          id: 'change-list',
-          ...(isLoaded ? this.#list(title, this.#rows()) : text(messages.waitingForServer())),
-        },
-      ],
-    };
+  get isLoaded(): boolean {
+    return this.#poller.snapshots.length > 0;
+  }
+
+  get supportsChanges(): boolean {
+    return this.#poller.snapshots.some(({ supportsChanges }) => supportsChanges === true);
+  }
+
+  get hasRows(): boolean {
+    return this.#rows().length > 0;
+  }
+
+  build(caption: string): ListBlock {
+    return this.#list(caption, this.#rows());
+  }
+
+  dispose(): void {
+    this.#polling.dispose();
+    this.#subscription.dispose();
   }
 
   async handle({ name, value }: PageInput): Promise<void> {
     const { run } = this.#services;
-    if (Object.hasOwn(this.#definition.commands, name)) return run(name as CommandId);
     const row = this.#rows()
       .flatMap((parent) => [parent, ...parent.children])
       .find(({ id }) => id === value);
@@ -97,7 +73,7 @@ class ChangeListPage extends BasePage implements PageController {
     const rowCommand = rowCommands.find(({ command }) => command === name);
     if (rowCommand !== undefined) return run(rowCommand.command, row);
     this.#expanded.set(row.id, !this.#isExpanded(row));
-    this.changed.fire();
+    this.#onChange();
   }
 
   setVisible(isVisible: boolean): void {
@@ -106,7 +82,7 @@ class ChangeListPage extends BasePage implements PageController {
 
   #rows(): ListRow[] {
     const { model, clock } = this.#services;
-    return this.#definition.rows(this.#poller.snapshots, (id) => clock.now() - model.clockOffsetMs(id));
+    return this.#toRows(this.#poller.snapshots, (id) => clock.now() - model.clockOffsetMs(id));
   }
 
   #isExpanded({ id, isExpanded }: ListRow): boolean {

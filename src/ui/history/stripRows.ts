@@ -1,15 +1,18 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
-import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
+import type { HistoryEntry } from '../../contract/model/history.ts';
 import type { Strip } from '../../contract/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { frozenCodes } from '../../domain/effective/downGuests.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isChange } from './changeText.ts';
 import { currentState } from './currentStates.ts';
 import { subjectText } from './eventRows.ts';
 import { mergeGuestIntervals } from './guestIntervals.ts';
+import type { FeedSnapshot } from './historyFeed.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
 import {
   gapSpans,
   type Interval,
@@ -20,8 +23,6 @@ import {
   type TimeSpan,
   toSegments,
 } from './strips.ts';
-import type { FeedSnapshot } from './timelineFeed.ts';
-import { timelinePageMessages } from './timelinePageMessages.ts';
 
 /** Builds the strips of the timeline page: horizontal bars that show each subject's state over time. */
 
@@ -35,6 +36,8 @@ export interface StripRowsInput {
   readonly vmid: number | null;
   readonly snapshot: Pick<FeedSnapshot, 'events' | 'completeFromMs' | 'recordedFromMs'>;
   readonly window: TimeSpan;
+  /** Whether the window ends before the present, so that the current states say nothing about it. */
+  readonly isPast?: boolean;
   /** Returns a cluster's name, which prefixes the labels when several clusters are shown. */
   readonly nameOf: (entry: ClusterEntry) => string;
 }
@@ -49,21 +52,22 @@ export function stripRows(input: StripRowsInput): {
   const omitted = all.length - strips.length;
   return {
     strips,
-    notice: omitted === 0 ? null : timelinePageMessages.moreGuests({ count: omitted }),
+    notice: omitted === 0 ? null : historyPageMessages.moreGuests({ count: omitted }),
   };
 }
 
 function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const { model, snapshot, window, vmid } = input;
   const { connection, record } = entry;
-  const bySubject = new Map<string, FleetEvent[]>();
+  const bySubject = new Map<string, HistoryEntry[]>();
   for (const { connectionId, event } of snapshot.events) {
-    if (connectionId !== connection.id || event.cluster !== record.key) continue;
+    if (connectionId !== connection.id || event.cluster !== record.key || isChange(event)) continue;
     const list = bySubject.get(event.subject) ?? [];
     bySubject.set(event.subject, list);
     list.push(event);
   }
-  const eventsOf = (subject: string): readonly FleetEvent[] => bySubject.get(subject) ?? [];
+  const eventsOf = (subject: string): readonly HistoryEntry[] => bySubject.get(subject) ?? [];
+  const stateNow = (subject: string) => (input.isPast ? null : currentState(model, entry, subject));
   const context = model.context(entry.id);
   const isStale =
     context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
@@ -80,7 +84,7 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
     ),
   );
   const spansWhere = (subject: string, predicate: (state: string) => boolean): TimeSpan[] =>
-    matchingSpans(eventsOf(subject), currentState(model, entry, subject), window, predicate);
+    matchingSpans(eventsOf(subject), stateNow(subject), window, predicate);
   // Without quorum, HA data is stale. An offline node does not report its guests.
   const gapsWithoutQuorum = [...gaps, ...spansWhere('quorum', (state) => state === 'notQuorate')];
   const offlineSpans = new Map(
@@ -95,7 +99,7 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
     subjectIntervals({
       window,
       events: eventsOf(subject),
-      current: currentState(model, entry, subject),
+      current: stateNow(subject),
       ...(/^(?:vm|ct|guest):/.test(subject) ? { gapsByNode: offlineSpans } : {}),
     });
   const toStrip = (
@@ -146,7 +150,10 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
   });
   const urgency = ({ segments }: Strip): number => toneRank[segments.at(-1)?.tone ?? 'off'];
   // Guests that are still down come first.
-  return [...clusterStrips, ...guestStrips.sort((a, b) => urgency(b) - urgency(a))];
+  const strips = [...clusterStrips, ...guestStrips.sort((a, b) => urgency(b) - urgency(a))];
+  return input.isPast
+    ? strips.filter(({ segments }) => segments.some(({ tone }) => tone !== 'unknown'))
+    : strips;
 }
 
 /** Proxmox reports a frozen guest as running, so no event records that its I/O is blocked. */
@@ -167,7 +174,7 @@ function withBlockedIo(
 
 const offlineStates: ReadonlySet<string> = new Set(['offline', 'unseen', 'fence', 'maintenanceOff']);
 
-type EventsBySubject = ReadonlyMap<string, readonly FleetEvent[]>;
+type EventsBySubject = ReadonlyMap<string, readonly HistoryEntry[]>;
 
 /** Returns the cluster-wide subjects, followed by the nodes. */
 function clusterSubjects(

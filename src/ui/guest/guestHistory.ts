@@ -1,22 +1,23 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
+import { historyPageKey } from '../history/historyFilter.ts';
+import { openHistoryPage } from '../history/historyPage.ts';
 import { bannerBlock } from '../pages/blocks.ts';
 import type { ContentBlock, PageController, PageServices } from '../pages/pageController.ts';
-import { openTimelinePage, timelinePageKey } from '../timeline/timelinePage.ts';
 
-/** Embeds the timeline of one guest as a tab of the guest page. */
+/** Embeds the history of one guest as a tab of the guest page. */
 
-/** The timeline inputs that the tab supports. The others would select a different cluster or guest. */
-const inputNames = ['range', 'more'];
+/** The inputs that the tab supports. The others would select a different cluster or guest. */
+const inputNames = ['person', 'range', 'from', 'to', 'more', 'run'];
 
-/** The timeline page of one guest, embedded as a tab. It polls only while the tab is visible. */
-export class GuestTimeline implements Disposable {
+/** The History page of one guest, embedded as a tab. It polls only while the tab is visible. */
+export class GuestHistory implements Disposable {
   readonly #page: PageController | null;
   readonly #subscription: Disposable | undefined;
   #isVisible = false;
 
   constructor(services: PageServices, clusterId: string, vmid: number, onChange: () => void) {
-    this.#page = openTimelinePage(timelinePageKey(clusterId, vmid), services);
+    this.#page = openHistoryPage(historyPageKey(clusterId, vmid), services);
     this.#subscription = this.#page?.onDidChange(onChange);
   }
 
@@ -27,9 +28,12 @@ export class GuestTimeline implements Disposable {
     return [
       // The guest page already shows the alarms.
       ...banners.filter(({ id }) => id.startsWith('timeline:')).map(bannerBlock),
-      ...choices
-        .filter(({ name }) => inputNames.includes(name))
-        .map((block) => ({ ...block, id: block.name })),
+      {
+        id: 'range',
+        kind: 'buttons',
+        choices: choices.filter(({ name }) => inputNames.includes(name)),
+        buttons: [],
+      },
       ...blocks,
     ];
   }

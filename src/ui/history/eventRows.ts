@@ -3,35 +3,37 @@ import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
-import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
-import type { PageAction, TableRow } from '../../contract/pageElements.ts';
+import type { HistoryEntry, HistoryKind } from '../../contract/model/history.ts';
+import type { Cell, PageAction, TableRow } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire } from '../../contract/wireNames.ts';
-import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
+import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { taskName, taskState } from '../changes/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { changeResult, describeChange, isChange, whoText } from './changeText.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { formatRecordedState } from './recordedStates.ts';
-import { timelinePageMessages } from './timelinePageMessages.ts';
 import { formatTimestamp } from './timeText.ts';
 
 /** Formats timeline events as table rows. */
 
 /** The labels of the event kinds, in the order in which the filter lists them. */
-export const kindLabels: Readonly<Record<FleetEventKind, string>> = {
-  quorum: timelinePageMessages.quorum(),
-  master: timelinePageMessages.master(),
-  arming: timelinePageMessages.arming(),
+export const kindLabels: Readonly<Record<HistoryKind, string>> = {
+  quorum: historyPageMessages.quorum(),
+  master: historyPageMessages.master(),
+  arming: historyPageMessages.arming(),
   node: commonMessages.nodes(),
-  fencing: timelinePageMessages.fencing(),
-  service: timelinePageMessages.haResources(),
+  fencing: historyPageMessages.fencing(),
+  service: historyPageMessages.haResources(),
   guest: commonMessages.guests(),
-  rule: timelinePageMessages.rules(),
-  task: timelinePageMessages.tasks(),
-  reading: timelinePageMessages.connection(),
+  rule: historyPageMessages.rules(),
+  task: historyPageMessages.tasks(),
+  config: historyPageMessages.settings(),
+  action: historyPageMessages.actions(),
+  reading: historyPageMessages.connection(),
 };
 
 export interface RowContext {
@@ -58,18 +60,25 @@ export function recordedGuestLabel(
   name: string | null,
   current: NamedGuest | undefined,
 ): string {
-  return guestLabel(
-    current !== undefined && (name === null || name === current.name) ? current : { vmid, name },
-  );
+  // Proxmox makes up a name while it creates a guest.
+  const isUnnamed = name === null || name === `VM ${vmid}` || name === `CT${vmid}`;
+  return guestLabel(current !== undefined && (isUnnamed || name === current.name) ? current : { vmid, name });
 }
 
 /** Formats the subject of an event: "VM 105 (db-01)", "Node pve3", "Quorum". */
 export function subjectText(
-  event: Pick<FleetEvent, 'subject' | 'kind' | 'vmid' | 'name' | 'node'>,
+  event: Pick<HistoryEntry, 'subject' | 'kind' | 'vmid' | 'name' | 'node'> & { readonly cluster?: string },
   guestOf: RowContext['guestOf'],
 ): string {
   const { subject, kind, vmid } = event;
-  if (kind === 'task' || kind === 'guest' || kind === 'service') {
+  if (kind === 'action' && vmid === null)
+    return /^(?:$|run\/|rolling-update\/|settings:|session:|node\/)/.test(subject)
+      ? plainText(
+          event.node ?? (event.cluster === '' ? historyPageMessages.aggregator() : commonMessages.cluster()),
+          80,
+        )
+      : plainText(subject, 80);
+  if (isChange(event) || kind === 'guest' || kind === 'service') {
     if (vmid === null)
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
     return recordedGuestLabel(vmid, event.name, guestOf(vmid));
@@ -82,25 +91,16 @@ export function subjectText(
 }
 
 const clusterSubjectLabels: Readonly<Record<string, () => string>> = {
-  quorum: timelinePageMessages.quorum,
-  quorumDevice: timelinePageMessages.quorumDevice,
-  master: timelinePageMessages.haManager,
-  arming: timelinePageMessages.haStack,
-  reading: timelinePageMessages.connection,
+  quorum: historyPageMessages.quorum,
+  quorumDevice: historyPageMessages.quorumDevice,
+  master: historyPageMessages.haManager,
+  arming: historyPageMessages.haStack,
+  reading: historyPageMessages.connection,
 };
 
-/** Returns the state after an event, or the result of a task. */
-export function stateAfter(event: FleetEvent): StateView {
-  if (event.kind === 'task') {
-    const state = taskState({
-      type: event.detail ?? '',
-      status: event.to,
-      startSeconds: event.atMs / 1000,
-      endSeconds: event.endMs === null ? null : event.endMs / 1000,
-    });
-    const name = event.detail === null ? timelinePageMessages.task() : taskName(event.detail);
-    return { ...withLabel(state, `${name}: ${state.label}`), sinceMs: null };
-  }
+/** Returns the state after an event, or the result of a change. */
+export function stateAfter(event: HistoryEntry): StateView {
+  if (isChange(event)) return changeResult(event);
   if (event.kind === pollingEventName && event.from === null)
     return stateView(
       recordedStateMessages.recordingStarted,
@@ -113,18 +113,18 @@ export function stateAfter(event: FleetEvent): StateView {
 }
 
 /** Returns the state before an event; `null` for new subjects and for tasks. */
-export function stateBefore(event: FleetEvent): StateView | null {
-  if (event.from === null || event.kind === 'task') return null;
+export function stateBefore(event: HistoryEntry): StateView | null {
+  if (event.from === null || isChange(event)) return null;
   return formatRecordedState({ ...event, state: event.from, node: event.fromNode });
 }
 
 /** Formats the state change of an event: "Online → Offline", "New: Started on pve1". */
-export function changeText(event: FleetEvent): string {
+export function changeText(event: HistoryEntry): string {
+  if (isChange(event)) return describeChange(event);
   const after = stateAfter(event);
   const before = stateBefore(event);
-  if (event.kind === 'task' || event.kind === pollingEventName || event.subject.startsWith('restart:'))
-    return after.label;
-  if (before === null) return timelinePageMessages.newState({ state: after.label });
+  if (event.kind === pollingEventName || event.subject.startsWith('restart:')) return after.label;
+  if (before === null) return historyPageMessages.newState({ state: after.label });
   return before.label === after.label ? after.label : `${before.label} → ${after.label}`;
 }
 
@@ -132,72 +132,96 @@ export function changeText(event: FleetEvent): string {
 const maxTimeUncertaintyMs = 60_000;
 
 /** Returns an event's detail text. For a lost connection, the recorded error code is converted to a message. */
-function recordedDetail({ kind, to, detail }: FleetEvent): string | null {
-  if (kind === 'task' || detail === null || detail === recordingStartSubject) return null;
+function recordedDetail({ kind, to, detail }: HistoryEntry): string | null {
+  if (isChange({ kind }) || detail === null || detail === recordingStartSubject) return null;
   if (kind !== pollingEventName || to !== 'lost') return detail;
   const code = fleetErrorCodeSchema.parse(fromWire(fleetErrorCodeSchema, detail));
   return code === 'unknown' ? detail : explainFleetError(fleetError(code, ''), proxmoxErrorContext).summary;
 }
 
-function detailText(event: FleetEvent, nowMs: number): string {
+function detailText(event: HistoryEntry, nowMs: number): string {
   const parts = [
     recordedDetail(event),
-    event.kind === 'task' && event.node !== null ? timelinePageMessages.onNode({ node: event.node }) : null,
-    event.user === null ? null : timelinePageMessages.byUser({ user: event.user }),
-    event.endMs === null ? null : timelinePageMessages.endedAt({ time: formatTimestamp(event.endMs, nowMs) }),
+    event.kind === 'task' && event.node !== null ? historyPageMessages.onNode({ node: event.node }) : null,
+    event.result === 'succeeded' ? null : (event.message ?? null),
+    event.endMs === null ? null : historyPageMessages.endedAt({ time: formatTimestamp(event.endMs, nowMs) }),
     event.kind !== pollingEventName &&
     event.afterMs !== null &&
     event.atMs - event.afterMs > maxTimeUncertaintyMs
-      ? timelinePageMessages.notBefore({ time: formatTimestamp(event.afterMs, nowMs) })
+      ? historyPageMessages.notBefore({ time: formatTimestamp(event.afterMs, nowMs) })
       : null,
   ];
   return plainText(parts.filter((part) => part !== null && part !== '').join(' · '), 200);
 }
 
 /** Converts an event to a table row. The event's times must already be local. */
-export function eventRow(event: FleetEvent, context: RowContext): TableRow {
+export function eventRow(event: HistoryEntry, context: RowContext): TableRow {
   const state = stateAfter(event);
   return summaryRow(event, context, {
     state: context.isUnexpected ? asUnexpected(state) : state,
     change: changeText(event),
     details: detailText(event, context.nowMs),
+    who: whoText(event),
   });
 }
 
 /** Marks a guest's state as a warning because the guest stopped unexpectedly. */
 function asUnexpected(state: StateView): StateView {
-  return { ...state, tone: 'warn', explanation: timelinePageMessages.unexpectedStop() };
+  return { ...state, tone: 'warn', explanation: historyPageMessages.unexpectedStop() };
 }
 
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function summaryRow(
-  event: FleetEvent,
+  event: HistoryEntry,
   { id, recordId, menuTags, open, parentId, guestOf, nowMs, clusterName }: RowContext,
   {
     state,
     change,
     details,
-  }: { readonly state: StateView; readonly change: string; readonly details: string },
+    who,
+  }: { readonly state: StateView } & Readonly<Record<'change' | 'details' | 'who', string>>,
 ): TableRow {
   const subject = subjectText(event, guestOf);
-  const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindLabels[event.kind];
+  const kind = event.kind === 'unknown' ? historyPageMessages.other() : kindLabels[event.kind];
   return {
     id,
     recordId,
     menuTags,
     ...(parentId === null ? {} : { parentId }),
     tone: state.tone,
-    groups: { day: formatDay(event.atMs), kind, subject, cluster: clusterName },
+    groups: { day: formatDay(event.atMs), kind, subject, who, cluster: clusterName },
     cells: {
       time: { text: formatTimestamp(event.atMs, nowMs), sort: event.atMs },
       what: { text: subject },
-      change: { text: change, icon: state.icon, tone: state.tone, hint: state.explanation },
-      kind: { text: kind },
+      ...(isChange(event)
+        ? changeCells(event, change, state, event.vmid === null ? undefined : guestOf(event.vmid))
+        : { who: { text: who }, change: { ...stateCell(state), text: change } }),
       cluster: { text: clusterName },
       details: { text: details },
     },
     ...(open === null ? {} : { open }),
     hasProblem: isProblemTone(state.tone),
-    searchText: [subject, change, kind, clusterName, details].join(' ').toLowerCase(),
+    searchText: [subject, change, who, state.label, kind, clusterName, details].join(' ').toLowerCase(),
+  };
+}
+
+function stateCell({ label, icon, tone, explanation }: StateView): Cell {
+  return { text: label, icon, tone, hint: explanation };
+}
+
+function changeCells(
+  event: HistoryEntry,
+  change: string,
+  result: StateView,
+  guest: NamedGuest | undefined,
+): Record<string, Cell> {
+  const isUserUnknown = event.kind === 'config' && event.user === null;
+  const reason =
+    guest?.kind === 'lxc' ? historyPageMessages.containerUserUnknown() : historyPageMessages.vmUserUnknown();
+  const lacksOldValue = event.settings?.some(({ before }) => before === undefined) === true;
+  return {
+    who: { text: whoText(event), ...(isUserUnknown && { hint: reason }) },
+    change: { text: change, ...(lacksOldValue && { hint: historyPageMessages.oldValueUnknown() }) },
+    result: stateCell(result),
   };
 }

@@ -1,7 +1,7 @@
 import { toFleetError } from '../../client/clientError.ts';
-import type { EventsQuery } from '../../client/timelineClient.ts';
+import type { EventsQuery } from '../../client/historyClient.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { FleetEvent, FleetEvents } from '../../contract/model/fleetEvent.ts';
+import type { History, HistoryEntry, HistoryGap } from '../../contract/model/history.ts';
 
 /** Loads timeline events from several servers, page by page, and merges them. */
 
@@ -10,7 +10,7 @@ export interface FeedSource {
   readonly connectionId: string;
   /** The queries to send. Each is paged independently. */
   readonly queries: readonly Omit<EventsQuery, 'sinceMs' | 'untilMs' | 'limit' | 'before'>[];
-  readonly read: (query: EventsQuery) => Promise<FleetEvents>;
+  readonly read: (query: EventsQuery) => Promise<History>;
   /** Converts a server time to local time. */
   readonly toLocalTime: (serverMs: number) => number;
   readonly toServerTime: (localMs: number) => number;
@@ -19,7 +19,7 @@ export interface FeedSource {
 /** An event with its times converted to local time. */
 export interface FeedEvent {
   readonly connectionId: string;
-  readonly event: FleetEvent;
+  readonly event: HistoryEntry;
 }
 
 export interface FeedSnapshot {
@@ -31,6 +31,8 @@ export interface FeedSnapshot {
   readonly recordedFromMs: ReadonlyMap<string, number>;
   readonly errors: ReadonlyMap<string, FleetError>;
   readonly notices: ReadonlyMap<string, string>;
+  /** What the loaded events may lack. */
+  readonly gaps: readonly (HistoryGap & { readonly connectionId: string })[];
   readonly hasMore: boolean;
   readonly isLoading: boolean;
 }
@@ -54,18 +56,24 @@ interface Cursor {
 }
 
 /** Holds the loaded events of one time range. */
-export class TimelineFeed {
+export class HistoryFeed {
   readonly #cursors: readonly Cursor[];
   readonly #sinceMs: () => number;
+  readonly #untilMs: number | null;
+  readonly #gaps = new Map<Cursor, readonly HistoryGap[]>();
   readonly #events = new Map<string, FeedEvent>();
   readonly #recordedFromMs = new Map<string, number>();
   readonly #errors = new Map<Cursor, FleetError>();
   readonly #notices = new Map<string, string>();
   #running: Promise<void> | null = null;
 
-  /** @param sinceMs returns the current start of the time range, in local time */
-  constructor(sources: readonly FeedSource[], sinceMs: () => number) {
+  /**
+   * @param sinceMs returns the current start of the time range, in local time
+   * @param untilMs the end of a range that lies in the past
+   */
+  constructor(sources: readonly FeedSource[], sinceMs: () => number, untilMs: number | null = null) {
     this.#sinceMs = sinceMs;
+    this.#untilMs = untilMs;
     this.#cursors = sources.flatMap((source) =>
       source.queries.map((query) => ({ source, query, hasStarted: false, next: null, oldestMs: Infinity })),
     );
@@ -99,6 +107,9 @@ export class TimelineFeed {
       recordedFromMs: this.#recordedFromMs,
       errors: new Map([...this.#errors].map(([{ source }, error]) => [source.connectionId, error])),
       notices: this.#notices,
+      gaps: [...this.#gaps].flatMap(([{ source }, gaps]) =>
+        gaps.map((gap) => ({ ...gap, connectionId: source.connectionId })),
+      ),
       hasMore: this.#events.size < maxEvents && this.#cursors.some(({ next }) => next !== null),
       isLoading: this.#running !== null,
     };
@@ -136,8 +147,24 @@ export class TimelineFeed {
         .map(({ event }) => event.atMs),
       this.#sinceMs(),
     );
-    const { next } = await this.#request(cursor, { sinceMs: cursor.source.toServerTime(newest - overlapMs) });
-    if (next === null) return;
+    const { source, query } = cursor;
+    // The nodes' lists of failed tasks can arrive late, and reach far back.
+    const fromMs = query.isFailedOnly ? this.#sinceMs() : Math.max(newest - overlapMs, this.#sinceMs());
+    const { events, next } = await this.#request(cursor, { sinceMs: source.toServerTime(fromMs) });
+    if (next !== null && query.isFailedOnly) return;
+    if (next === null) {
+      // The server omits an action as soon as it lists the action's task.
+      const ids = new Set(events.map(({ id }) => id));
+      for (const [key, { connectionId, event }] of query.kinds === undefined ? this.#events : [])
+        if (
+          connectionId === source.connectionId &&
+          event.kind === 'action' &&
+          event.atMs > fromMs &&
+          !ids.has(event.id)
+        )
+          this.#events.delete(key);
+      return;
+    }
     // There are more new events than fit in one page, which leaves a gap, so start over.
     cursor.hasStarted = false;
     cursor.oldestMs = Infinity;
@@ -157,8 +184,11 @@ export class TimelineFeed {
     );
   }
 
-  async #request({ source, query }: Cursor, overrides: Partial<EventsQuery>): Promise<FleetEvents> {
-    const reply = await source.read({ ...query, limit: pageSize, ...overrides });
+  async #request(cursor: Cursor, overrides: Partial<EventsQuery>): Promise<History> {
+    const { source, query } = cursor;
+    const end = this.#untilMs === null ? {} : { untilMs: source.toServerTime(this.#untilMs) };
+    const reply = await source.read({ ...query, limit: pageSize, ...end, ...overrides });
+    this.#gaps.set(cursor, reply.gaps ?? []);
     const { connectionId } = source;
     for (const event of reply.events)
       this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: withLocalTimes(event, source) });
@@ -170,7 +200,7 @@ export class TimelineFeed {
   }
 }
 
-function withLocalTimes(event: FleetEvent, { toLocalTime }: FeedSource): FleetEvent {
+function withLocalTimes(event: HistoryEntry, { toLocalTime }: FeedSource): HistoryEntry {
   const toLocalOrNull = (ms: number | null): number | null => (ms === null ? null : toLocalTime(ms));
   return {
     ...event,

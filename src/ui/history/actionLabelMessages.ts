@@ -1,0 +1,22 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The names of journaled actions in the history. */
+export const actionLabelMessages = defineMessages('actionLabel', {
+  createGuest: 'Create',
+  updateGuest: 'Change settings',
+  apply: 'Apply changes',
+  operate: 'Run operations',
+  console: 'Open console',
+  acknowledge: 'Acknowledge alarm',
+  endAcknowledgement: 'End acknowledgment',
+  changeSettings: 'Change write settings',
+  reloadConfig: 'Reload configuration',
+  deletion: 'deletion',
+  rollback: 'rollback',
+  restore: 'restore',
+  request: 'Request {action}',
+  approve: 'Approve {action}',
+  reject: 'Reject {action}',
+  unapprove: 'Withdraw approval of {action}',
+  execute: 'Execute {action}',
+});

@@ -1,0 +1,88 @@
+import { capitalize, plainText } from '../../base/text.ts';
+import type { HistoryEntry, SettingChange } from '../../contract/model/history.ts';
+import { operationNames } from '../../contract/operate/operationNames.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { activityMessages } from '../activity/activityMessages.ts';
+import { journalState } from '../activity/journalStates.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { taskName, taskState } from '../changes/guestTasks.ts';
+import { settingText, withMemoryUnits } from '../plans/changesText.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { actionLabelMessages as labels } from './actionLabelMessages.ts';
+import { historyPageMessages as messages } from './historyPageMessages.ts';
+
+/** Describes the entries of the history that a user can cause: tasks, changed settings and actions. */
+
+/** Whether an entry is a task, a change of settings or an action, rather than a state. */
+export function isChange({ kind }: Pick<HistoryEntry, 'kind'>): boolean {
+  return kind === 'task' || kind === 'config' || kind === 'action';
+}
+
+/** Returns who made a change: "mira via root@pam". It is empty for a state. */
+export function whoText(entry: HistoryEntry): string {
+  const [actor, user] = [entry.actor, entry.user].map((name) => (name == null ? null : plainText(name, 90)));
+  if (actor != null && user != null) return commonMessages.actorVia({ actor, user });
+  return actor ?? user ?? (isChange(entry) ? messages.userUnknown() : '');
+}
+
+/** Returns what was changed: "memory 4 GiB → 8 GiB", "Snapshot". */
+export function describeChange({ kind, detail, settings }: HistoryEntry): string {
+  if (settings !== undefined) return settings.map(describeSetting).join(', ');
+  if (kind === 'task') return detail === null ? messages.task() : taskName(detail);
+  return detail === null ? activityMessages.unknownAction() : actionLabel(detail);
+}
+
+/** Returns the result of a change. */
+export function changeResult({ kind, detail, to, atMs, endMs, result = 'unknown' }: HistoryEntry): StateView {
+  if (kind === 'task') {
+    const times = { startSeconds: atMs / 1000, endSeconds: endMs === null ? null : endMs / 1000 };
+    return { ...taskState({ type: detail ?? '', status: to, ...times }), sinceMs: null };
+  }
+  if (result === 'requested')
+    return stateView(messages.unconfirmed, 'unknown', 'question', messages.unconfirmedExplanation());
+  if (kind === 'config' && result === 'succeeded')
+    return stateView(messages.applied, 'neutral', 'pass', messages.appliedExplanation());
+  return journalState({ result, outcome: null });
+}
+
+function describeSetting({ key, before, after }: SettingChange): string {
+  if (before !== undefined) return settingText({ key, before, after });
+  const value = withMemoryUnits({ key, before: null, after }).after;
+  if (value === null) return changeTextMessages.keyRemoved({ key: plainText(key, 60) });
+  return messages.settingSet({ key: plainText(key, 60), value: plainText(value, 100) });
+}
+
+const actionLabels: Readonly<Record<string, () => string>> = {
+  intent_create: labels.createGuest,
+  intent_update: labels.updateGuest,
+  intent_apply: labels.apply,
+  operate: labels.operate,
+  console_open: labels.console,
+  alarm_acknowledge: labels.acknowledge,
+  alarm_acknowledgement_end: labels.endAcknowledgement,
+  settings_change: labels.changeSettings,
+  config_reload: labels.reloadConfig,
+};
+
+const requestSteps = {
+  create: labels.request,
+  approve: labels.approve,
+  reject: labels.reject,
+  unapprove: labels.unapprove,
+  execute: labels.execute,
+} as const;
+
+function actionLabel(action: string): string {
+  const operation = operationNames.find((name) => action === `operate_${name}`);
+  if (operation !== undefined) return operationLabels[operation].title;
+  const [, subject, step] = /^(deletion|rollback|restore)_request_(\w+)$/.exec(action) ?? [];
+  const format = Object.entries(requestSteps).find(([name]) => name === step)?.[1];
+  if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))
+    return format({ action: labels[subject]() });
+  const name = action.replace(/_(?:qemu|lxc)$/, '');
+  return Object.hasOwn(actionLabels, name)
+    ? (actionLabels[name]?.() ?? name)
+    : capitalize(plainText(action.replaceAll('_', ' '), 60));
+}

@@ -1,0 +1,151 @@
+import { formatDay } from '../../base/formatTime.ts';
+import { compareNatural } from '../../base/text.ts';
+import type { HistoryKind } from '../../contract/model/history.ts';
+import type { ChoicesBlock } from '../../contract/page.ts';
+import type { ActionMenu } from '../../contract/pageElements.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { dropdown, pageButton } from '../pages/blocks.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { kindLabels, recordedGuestLabel } from './eventRows.ts';
+import type { HistoryInput } from './eventTable.ts';
+import { dayOf, type HistoryFilter, type HistoryRange, historyRanges, timeRangeOf } from './historyFilter.ts';
+import { historyPageMessages } from './historyPageMessages.ts';
+
+/** Builds the filter controls of the History page. */
+
+const rangeLabels: Readonly<Record<HistoryRange, string>> = {
+  tenMinutes: historyPageMessages.lastTenMinutes(),
+  hour: historyPageMessages.lastHour(),
+  sixHours: historyPageMessages.lastSixHours(),
+  night: historyPageMessages.lastNight(),
+  dates: historyPageMessages.dates(),
+  day: historyPageMessages.lastDay(),
+  week: historyPageMessages.lastWeek(),
+  month: historyPageMessages.lastMonth(),
+};
+
+/** The prefix of a node among the options of the Object dropdown. */
+export const nodePrefix = 'node:';
+
+/** Returns the name of a filter's time range. */
+export function rangeLabel(filter: HistoryFilter, nowMs: number): string {
+  if (filter.range !== 'dates') return rangeLabels[filter.range];
+  const { fromMs, toMs } = timeRangeOf(filter, nowMs);
+  return historyPageMessages.dateRange({ from: formatDay(fromMs), to: formatDay(toMs ?? nowMs) });
+}
+
+/** Returns the dropdowns for the cluster, object, person, result and time range. */
+export function filterControls(input: HistoryInput, entries: readonly ClusterEntry[]): ChoicesBlock[] {
+  const { model, filter, nowMs } = input;
+  const { fromMs, toMs } = timeRangeOf(filter, nowMs);
+  const ranges = historyRanges.map((value) => ({ value, label: rangeLabels[value] }));
+  return [
+    clusterDropdown(model, filter.cluster),
+    objectDropdown(input, entries),
+    personDropdown(input),
+    dropdown('result', historyPageMessages.resultColumn(), filter.isFailedOnly ? 'failed' : '', [
+      { value: '', label: historyPageMessages.anyResult() },
+      { value: 'failed', label: historyPageMessages.failedOnly() },
+    ]),
+    dropdown('range', commonMessages.timeRange(), filter.range, ranges),
+    ...(filter.range === 'dates'
+      ? [
+          dateField('from', historyPageMessages.from(), fromMs),
+          dateField('to', historyPageMessages.to(), toMs ?? nowMs),
+        ]
+      : []),
+  ];
+}
+
+function dateField(name: string, legend: string, atMs: number): ChoicesBlock {
+  const value = dayOf(atMs);
+  return {
+    kind: 'choices',
+    name,
+    legend,
+    control: 'date',
+    options: [{ value, label: value, isSelected: true }],
+  };
+}
+
+/** Lists the nodes of a single cluster, and the guests that have events. The selected object is always listed. */
+function objectDropdown(input: HistoryInput, entries: readonly ClusterEntry[]): ChoicesBlock {
+  const { model, filter } = input;
+  const { guest, guests, node } = filter;
+  const selected =
+    guests !== undefined ? 'guests' : node !== undefined ? nodePrefix + node : String(guest ?? '');
+  const nodeIds = entries.length === 1 ? entries.flatMap(({ id }) => [...model.index(id).ids.node]) : [];
+  const nodes = nodeIds.flatMap((id) => model.node(id)?.name ?? []).sort(compareNatural);
+  const options = [
+    { value: '', label: historyPageMessages.allGuests() },
+    ...nodes.map((name) => ({ value: nodePrefix + name, label: nameText(name) })),
+    ...guestOptions(input, entries),
+  ];
+  const label =
+    guests === undefined ? (node ?? selected) : historyPageMessages.alarmGuests({ count: guests.length });
+  if (!options.some(({ value }) => value === selected)) options.splice(1, 0, { value: selected, label });
+  return dropdown('guest', historyPageMessages.object(), selected, options);
+}
+
+function personDropdown({ filter, snapshot, knownPeople = [] }: HistoryInput): ChoicesBlock {
+  const names = new Set([
+    ...knownPeople,
+    ...peopleOf(snapshot),
+    ...(filter.person === undefined ? [] : [filter.person]),
+  ]);
+  return dropdown('person', historyPageMessages.person(), filter.person ?? '', [
+    { value: '', label: historyPageMessages.anyone() },
+    ...[...names].sort(compareNatural).map((value) => ({ value, label: nameText(value) })),
+  ]);
+}
+
+/** Returns the people who made the loaded changes. */
+export function peopleOf({ events }: HistoryInput['snapshot']): Set<string> {
+  return new Set(events.flatMap(({ event }) => event.actor ?? event.user ?? []));
+}
+
+/** Returns the menu of event types. Its label shows when some are hidden. */
+export function kindMenu({ kinds }: HistoryFilter): ActionMenu {
+  const all = Object.keys(kindLabels) as HistoryKind[];
+  const entries = all.map((kind) => ({
+    label: kindLabels[kind],
+    isChecked: kinds.includes(kind),
+    action: { kind: 'input', name: 'kind', value: kind } as const,
+  }));
+  const count = entries.filter(({ isChecked }) => isChecked).length;
+  return {
+    label:
+      count === all.length
+        ? historyPageMessages.eventTypes()
+        : historyPageMessages.someEventTypes({ count, total: all.length }),
+    groups: [
+      [
+        pageButton('allKinds', historyPageMessages.selectAll()),
+        pageButton('noKinds', historyPageMessages.selectNone()),
+      ],
+      entries,
+    ],
+  };
+}
+
+/** Returns the guests that have events, sorted by VMID. */
+function guestOptions(
+  { model, snapshot }: HistoryInput,
+  entries: readonly ClusterEntry[],
+): { readonly value: string; readonly label: string }[] {
+  const names = new Map<number, string | null>();
+  for (const { event } of snapshot.events)
+    if (event.vmid !== null) names.set(event.vmid, event.name ?? names.get(event.vmid) ?? null);
+  const [firstEntry] = entries;
+  return [...names]
+    .sort(([a], [b]) => a - b)
+    .map(([vmid, name]) => {
+      const current = firstEntry && model.guest(model.guestId(firstEntry.id, vmid));
+      return {
+        value: String(vmid),
+        label: recordedGuestLabel(vmid, name, current),
+      };
+    });
+}

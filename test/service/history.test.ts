@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type History, type HistoryEntry, historySchema } from '../../src/contract/model/history.ts';
+import { parseResponse } from '../support/parseResponse.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+
+describe('GET /fleet/history', () => {
+  let service: IntentService;
+  const lab = () => service.simulator.world.cluster('lab').world;
+  const [vm, container] = [150, 251];
+
+  const read = async (query: string, process = 0): Promise<History> => {
+    const reply = await service.request('tom', 'GET', `/fleet/history?${query}`, undefined, process);
+    assert.equal(reply.status, 200, reply.text);
+    return parseResponse(historySchema, reply.body);
+  };
+  /** Polls both aggregators until an entry matches. The test timeout ends it otherwise. */
+  const waitFor = async (
+    vmid: number,
+    isMatch: (entry: HistoryEntry) => boolean,
+  ): Promise<HistoryEntry[]> => {
+    for (;;) {
+      await read(`vmid=${vmid}`, 1);
+      const matches = (await read(`vmid=${vmid}`)).events.filter(isMatch);
+      if (matches.length > 0) return matches;
+      await sleep(250);
+    }
+  };
+  const changes = (key: string) => (entry: HistoryEntry) =>
+    entry.settings?.some((row) => row.key === key) === true;
+  /** Changes a guest as another user of Proxmox would. */
+  const edit = (vmid: number, key: string, value: string, user: string | null): void => {
+    lab().guests.get(vmid)?.config.set(key, value);
+    if (user !== null)
+      lab().tasks.writeLog({ node: 'pve1', user }, `update VM ${vmid}: -${key} ${value}`, Date.now());
+  };
+
+  before(async () => {
+    service = await startIntentService({ processes: 2 });
+    await enableWrites(service);
+    const store = service.opened[0]?.history.store ?? assert.fail();
+    for (const vmid of [vm, container])
+      while ((await store.baseline('lab', vmid)) === null) await read(`vmid=${vmid}`);
+  });
+  after(() => service.stop());
+
+  it('names the user of a change in Proxmox once, with both values, and no user for a container', async () => {
+    const before = [vm, container].map((vmid) => lab().guests.get(vmid)?.config.get('memory'));
+    edit(vm, 'memory', '3072', 'dba@pve');
+    edit(container, 'memory', '768', null);
+    const entries = [
+      ...(await waitFor(vm, changes('memory'))),
+      ...(await waitFor(container, changes('memory'))),
+    ];
+    assert.deepEqual(
+      entries.map(({ user, actor, settings, result }) => [user, actor, settings, result]),
+      [
+        ['dba@pve', undefined, [{ key: 'memory', before: before[0], after: '3072' }], 'succeeded'],
+        [null, undefined, [{ key: 'memory', before: before[1], after: '768' }], 'succeeded'],
+      ],
+    );
+    assert.deepEqual((await read('person=dba@pve')).events, entries.slice(0, 1));
+    assert.ok(!(await service.request('tom', 'GET', '/fleet/events')).text.includes('dba@pve'));
+  });
+
+  it('lists a change through an aggregator once, under its user, and stores no secret', async () => {
+    const diffs = [
+      { op: 'update', kind: 'qemu', payload: { vmid: vm, cores: 3 } },
+      { op: 'update', kind: 'lxc', payload: { vmid: container, cores: 3 } },
+    ];
+    await service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: randomUUID(), diffs });
+    edit(vm, 'args', '-object secret,id=key,data=hunter2x --password hunter2x', 'root@pam');
+    edit(container, 'description', 'password=hunter2x', null);
+    await waitFor(vm, changes('args'));
+    await waitFor(container, changes('description'));
+    const { events } = await read('');
+    assert.deepEqual(
+      events
+        .filter(changes('cores'))
+        .map(({ vmid, actor, user }) => [vmid, actor, user?.split('!')[0]])
+        .sort(),
+      [vm, container].map((vmid) => [vmid, 'mira', 'root@pam']).sort(),
+    );
+    const stored = await service.opened[0]?.history.store.baseline('lab', vm);
+    const csv = await fetch(`${service.urls[0]}/fleet/history/export?format=csv`, {
+      headers: { 'x-proxbox-api-key': people.tom },
+    }).then((reply) => reply.text());
+    assert.match(csv, /,"mira",/);
+    assert.doesNotMatch(JSON.stringify([events, stored, csv]), /hunter2x/);
+  });
+
+  it('lists an operation as its task, under the user who ran it', async () => {
+    const steps = [{ verb: 'snapshot', vmid: 103, options: { name: 'history' } }];
+    await service.request('mira', 'POST', '/operate', { run_uuid: randomUUID(), cluster: 'lab', steps });
+    await service.opened[0]?.waitForRuns();
+    const task = [...lab().tasks.all].findLast(({ type }) => type === 'qmsnapshot') ?? assert.fail();
+    const { upid, type, node, user, starttime, status = null } = task;
+    const times = { startMs: starttime * 1000, endMs: starttime * 1000 };
+    await service.opened[0]?.history.store.saveTasks('lab', [
+      { upid, type, node, user, status, vmid: 103, ...times },
+    ]);
+    const { events } = await read('vmid=103&person=mira');
+    assert.deepEqual(
+      events.map(({ kind, detail }) => [kind, detail]),
+      [['task', 'qmsnapshot']],
+    );
+  });
+
+  it('finds failed tasks from before the recording, and pages through equal times without a gap', async () => {
+    const atMs = Date.now() - 3 * 86_400_000;
+    for (let count = 0; count < 5; count += 1)
+      lab().tasks.finish(lab().tasks.start('pve2', 'vzdump', '101', atMs), atMs, 'job errors');
+    const query = `failed=true&vmid=101&until=${atMs}`;
+    const all = await read(query);
+    assert.deepEqual([all.events.length, all.gaps], [5, []]);
+    const paged: HistoryEntry[] = [];
+    for (let next: string | null = ''; next !== null; ) {
+      const page: History = await read(`${query}&limit=2${next && `&before=${next}`}`);
+      paged.push(...page.events);
+      next = page.next;
+    }
+    assert.deepEqual(paged, all.events);
+  });
+
+  it('rejects invalid filters and unknown clusters', async () => {
+    for (const query of ['vmid=1,x', 'kind=other', 'before=1', 'person=', 'failed=yes'])
+      assert.equal((await service.request('tom', 'GET', `/fleet/history?${query}`)).status, 422, query);
+    assert.equal((await service.request('tom', 'GET', '/fleet/history?cluster=nowhere')).status, 404);
+  });
+});
