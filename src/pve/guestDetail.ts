@@ -36,6 +36,10 @@ export const pveGuestStatus = z.object({
   mem: pveNumber,
   maxmem: pveNumber,
   maxdisk: pveNumber,
+  /** The percentage of the last 10 seconds in which one of its tasks was stalled. Since Proxmox VE 9. */
+  pressurecpusome: pveNumber,
+  pressureiosome: pveNumber,
+  pressurememorysome: pveNumber,
 });
 export type PveGuestStatus = z.infer<typeof pveGuestStatus>;
 

@@ -25,6 +25,8 @@ export const pveNodeStatus = z.object({
   'boot-info': optionalObject({ mode: pveText, secureboot: pveFlag }),
   cpuinfo: optionalObject({ vendor: pveText, model: pveText, flags: pveText, sockets: pveNumber }),
   loadavg: numberList,
+  /** The share of CPU time spent waiting for I/O. */
+  wait: pveNumber,
   swap: optionalObject({ used: pveNumber, total: pveNumber }),
   rootfs: optionalObject({ avail: pveNumber }),
   ksm: optionalObject({ shared: pveNumber }),

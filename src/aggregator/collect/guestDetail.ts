@@ -42,12 +42,17 @@ export async function readGuestDetail(
     guest === null || node === null
       ? Promise.resolve(emptyPart)
       : nodes.read(node, (get) => request(get, { node, kind: guest.kind === 'lxc' ? 'lxc' : 'qemu', vmid }));
-  const [config, status, load, snapshots, tasks] = await Promise.all([
+  const isRunning = guest?.status === 'running';
+  const [config, status, load, snapshots, tasks, nodeStatus, backups] = await Promise.all([
     readPart(pveApi.guestPending.read),
     readPart(pveApi.guestStatus.read),
     readPart((get, address) => pveApi.guestLoad.read(get, { ...address, timeframe, cf: 'AVERAGE' })),
     readPart(pveApi.snapshots.read),
     node === null ? emptyPart : readTasks(nodes, vmid, node),
+    isRunning ? readPart((get, address) => pveApi.nodeStatus.read(get, { node: address.node })) : emptyPart,
+    isRunning
+      ? readPart((get, address) => pveApi.nodeTasks.readAll(get, { node: address.node, source: 'active', typefilter: 'vzdump' }))
+      : emptyPart,
   ]);
   const settings = config.data;
   return {
@@ -75,6 +80,16 @@ export async function readGuestDetail(
           }
         : null,
     statusError: status.error,
+    ...(isRunning && {
+      contention: {
+        cpuPressure: toRatio(status.data?.pressurecpusome),
+        ioPressure: toRatio(status.data?.pressureiosome),
+        memoryPressure: toRatio(status.data?.pressurememorysome),
+        nodeIoDelay: nodeStatus.data?.wait ?? null,
+        nodeSwapBytes: nodeStatus.data?.swap?.used ?? null,
+        isNodeBackingUp: backups.data?.some(({ endtime }) => endtime === null) ?? null,
+      },
+    }),
     snapshots: toSnapshots(snapshots.data),
     snapshotsError: snapshots.error,
     tasks: toTasks(tasks.data ?? []),
@@ -150,6 +165,10 @@ async function readTasks(nodes: NodeClient, vmid: number, guestNode: string): Pr
     data: parts.flatMap(({ data }) => data?.rows ?? []),
     error: parts.find(({ error }) => error !== null)?.error ?? null,
   };
+}
+
+function toRatio(percent: number | null | undefined): number | null {
+  return percent == null ? null : percent / 100;
 }
 
 function toSnapshots(list: PveRows<PveSnapshot> | null): GuestSnapshotRow[] | null {

@@ -176,6 +176,10 @@ function guestSummary(guest: SimGuest, view: ClusterView): Row {
         'pressurememoryfull',
       ];
       for (const key of pressures) row[key] = 0;
+      // Guests compete for CPUs once their node is nearly saturated.
+      const nodeCpu = view.cluster.nodes.get(view.nodeOf(guest))?.cpu ?? 0;
+      row.pressurecpusome = Math.round(Math.max(0, nodeCpu - 0.8) * 20_000) / 100;
+      if (guest.lock === 'backup') row.pressureiosome = 34.5;
     }
   }
   if (isRunning) row.pid = guest.pid;

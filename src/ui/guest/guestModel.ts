@@ -1,3 +1,4 @@
+import type { Line } from '../../contract/page.ts';
 import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guests/guestDetail.ts';
 import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
@@ -57,6 +58,8 @@ export interface GuestPageModel {
     readonly facts: readonly Fact[];
     readonly netbox: readonly Fact[];
   };
+  /** The answer to "Why is it slow?". */
+  readonly slowness: Line | null;
   readonly load: {
     readonly timeframe: LoadTimeframe;
     readonly points: readonly LoadPoint[];

@@ -21,6 +21,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   lastMove: 'Last move',
   moved: 'From {from} to {to} at {time}',
   timeline: 'History',
+  whySlow: 'Performance:',
+  openNeighbor: 'Open {guest}',
   openInProxmox: 'Open in Proxmox',
 
   loading: 'Loading…',

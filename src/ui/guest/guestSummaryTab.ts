@@ -25,6 +25,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
     ...riskBlocks([...haFacts, ...page.dataProtection], guest.state.code),
     ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
+    ...(page.slowness === null ? [] : [{ id: 'slowness', ...text(page.slowness) }]),
     chartTiles(page),
     columns(
       'facts',

@@ -1,3 +1,5 @@
+import { slownessLine } from './guestSlowness.ts';
+import { isProblemTone, withLabel } from '../../domain/states/states.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
@@ -146,6 +148,8 @@ export class GuestView {
       ),
       backupAdvice: backupAdvice(input, extraFacts.backups.value),
       backups: backupsPart(extraFacts, clockOffsetMs),
+      // A frozen guest is not slow.
+      slowness: isProblemTone(status.state.tone) ? null : slownessLine(input),
       load: guestLoadPart(input, timeframe),
       snapshots: guestSnapshotsPart(input),
       tasks: guestTasksPart(input),

@@ -62,6 +62,19 @@ export const pendingSettingSchema = z.object({
 });
 export type PendingSetting = z.infer<typeof pendingSettingSchema>;
 
+/** What can slow down a running guest. A value that could not be read is `null`. */
+export const guestContentionSchema = z.object({
+  cpuPressure: lenientNumber.describe(
+    'The share of the last 10 seconds in which it waited for a CPU, from 0 to 1. Proxmox VE 8 does not report pressure.',
+  ),
+  ioPressure: lenientNumber.describe('The same for I/O.'),
+  memoryPressure: lenientNumber.describe('The same for memory.'),
+  nodeIoDelay: lenientNumber.describe("The share of its node's CPU time that is spent waiting for I/O."),
+  nodeSwapBytes: lenientNumber.describe('The swap space that its node uses.'),
+  isNodeBackingUp: lenientFlag.describe('Whether a backup is running on its node.'),
+});
+export type GuestContention = z.infer<typeof guestContentionSchema>;
+
 /** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}`. Each part has its own error and can fail independently. */
 export const guestDetailSchema = z.object({
   serverTimeMs: z.number(),
@@ -96,6 +109,8 @@ export const guestDetailSchema = z.object({
     .nullable()
     .catch(null),
   statusError: nullableError,
+  /** Absent unless the guest is running, and on older servers. */
+  contention: guestContentionSchema.optional().catch(undefined),
   /** `null` if not loaded, or on older servers. */
   snapshots: lenientRows(guestSnapshotRowSchema).nullable().catch(null).default(null),
   snapshotsError: nullableError,
