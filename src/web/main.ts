@@ -1,4 +1,6 @@
 // Entry point of the browser console, which the aggregator serves at /ui/.
+import { RequestNotifier } from '../ui/approvals/requestNotifier.ts';
+import { notifyOfRequest } from '../ui/flows/approvals/notifyOfRequest.ts';
 import './disableCodeGeneration.ts';
 import '@vscode/codicons/dist/codicon.css';
 import { notifyOfRollingEvent } from '../ui/flows/rolling/rollingNotifications.ts';
@@ -30,7 +32,12 @@ function startConsole(): void {
   connection.catchUp.onDidChange(() => router.redraw());
   pageRoot.addEventListener('contextmenu', (event) => showRowMenu(context, event));
   const rollingEvents = new RollingEventDetector();
+  const requestNotifier = new RequestNotifier({ isEnabled: () => true });
   context.poller.onDidChange(() => {
+    for (const notification of requestNotifier.check(context.poller.snapshots))
+      notifyOfRequest(context, notification).catch((error: unknown) =>
+        log.error('Failed to show a notification about a request', { error }),
+      );
     for (const event of rollingEvents.check(context.poller.snapshots))
       notifyOfRollingEvent(context, event).catch((error: unknown) =>
         log.error('Failed to show a rolling update notification', { error }),

@@ -3,9 +3,11 @@ import { text } from 'node:stream/consumers';
 import type { Route } from 'playwright-core';
 import { signInErrorMessages } from '../../src/contract/access/signInErrorMessages.ts';
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
+import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { webMessages } from '../../src/web/webMessages.ts';
 import { until } from '../service/harness.ts';
 import { people } from '../service/intentHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import {
   answer,
   choose,
@@ -113,6 +115,10 @@ describe('the browser console', () => {
     await page.locator('.toast.info').waitFor();
     assert.equal((await read('/intent/deletion-requests/1')).state, 'approved');
     assert.ok(guest(150));
+    await requester
+      .locator('.toast', { hasText: messagePattern(approvalViewMessages.yourRequestApproved, { id: 1 }) })
+      .waitFor();
+    assert.equal(await site.linkOf('approvalUpdated'), site.url('request?id=1'));
   });
 
   it('runs an operation only after its confirmation', async () => {

@@ -51,7 +51,9 @@ export async function readGuestDetail(
     node === null ? emptyPart : readTasks(nodes, vmid, node),
     isRunning ? readPart((get, address) => pveApi.nodeStatus.read(get, { node: address.node })) : emptyPart,
     isRunning
-      ? readPart((get, address) => pveApi.nodeTasks.readAll(get, { node: address.node, source: 'active', typefilter: 'vzdump' }))
+      ? readPart((get, address) =>
+          pveApi.nodeTasks.readAll(get, { node: address.node, source: 'active', typefilter: 'vzdump' }),
+        )
       : emptyPart,
   ]);
   const settings = config.data;

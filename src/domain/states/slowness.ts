@@ -67,7 +67,10 @@ function findPressure(evidence: SlownessEvidence): Finding | null {
     .filter(({ ratio, limit }) => ratio >= limit)
     .sort((a, b) => b.ratio / b.limit - a.ratio / a.limit);
   if (strongest === undefined) return null;
-  return strongest.explain(evidence, { percent: formatPercent(strongest.ratio), node: plainText(evidence.node.name, 63) });
+  return strongest.explain(evidence, {
+    percent: formatPercent(strongest.ratio),
+    node: plainText(evidence.node.name, 63),
+  });
 }
 
 interface WaitParams {
@@ -83,7 +86,10 @@ function explainCpuWait(evidence: SlownessEvidence, params: WaitParams): Finding
   const load = formatPercent(cpuRatio);
   return neighbor === undefined
     ? { message: messages.cpuWaitOnBusyNode.message({ ...params, load }) }
-    : { message: messages.cpuWaitWithNeighbor.message({ ...params, load, neighbor: guestLabel(neighbor) }), neighbor };
+    : {
+        message: messages.cpuWaitWithNeighbor.message({ ...params, load, neighbor: guestLabel(neighbor) }),
+        neighbor,
+      };
 }
 
 function explainMemoryWait(evidence: SlownessEvidence, params: WaitParams): Finding {
@@ -115,14 +121,24 @@ function findLoad(evidence: SlownessEvidence): Finding | null {
     const neighbor = findLargest(evidence, ({ memoryBytes }) => memoryBytes ?? 0);
     return neighbor === undefined
       ? { message: messages.nodeSwap.message({ node, ...swapping }) }
-      : { message: messages.nodeSwapWithNeighbor.message({ node, ...swapping, neighbor: guestLabel(neighbor) }), neighbor };
+      : {
+          message: messages.nodeSwapWithNeighbor.message({
+            node,
+            ...swapping,
+            neighbor: guestLabel(neighbor),
+          }),
+          neighbor,
+        };
   }
   const nodeCpu = evidence.node.cpuRatio ?? 0;
   if (cpuPressure === null && nodeCpu >= limits.usage) {
     const [neighbor, load] = [findLargest(evidence, usedCpus), formatPercent(nodeCpu)];
     return neighbor === undefined
       ? { message: messages.nodeCpu.message({ node, load }) }
-      : { message: messages.nodeCpuWithNeighbor.message({ node, load, neighbor: guestLabel(neighbor) }), neighbor };
+      : {
+          message: messages.nodeCpuWithNeighbor.message({ node, load, neighbor: guestLabel(neighbor) }),
+          neighbor,
+        };
   }
   if (ioPressure === null && nodeIoDelay !== null && nodeIoDelay >= limits.nodeIoDelay) {
     const format = evidence.isNodeBackingUp ? messages.nodeIoBackup : messages.nodeIo;
@@ -149,7 +165,10 @@ function usedCpus({ cpuRatio, maxCpu }: Guest): number {
   return (cpuRatio ?? 0) * (maxCpu ?? 0);
 }
 
-function findLargest({ guest, neighbors }: SlownessEvidence, sizeOf: (guest: Guest) => number): Guest | undefined {
+function findLargest(
+  { guest, neighbors }: SlownessEvidence,
+  sizeOf: (guest: Guest) => number,
+): Guest | undefined {
   return neighbors
     .filter((other) => other.vmid !== guest.vmid && other.status === 'running' && sizeOf(other) > 0)
     .sort((a, b) => sizeOf(b) - sizeOf(a))[0];
@@ -161,7 +180,9 @@ function isOnRecoveringCeph({ ceph, config }: SlownessEvidence): boolean {
   return (
     isRecovering &&
     parseDisks(config).some(
-      ({ role, storage }) => role === 'data' && ceph.storages.some(({ name, isExternal }) => name === storage && isExternal !== true),
+      ({ role, storage }) =>
+        role === 'data' &&
+        ceph.storages.some(({ name, isExternal }) => name === storage && isExternal !== true),
     )
   );
 }

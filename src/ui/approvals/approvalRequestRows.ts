@@ -63,9 +63,11 @@ export function approvalRequestRows(
   ];
 }
 
-/** Counts the requests that the current user can approve. */
+/** Counts the requests that the current user can approve, and the approved ones that wait for execution. */
 export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): number {
-  return snapshots.reduce((sum, { requests }) => sum + requests.filter(needsMyApproval).length, 0);
+  const isWaiting = (request: ApprovalRequest): boolean =>
+    request.state === 'approved' || needsMyApproval(request);
+  return snapshots.reduce((sum, { requests }) => sum + requests.filter(isWaiting).length, 0);
 }
 
 /**

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Approvals view, its prompts and its notifications. */
 export const approvalViewMessages = defineMessages('approvalView', {
   empty: 'No pending approvals',
-  badge: '{count} {count:request needs|requests need} your approval',
+  badge: '{count} {count:request is|requests are} waiting for your approval or for execution',
   serverUnavailable: '{connection} is unavailable',
   unavailable: 'Unavailable',
   refreshView: 'Refresh the view.',
@@ -44,6 +44,9 @@ export const approvalViewMessages = defineMessages('approvalView', {
   yourRequestExpired:
     'Your request {id} for {guest} expired because it was not approved or executed in time.',
   yourRequestApproved: '{user} approved your request {id} for {guest}.',
+  yourRequestSucceeded: '{user} executed your request {id} for {guest}, and it succeeded.',
+  yourRequestFailed: '{user} executed your request {id} for {guest}, and it failed.',
+  yourRequestOutcomeUnknown: '{user} executed your request {id} for {guest}, but the result is unknown.',
   yourRequestRejected: '{user} rejected your request {id} for {guest}: "{reason}".',
 
   typeVmidToApprove: 'Type the VMID to approve the request.',

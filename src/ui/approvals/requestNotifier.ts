@@ -1,4 +1,4 @@
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, ApprovalRequestState } from '../../contract/intent/approvalRequest.ts';
 import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
@@ -11,7 +11,9 @@ import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
-/** Creates notifications when other users create, approve or reject requests. */
+/** Creates notifications when other users create, approve, reject or execute requests. */
+
+const announcedStates: readonly ApprovalRequestState[] = ['approved', 'rejected', 'succeeded', 'failed'];
 
 /** The request states of one server at the previous check, and the user they were polled for. */
 interface KnownRequestStates {
@@ -54,6 +56,7 @@ export class RequestNotifier {
     const toNotification = (text: string, request: ApprovalRequest): Notification => ({
       kind: 'approval',
       transition: 'deletion',
+      ...(request.state === 'failed' && { severity: 'warning' }),
       text: escapeLinks(text),
       buttons: [
         {
@@ -72,14 +75,16 @@ export class RequestNotifier {
       (request) =>
         needsMyApproval(request) && !isSelfApprovable(request, me) && !previous.states.has(request.id),
     );
+    const newestKnownId = Math.max(0, ...previous.states.keys());
     const decided = requests.filter((request) => {
       const previousState = previous.states.get(request.id);
       const requesters = parseDelegatedActor(request.requested_by ?? '')?.users ?? [request.requested_by];
       return (
         requesters.some((name) => name === me.actor) &&
-        (previousState === 'pending' || previousState === 'approved') &&
         previousState !== request.state &&
-        (request.state === 'approved' || request.state === 'rejected') &&
+        // A request can be created and decided between two polls.
+        (previousState !== undefined || request.id > newestKnownId) &&
+        announcedStates.includes(request.state) &&
         reviewerOf(request) !== me.actor
       );
     });
@@ -111,6 +116,17 @@ function decisionText(request: ApprovalRequest): string {
     return approvalViewMessages.yourRequestExpired(subject);
   if (request.state === 'approved')
     return `${approvalViewMessages.yourRequestApproved({ ...subject, user: actorName(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
+  const execution = { ...subject, user: actorName(request.executed_by) };
+  if (request.state === 'succeeded')
+    return joinSentences(
+      approvalViewMessages.yourRequestSucceeded(execution),
+      request.warning && plainText(request.warning),
+    );
+  if (request.state === 'failed') {
+    const { yourRequestFailed, yourRequestOutcomeUnknown } = approvalViewMessages;
+    const format = request.outcome === 'unknown' ? yourRequestOutcomeUnknown : yourRequestFailed;
+    return joinSentences(format(execution), request.error && plainText(request.error));
+  }
   return approvalViewMessages.yourRequestRejected({
     ...subject,
     user: actorName(reviewerOf(request)),
@@ -119,6 +135,7 @@ function decisionText(request: ApprovalRequest): string {
 }
 
 /** Returns the user who made the latest decision. For a rejection, only the history records that user. */
-function reviewerOf({ history, state, authorizer }: ApprovalRequest): string | null {
+function reviewerOf({ history, state, authorizer, executed_by }: ApprovalRequest): string | null {
+  if (state === 'succeeded' || state === 'failed') return executed_by;
   return history.findLast(({ to_state }) => to_state === state)?.actor ?? authorizer;
 }

@@ -1,8 +1,7 @@
-import type { Line } from '../../contract/page.ts';
 import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guests/guestDetail.ts';
 import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { ListBlock, PageHead, Span } from '../../contract/page.ts';
+import type { Line, ListBlock, PageHead, Span } from '../../contract/page.ts';
 import type { Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { HardwareRow } from '../hardware/guestHardware.ts';

@@ -6,10 +6,12 @@ import { guestPageMessages as messages } from './guestPageMessages.ts';
 
 /** Returns the answer to "Why is it slow?". It is `null` unless the guest is running and the data is current. */
 export function slownessLine({ model, entry, guest, detail, result }: GuestPageInput): Line | null {
-  if (entry === undefined || guest?.status !== 'running' || guest.node === null || result.state !== 'read') return null;
+  if (entry === undefined || guest?.status !== 'running' || guest.node === null || result.state !== 'read')
+    return null;
   if (detail?.contention === undefined || detail.guest?.node !== guest.node) return null;
   const node = model.node(model.nodeId(entry.id, guest.node));
-  if (node === undefined || model.staleReason(entry.id) !== null || model.isOffline(entry.id, guest.node)) return null;
+  if (node === undefined || model.staleReason(entry.id) !== null || model.isOffline(entry.id, guest.node))
+    return null;
   const { state, neighbor } = explainSlowness({
     ...detail.contention,
     ...{ guest, node, config: detail.config, ceph: entry.record.ceph ?? null },

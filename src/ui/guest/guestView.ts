@@ -1,5 +1,3 @@
-import { slownessLine } from './guestSlowness.ts';
-import { isProblemTone, withLabel } from '../../domain/states/states.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
@@ -14,7 +12,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
-import { lastKnownState, notReportedState, withLabel } from '../../domain/states/states.ts';
+import { isProblemTone, lastKnownState, notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
@@ -36,6 +34,7 @@ import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestDetailResult, GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
+import { slownessLine } from './guestSlowness.ts';
 import { guestStatusPart } from './guestStatusPart.ts';
 
 /** Assembles the view model of the guest page. */

@@ -24,7 +24,13 @@ const noPressure = { cpuPressure: null, ioPressure: null, memoryPressure: null }
 const ceph = cephSchema.parse({
   state: 'read',
   storages: [{ name: 'rbd', type: 'rbd', holdsDisks: true }],
-  status: { health: 'warning', checks: [], flags: [], isStretchMode: false, pgs: [{ state: 'active+remapped+backfilling', count: 3 }] },
+  status: {
+    health: 'warning',
+    checks: [],
+    flags: [],
+    isStretchMode: false,
+    pgs: [{ state: 'active+remapped+backfilling', count: 3 }],
+  },
 });
 
 describe('the reason why a guest is slow', () => {
@@ -35,15 +41,28 @@ describe('the reason why a guest is slow', () => {
     ['the strongest of two pressures', { cpuPressure: 0.12, memoryPressure: 0.5 }, messages.memoryWait],
     ['I/O pressure during a backup', { ioPressure: 0.4, isNodeBackingUp: true }, messages.ioWaitBackup],
     ['I/O pressure during recovery', { ioPressure: 0.4, ceph }, messages.ioWaitCeph],
-    ['recovery of a storage that it does not use', { ceph, config: { scsi0: 'local:vm-101-disk-0' } }, messages.noEvidence],
+    [
+      'recovery of a storage that it does not use',
+      { ceph, config: { scsi0: 'local:vm-101-disk-0' } },
+      messages.noEvidence,
+    ],
     ['saturated vCPUs', { guest: guest(101, 0.98, 2) }, messages.ownCpu],
     ['a calm node without pressure values', noPressure, messages.noEvidenceOnNode],
-    ['old swap on a node with free memory', { ...noPressure, nodeSwapBytes: 4 * gib }, messages.noEvidenceOnNode],
-    ['a swapping node', { ...noPressure, nodeSwapBytes: 4 * gib, node: node(0.3, 96) }, messages.nodeSwapWithNeighbor],
+    [
+      'old swap on a node with free memory',
+      { ...noPressure, nodeSwapBytes: 4 * gib },
+      messages.noEvidenceOnNode,
+    ],
+    [
+      'a swapping node',
+      { ...noPressure, nodeSwapBytes: 4 * gib, node: node(0.3, 96) },
+      messages.nodeSwapWithNeighbor,
+    ],
     ['a node that could not be read', { ...noPressure, nodeIoDelay: null }, messages.unreadable],
   ];
   for (const [name, evidence, { code }] of cases)
-    it(`is ${code} for ${name}`, () => assert.equal(explainSlowness({ ...calm, ...evidence }).state.code, code));
+    it(`is ${code} for ${name}`, () =>
+      assert.equal(explainSlowness({ ...calm, ...evidence }).state.code, code));
 
   it('names the other guest that uses the most CPUs', () => {
     const { state, neighbor } = explainSlowness({ ...calm, cpuPressure: 0.3, node: node(0.96) });

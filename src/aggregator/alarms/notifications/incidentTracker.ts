@@ -11,7 +11,7 @@ import {
 import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flapDetection.ts';
-import { isSingleEvent } from './noticeKinds.ts';
+import { announcesEnd, isSingleEvent } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
 import { hasGuestsDown, isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
@@ -163,7 +163,7 @@ export class IncidentTracker {
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
     return events
-      .filter(({ change, incident }) => change !== 'resolved' || !isSingleEvent(incident.alarm))
+      .filter(({ change, incident }) => change !== 'resolved' || announcesEnd(incident.alarm, filter.type))
       .map((event) => {
         this.#rateLimit.record(event, nowMs);
         return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;

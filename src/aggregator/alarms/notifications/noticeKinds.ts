@@ -1,3 +1,4 @@
+import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { noticeKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
@@ -7,6 +8,7 @@ import { notificationTextMessages as messages } from './notificationTextMessages
 /** For each kind, the text that is sent when it ends. `null` marks a single event, which has no end. */
 const endTexts = {
   approvalWaiting: messages.approvalEnded,
+  approvalUpdated: null,
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
   unsafeNodeOutage: null,
@@ -22,6 +24,17 @@ export function isNoticeKind(kind: string): kind is NoticeKind {
 /** Returns whether an alarm reports a single event, for which no "Resolved" is sent. */
 export function isSingleEvent({ kind }: FleetAlarm): boolean {
   return isNoticeKind(kind) && endTexts[kind] === null;
+}
+
+/** These receivers keep an alert open until it is resolved. */
+const statefulTypes: readonly (ChannelType | undefined)[] = ['webhook', 'pagerduty', 'alertmanager'];
+
+/**
+ * Returns whether a channel gets a "Resolved" for an alarm. A person would take it for the success of an approval
+ * request, and gets the decision as its own notice.
+ */
+export function announcesEnd(alarm: FleetAlarm, type: ChannelType | undefined): boolean {
+  return !isSingleEvent(alarm) && (alarm.kind !== 'approvalWaiting' || statefulTypes.includes(type));
 }
 
 /** Returns the text for the end of a notice, or `undefined` for any other alarm. */

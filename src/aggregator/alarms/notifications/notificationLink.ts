@@ -28,6 +28,7 @@ function pageOf(alarm: FleetAlarm): string {
     case testKind:
       return linkedPages.alarms;
     case 'approvalWaiting':
+    case 'approvalUpdated':
       return `${linkedPages.request}?id=${subjectId}`;
     case 'rollingUpdateWaiting':
     case 'rollingUpdateEnded':

@@ -42,6 +42,7 @@ export interface MailTarget extends ReceiverTls {
 /** Which alarms a channel receives. */
 export interface ChannelFilter {
   readonly name: string;
+  readonly type?: ChannelType;
   readonly minSeverity: AlarmSeverity;
   /** `null` for all clusters and the aggregator itself. */
   readonly clusters: readonly string[] | null;

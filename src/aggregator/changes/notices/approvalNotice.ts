@@ -1,11 +1,12 @@
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
+import { actorName } from '../../../domain/text/actorName.ts';
 import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
 import { formatTimestamp } from '../../alarms/notifications/notificationText.ts';
 import { notificationTextMessages as messages } from '../../alarms/notifications/notificationTextMessages.ts';
-import type { ApprovalRequestRow } from '../../store/database/schema.ts';
+import type { ApprovalRequestRow, RequestHistoryRow } from '../../store/database/schema.ts';
 
-/** The notice about a request that waits for a second person. */
+/** The notices about a request that waits for a second person, and about what became of it. */
 
 /** The fields of an approval request that its notification shows. */
 export type PendingApprovalRequest = Pick<
@@ -48,4 +49,77 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
     sinceMs: request.created_at_ms,
     acknowledgement: null,
   };
+}
+
+type UpdatedRequest = PendingApprovalRequest &
+  Pick<
+    ApprovalRequestRow,
+    'state' | 'authorizer' | 'executed_by' | 'reject_reason' | 'outcome' | 'error' | 'warning'
+  >;
+
+/** Returns the notice for the step that gave a request its current state, unless it is pending or executing. */
+export function decisionNotice(
+  request: UpdatedRequest,
+  step: Pick<RequestHistoryRow, 'actor' | 'at_ms'>,
+): Notice | [] {
+  const content = describeDecision(request, actorName(step.actor));
+  if (content === null) return [];
+  const { severity = 'info', summary, details, nextStep = '' } = content;
+  return {
+    ...approvalNotice(request),
+    id: `approvalUpdated request:${request.id}/${request.state}`,
+    kind: 'approvalUpdated',
+    explanation: joinSentences(messages.requester({ actor: request.requested_by }), ...details),
+    ...{ severity, summary, nextStep, sinceMs: step.at_ms },
+  };
+}
+
+function describeDecision(
+  record: UpdatedRequest,
+  stepActor: string,
+): (Partial<Notice> & { readonly summary: string; readonly details: readonly (string | null)[] }) | null {
+  const { id, vmid, name, kind, authorizer, reject_reason: reason } = record;
+  const guest = guestLabel({ vmid, name, kind: kind === 'lxc' ? 'lxc' : 'qemu' });
+  const request = messages[`${record.action}Request`]({ id, guest });
+  const execution = { request, actor: record.executed_by ?? stepActor };
+  const approval = authorizer === null ? null : messages.approver({ actor: authorizer });
+  switch (record.state) {
+    case 'approved':
+      return {
+        summary: messages.requestApproved({ request, actor: authorizer ?? stepActor }),
+        details: [record.error],
+        nextStep: messages.executeNextStep({ time: formatTimestamp(record.expires_at_ms) }),
+      };
+    case 'rejected': {
+      const details = [messages.guestUnchanged()];
+      if (reason === 'TTL')
+        return {
+          summary: messages.requestExpired({ request }),
+          details,
+          nextStep: messages.expiredNextStep(),
+        };
+      const format = stepActor === record.requested_by ? messages.requestWithdrawn : messages.requestRejected;
+      return {
+        summary: format({ request, actor: stepActor }),
+        details: [...details, reason === null ? null : messages.requestReason({ reason })],
+      };
+    }
+    case 'succeeded':
+      return {
+        severity: record.warning === null ? 'info' : 'warning',
+        summary: messages.requestSucceeded(execution),
+        details: [approval, record.warning],
+      };
+    case 'failed':
+      return {
+        severity: 'warning',
+        summary: (record.outcome === 'unknown' ? messages.requestOutcomeUnknown : messages.requestFailed)(
+          execution,
+        ),
+        details: [approval, record.error],
+        nextStep: messages.failedRequestNextStep(),
+      };
+    default:
+      return null;
+  }
 }

@@ -9,7 +9,7 @@ import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
 import { parseSentRecord } from '../runs/sentRecord.ts';
-import { approvalNotice } from './approvalNotice.ts';
+import { approvalNotice, decisionNotice } from './approvalNotice.ts';
 
 /** Derives the current notices from the store, so that a restart neither loses nor repeats one. */
 
@@ -29,6 +29,7 @@ export async function listNotices(
   nowMs: number,
 ): Promise<Notice[]> {
   const requests = await approvalRequests.list({ states: ['pending'], limit: 10_000 });
+  const decisions = await approvalRequests.listChangedSince(nowMs - eventLifetimeMs);
   const updates = await rolling.listSince(nowMs - eventLifetimeMs);
   const outages = await runs.listOutagesSince(nowMs - eventLifetimeMs);
   const updateNotices = await Promise.all(
@@ -37,7 +38,12 @@ export async function listNotices(
       return (await hasExecutor(leases, run)) ? [] : manualStepNotice(run);
     }),
   );
-  return [...requests.map(approvalNotice), ...updateNotices.flat(), ...outages.flatMap(unsafeOutageNotice)];
+  return [
+    ...requests.map(approvalNotice),
+    ...decisions.flatMap(([request, step]) => decisionNotice(request, step)),
+    ...updateNotices.flat(),
+    ...outages.flatMap(unsafeOutageNotice),
+  ];
 }
 
 /** A paused run raises an alarm instead. */

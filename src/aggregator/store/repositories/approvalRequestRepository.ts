@@ -142,6 +142,35 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     /** Returns requests newest first. */
     list,
 
+    /** Returns the requests that have entered their current state since a time, each with the step that did that. */
+    async listChangedSince(
+      sinceMs: number,
+    ): Promise<(readonly [ApprovalRequestRecord, RequestHistoryRow])[]> {
+      const changed = await records(
+        select().where('updated_at_ms', '>=', sinceMs).orderBy('id', 'desc').limit(500),
+      );
+      if (changed.length === 0) return [];
+      const steps = await db
+        .selectFrom('deletion_history')
+        .selectAll()
+        .where(
+          'request_id',
+          'in',
+          changed.map(({ id }) => id),
+        )
+        .where('at_ms', '>=', sinceMs)
+        .orderBy('seq')
+        .execute();
+      return changed.flatMap((request) => {
+        const step = steps.findLast(
+          (row) =>
+            row.request_id === request.id &&
+            row.to_state === request.state &&
+            row.from_state !== row.to_state,
+        );
+        return step === undefined ? [] : [[request, step] as const];
+      });
+    },
     /** Returns the steps of a request in order. */
     history: (id: number): Promise<RequestHistoryRow[]> =>
       db.selectFrom('deletion_history').selectAll().where('request_id', '=', id).orderBy('seq').execute(),

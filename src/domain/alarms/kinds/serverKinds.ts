@@ -49,6 +49,11 @@ export const noticeKinds = {
     description: 'An approval request is waiting for a decision.',
     severities: ['warning'],
   },
+  approvalUpdated: {
+    name: 'Approval request updated',
+    description: 'An approval request was approved, rejected, withdrawn or executed, or it has expired.',
+    severities: ['info', 'warning'],
+  },
   rollingUpdateWaiting: {
     name: 'Manual step waiting',
     description: 'A rolling update is waiting for a manual step.',

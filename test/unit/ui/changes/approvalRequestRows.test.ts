@@ -80,7 +80,7 @@ describe('the rows of the Approvals view', () => {
     assert.equal(contextOf(requestWith({ allowedActions: null })), 'deletion+pending');
   });
 
-  it('count only requests that the user can approve, and list unavailable servers in the badge', () => {
+  it('count the requests that wait for approval or for execution, and list unavailable servers in the badge', () => {
     const snapshots = [
       snapshotWith({
         requests: [requestWith(), ownRequest({ id: 43 }), requestWith({ id: 44, allowedActions: null })],
@@ -88,6 +88,7 @@ describe('the rows of the Approvals view', () => {
       snapshotWith({ connectionId: 'lab', connectionName: 'lab', failure: 'no answer' }),
     ];
     assert.equal(pendingDecisionCount(snapshots), 1);
+    assert.equal(pendingDecisionCount([snapshotWith({ requests: [ownRequest({ state: 'approved' })] })]), 1);
     assert.equal(
       badgeText(snapshots),
       `${approvalViewMessages.badge({ count: 1 })}; ${approvalViewMessages.serverUnavailable({ connection: 'lab' })}`,

@@ -86,6 +86,12 @@ describe('notifications for approval requests', () => {
     assert.deepEqual(decided({ state: 'approved', authorizer: 'tom', history: by('tom', 'approved') }), [
       `${approvalViewMessages.yourRequestApproved({ user: 'tom', id: 42, guest })} ${destroyRequestMessages.pendingExecution()}`,
     ]);
+    assert.deepEqual(decided({ state: 'succeeded', executed_by: 'tom' }), [
+      approvalViewMessages.yourRequestSucceeded({ user: 'tom', id: 42, guest }),
+    ]);
+    assert.deepEqual(decided({ state: 'failed', executed_by: 'tom', error: 'The VM is locked.' }), [
+      `${approvalViewMessages.yourRequestFailed({ user: 'tom', id: 42, guest })} The VM is locked.`,
+    ]);
     assert.deepEqual(decided({ state: 'rejected', reject_reason: 'TTL', history: by(null, 'rejected') }), [
       approvalViewMessages.yourRequestExpired({ id: 42, guest }),
     ]);
