@@ -24,6 +24,7 @@ import type { BackupTracker } from './collect/backups/backupTracker.ts';
 import type { FleetCollector } from './collect/collector.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
 import { FleetBackupReader } from './collect/details/fleetBackups.ts';
+import { StorageForecastReader } from './collect/details/storageForecasts.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
 import { UpdateStatusReader } from './collect/updates/updateStatusReader.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './identity/apiKeys.ts';
@@ -53,6 +54,7 @@ import { registerPeopleRoutes, registerSessionRoutes } from './serve/routes/acce
 import { registerAcknowledgementRoutes } from './serve/routes/acknowledgementRoutes.ts';
 import { registerAlarmRoutes } from './serve/routes/alarmRoutes.ts';
 import { registerApprovalRoutes } from './serve/routes/approvalRoutes.ts';
+import { registerAttentionRoutes } from './serve/routes/attentionRoutes.ts';
 import { registerAuditRoutes } from './serve/routes/auditRoutes.ts';
 import { registerConsoleRoutes } from './serve/routes/consoleRoutes.ts';
 import { registerDetailRoutes } from './serve/routes/detailRoutes.ts';
@@ -342,13 +344,15 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerMcpRoutes(registrar);
   }
   const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
+  const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
+  const readers = { backups, updates, forecasts: new StorageForecastReader(collector, clock), clock };
+  if (alarms !== undefined)
+    registerAttentionRoutes(registrar, { ...readers, alarms, store: writeServices?.store ?? null });
   registerDetailRoutes(registrar, {
+    ...readers,
     collector,
     addressIndex,
-    backups,
-    updates: new UpdateStatusReader({ collector, kernels, clock, logger }),
     addTaskActors,
-    clock,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });

@@ -22,7 +22,13 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   }),
   /** Opens the alarms that affect a record, or all alarms for `all`. */
   z.strictObject({ kind: z.literal('alarms'), id: z.string().max(400) }),
-  /** Opens What If for this cluster. */
+  /** Opens the guests of a cluster, or of every cluster for `all`, that match a search. */
+  z.strictObject({ kind: z.literal('guests'), id: z.string().max(400), query: z.string().max(400) }),
+  /** Opens the capacity of a cluster, or of every cluster for `all`. */
+  z.strictObject({ kind: z.literal('capacity'), id: z.string().max(400) }),
+  /** Opens the updates of a cluster, or of every cluster for `all`. */
+  z.strictObject({ kind: z.literal('updates'), id: z.string().max(400) }),
+  /** Opens What If for this cluster or node. */
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
   /** Opens the rolling update that this cluster has in progress. */
   z.strictObject({ kind: z.literal('rollingUpdate'), id: z.string().max(400) }),

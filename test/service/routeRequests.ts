@@ -31,7 +31,11 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   console_id: anyUuid,
   backup: 'local:backup/any',
   type: 'node',
-  id: path.startsWith('/auth/') ? target.keyId : path.includes('/silences') ? anyUuid : target.requestId,
+  id: path.startsWith('/auth/')
+    ? target.keyId
+    : /\/(silences|attention)/.test(path)
+      ? anyUuid
+      : target.requestId,
   ...target,
 });
 

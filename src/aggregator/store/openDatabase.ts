@@ -15,6 +15,7 @@ import { acknowledgementRepository } from './repositories/acknowledgementReposit
 import { alarmRepository } from './repositories/alarmRepository.ts';
 import { approvalRequestRepository } from './repositories/approvalRequestRepository.ts';
 import { clusterNameRepository } from './repositories/clusterNameRepository.ts';
+import { dismissalRepository } from './repositories/dismissalRepository.ts';
 import { historyRepository } from './repositories/historyRepository.ts';
 import { kernelRepository } from './repositories/kernelRepository.ts';
 import { leaseRepository } from './repositories/leaseRepository.ts';
@@ -91,6 +92,7 @@ export async function openDatabase(
     placement: placementRepository(db),
     rolling: rollingRepository(db),
     kernels: kernelRepository(db),
+    dismissals: dismissalRepository(db),
     leases: leaseRepository(db, clock),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),

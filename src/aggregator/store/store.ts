@@ -17,6 +17,7 @@ import type { PlacementRepository } from './records/placementRepository.ts';
 import type { PluginRepository } from './records/pluginRecord.ts';
 import type { AcknowledgementRepository } from './repositories/acknowledgementRepository.ts';
 import type { ClusterNameRepository } from './repositories/clusterNameRepository.ts';
+import type { DismissalRepository } from './repositories/dismissalRepository.ts';
 import type { IntentStore } from './repositories/intentStore.ts';
 import type { LeaseRepository } from './repositories/leaseRepository.ts';
 import type { RollingStore } from './repositories/rollingRepository.ts';
@@ -56,6 +57,7 @@ export interface Store extends IntentStore {
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
   readonly kernels: KernelObservationStore;
+  readonly dismissals: DismissalRepository;
   readonly leases: LeaseRepository;
   readonly rolling: RollingStore;
   readonly plugin: PluginRepository;

@@ -5,6 +5,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   logout: ['', 'lab'],
   clusters: ['', '--json'],
   nodes: ['', '--cluster prod'],
+  attention: ['', '--cluster prod'],
   storages: ['', '--cluster prod'],
   guests: ['is:down tag:web', 'node:px-04 is:running', '10.0.0.5'],
   show: ['web-1', '101 --cluster lab --json'],

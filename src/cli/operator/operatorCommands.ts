@@ -25,6 +25,7 @@ import {
   unsilenceCommand,
 } from './alarmCommands.ts';
 import { approvalsCommand, approveCommand, executeCommand, rejectCommand } from './approvalCommands.ts';
+import { attentionCommand } from './attentionCommand.ts';
 import { createCompletionCommand } from './completionCommand.ts';
 import { ResultUnknownError } from './executeRun.ts';
 import { exportCommand } from './exportCommand.ts';
@@ -50,6 +51,7 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['clusters', clustersCommand],
   ['nodes', nodesCommand],
   ['storages', storagesCommand],
+  ['attention', attentionCommand],
   ['guests', guestsCommand],
   ['show', showCommand],
   ['snapshots', snapshotsCommand],

@@ -15,6 +15,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   use: 'make a saved server the default',
   logout: 'remove a saved server and its key',
   nodes: 'list nodes with their state and usage',
+  attention: 'list what needs attention before it becomes an alarm',
   storages: 'list storages, fullest first',
   show: 'show one guest',
   snapshots: 'list the snapshots of one guest or of all guests',
@@ -75,6 +76,7 @@ export const operatorMessages = defineMessages('cliOperator', {
 
   clusterColumns: 'CLUSTER,NODES,RUNNING,DOWN,FROZEN,UNKNOWN,PROBLEM',
   nodeColumns: 'CLUSTER,NODE,CPU,MEMORY,GUESTS,UPTIME,STATE',
+  attentionColumns: 'CLUSTER,SEVERITY,PROBLEM',
   storageColumns: 'CLUSTER,STORAGE,NODE,TYPE,USED,SIZE,STATE',
   snapshotColumns: 'CLUSTER,VMID,GUEST,SNAPSHOT,AGE',
   runListColumns: 'ID,RUN,STATE',

@@ -23,6 +23,16 @@ export interface GuestProtection extends Pick<Guest, 'backup'> {
   readonly oldestSnapshotMs: number | null;
 }
 
+/** Selects what searches need from a guest's backup report. */
+export function toProtection({ backup, state, snapshots }: GuestCoverage): GuestProtection {
+  return {
+    backup,
+    jobState: state,
+    snapshotNames: snapshots?.map(({ name }) => name) ?? null,
+    oldestSnapshotMs: snapshots?.find(({ takenAtMs }) => takenAtMs !== null)?.takenAtMs ?? null,
+  };
+}
+
 /** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
 export function hasOldSnapshot({ oldestSnapshotMs }: GuestProtection, nowMs: number): boolean {
   return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;

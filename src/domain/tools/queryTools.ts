@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { systemClock } from '../../base/clock.ts';
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
+import { attentionRoutes } from '../../contract/attentionRoutes.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { upidSchema } from '../../contract/intent/taskLog.ts';
 import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
@@ -48,6 +49,15 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
     async (call, { offset, ...query }) => {
       const result = await call(alarmRoutes.alarms, { query });
       return { ...result, alarms: result.alarms.slice(offset) };
+    },
+  ),
+  needs_attention: defineTool(
+    'List What Needs Attention',
+    messages.attention(),
+    list,
+    async (call, { cluster, offset }) => {
+      const { items, ...status } = await call(attentionRoutes.attention, { query: { cluster }, timeoutMs });
+      return { ...status, total: items.length, items: items.slice(offset) };
     },
   ),
   list_alarm_history: defineTool(

@@ -64,14 +64,15 @@ export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterVie
 export function storageSeries(
   used: number,
   total: number,
+  dailyGrowthRatio: number,
   timeframe: Timeframe,
   view: ClusterView,
 ): Record<string, number>[] {
-  const times = sampleTimes(timeframe, view);
-  return times.map((time, index) => ({
+  const ageDays = (time: number): number => (view.nowMs / 1000 - time) / 86_400;
+  return sampleTimes(timeframe, view).map((time) => ({
     time,
     total,
-    used: Math.round(used * (0.9 + (0.1 * (index + 1)) / times.length)),
+    used: Math.round(used * Math.max(0.2, 1 - ageDays(time) * dailyGrowthRatio)),
   }));
 }
 

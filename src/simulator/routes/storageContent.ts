@@ -44,7 +44,9 @@ export const storageRoutes: readonly Route[] = [
   get('/nodes/{node}/storage/{storage}/rrddata', null, (context) => {
     const { total, used } = statusRow(storageFromPath(context), nodeFromPath(context).name);
     const timeframe = enumParameter(context.query, 'timeframe', timeframes) ?? 'hour';
-    return reply(storageSeries(used, total, timeframe, context.view));
+    // Guest disks on Ceph grow quickly, so that the demo has a forecast to show.
+    const dailyGrowthRatio = storageFromPath(context).type === 'rbd' ? 0.014 : 0.001;
+    return reply(storageSeries(used, total, dailyGrowthRatio, timeframe, context.view));
   }),
   get('/nodes/{node}/storage/{storage}/content', null, (context) => {
     const storage = storageFromPath(context);

@@ -56,6 +56,9 @@ export const capacityMessages = defineMessages('capacity', {
   extendMetadata: 'Extend the metadata volume with "lvextend --poolmetadatasize".',
 
   growth: 'Growth',
+  fullIn: 'Full in',
+  days: '{days} {days:day|days}',
+  tooLittleHistory: 'A forecast needs three weeks of history.',
   growthStable: 'Stable',
   shrinking: 'Shrinking by {size} per day',
   growing: 'Growing by {size} per day',

@@ -12,6 +12,7 @@ import { backupJobTable } from './backupJobTable.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
 import { diskTable } from './diskTable.ts';
+import { ForecastReads } from './forecastReads.ts';
 import { openStoragePage } from './storagePage.ts';
 
 /** Opens the Capacity page for one cluster or for {@link allClusters}, or the storage page for a storage id. */
@@ -27,6 +28,7 @@ class CapacityPage extends BasePage implements PageController {
   readonly #storages: DiffedTable;
   readonly #backupJobs: DiffedTable;
   readonly #disks: DiffedTable;
+  readonly #forecasts: ForecastReads;
   #selected: string;
 
   constructor(selected: string, services: PageServices) {
@@ -37,7 +39,12 @@ class CapacityPage extends BasePage implements PageController {
     const entries = () => selectedClusters(model, this.#selected);
     const allocations = new AllocationCache(model);
     this.#clusters = new DiffedTable(() => clusterTable(model, entries(), allocations, clock.now()));
-    this.#storages = new DiffedTable(() => storageTable(model, entries(), this.#selected === allClusters));
+    this.#forecasts = this.disposables.add(new ForecastReads(services, () => this.changed.fire()));
+    this.#storages = new DiffedTable(() =>
+      storageTable(model, entries(), this.#selected === allClusters, (entry) =>
+        this.#forecasts.forCluster(entry),
+      ),
+    );
     this.#backupJobs = new DiffedTable(() =>
       backupJobTable(model, entries(), this.#selected === allClusters),
     );
@@ -73,6 +80,10 @@ class CapacityPage extends BasePage implements PageController {
         liveTable('disks', this.#selected, this.#disks),
       ],
     };
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#forecasts.setVisible(isVisible);
   }
 
   handle({ name, value }: PageInput): void {

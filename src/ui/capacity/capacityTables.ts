@@ -1,4 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
+import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
 import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
@@ -30,6 +31,7 @@ import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table
 import { commonMessages } from '../text/commonMessages.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
+import { forecastCell } from './forecastText.ts';
 import { allocationCell, headroomCell } from './memoryCells.ts';
 
 /** Builds the cluster and storage tables of the Capacity page. */
@@ -124,8 +126,10 @@ export function storageTable(
   model: FleetModel,
   entries: readonly ClusterEntry[],
   isAllClusters: boolean,
+  forecastsOf: (entry: ClusterEntry) => StorageForecasts['storages'] = () => [],
 ): TableModel {
   const rows = entries.flatMap((entry) => {
+    const forecasts = forecastsOf(entry);
     const cluster = clusterDisplayName(model, entry);
     return [...model.index(entry.id).ids.storage].flatMap(
       (id) =>
@@ -134,6 +138,7 @@ export function storageTable(
           id,
           cluster,
           levelsOf(model.storage(id) ?? {}, 'storage', entry.record.thresholds),
+          forecasts,
         ) ?? [],
     );
   });
@@ -146,6 +151,7 @@ export function storageTable(
       { id: 'node', title: commonMessages.node(), priority: 1 },
       { id: 'use', title: capacityMessages.usage(), priority: 1, align: 'end' },
       { id: 'free', title: capacityMessages.free(), priority: 1, align: 'end' },
+      { id: 'fullIn', title: capacityMessages.fullIn(), priority: 1, align: 'end' },
       { id: 'state', title: commonMessages.state(), priority: 2 },
       { id: 'type', title: commonMessages.type(), priority: 3 },
       { id: 'content', title: commonMessages.content(), priority: 3 },
@@ -184,6 +190,7 @@ function storageRow(
   id: string,
   cluster: string,
   levels: UsageLevels,
+  forecasts: StorageForecasts['storages'],
 ): TableRow | undefined {
   const storage = model.storage(id);
   const state = displayedState(model, id);
@@ -198,6 +205,9 @@ function storageRow(
     storage.nodes.length === 0 || storage.nodes.some((nodeName) => !model.isOffline(clusterId, nodeName));
   const free = isReported ? formatFreeSpace(storage) : null;
   const freeBytes = freeBytesOf(storage);
+  const fullIn = forecastCell(
+    forecasts.find((item) => item.name === storage.name && item.node === storage.node),
+  );
   return {
     id,
     tone: state.tone,
@@ -214,12 +224,13 @@ function storageRow(
         free === null || freeBytes === null
           ? unknownCell(stateMessages.notReportedExplanation())
           : { text: free, sort: freeBytes },
+      fullIn,
       state: { ...healthCell(state), text: storageStatusLabel(state) },
       type: { text: type },
       content: { text: content },
     },
     open: { kind: 'open', id },
-    hasProblem: state.tone === 'fail' || state.tone === 'warn',
+    hasProblem: state.tone === 'fail' || state.tone === 'warn' || fullIn.tone === 'warn',
     searchText: [name, node, type, content, cluster].join(' ').toLowerCase(),
   };
 }

@@ -24,7 +24,7 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
-import { growthText } from './storageGrowth.ts';
+import { forecastText } from './forecastText.ts';
 
 /** The page of one storage, with its usage, growth and guests. */
 
@@ -151,7 +151,7 @@ class StoragePage extends BasePage implements PageController {
         : [
             {
               label: capacityMessages.growth(),
-              value: growthText(detail.growth, used, total && total - reserved),
+              value: forecastText(detail.forecast),
             },
           ]),
       { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.notReported()) },

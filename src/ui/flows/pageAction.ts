@@ -4,6 +4,7 @@ import type { PageAction } from '../../contract/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../drafts/editActions.ts';
+import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import type { FlowContext } from './flowContext.ts';
 
 /**
@@ -24,6 +25,9 @@ export async function runPageAction(
       return;
     case 'timeline':
       await run('proxbox.cluster.timeline', action.vmids === undefined ? action.id : action);
+      return;
+    case 'guests':
+      await run('proxbox.showGuests', guestsViewOf(action));
       return;
     case 'taskLog':
       await openTaskLog(context, action);
@@ -64,6 +68,8 @@ export async function runPageAction(
 const commands = {
   reveal: 'proxbox.row.revealInTree',
   alarms: 'proxbox.showAlarms',
+  capacity: 'proxbox.cluster.capacity',
+  updates: 'proxbox.showUpdates',
   whatIf: 'proxbox.cluster.whatIf',
   rollingUpdate: 'proxbox.rollingUpdate.open',
   openInNetBox: 'proxbox.row.openInNetBox',

@@ -18,6 +18,7 @@ import { openPredictionPage } from '../prediction/predictionPage.ts';
 import { openRollingUpdatePage } from '../rolling/rollingUpdatePage.ts';
 import { openUpdatesPage } from '../updates/updatesPage.ts';
 import { createAccessSource } from './access/manageAccess.ts';
+import { setDismissed } from './alarms/dismissAttention.ts';
 import type { FlowContext } from './flowContext.ts';
 import { createRollingUpdateHost } from './rolling/rollingActions.ts';
 
@@ -36,7 +37,10 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.updates': (key, services, { poller }) => openUpdatesPage(key, services, poller),
   'proxbox.rollingUpdate': (key, services, context) =>
     openRollingUpdatePage(key, services, createRollingUpdateHost(context)),
-  'proxbox.overview': openOverviewPage,
+  'proxbox.overview': (key, services, context) =>
+    openOverviewPage(key, services, (entry, id, isDismissed) =>
+      setDismissed(context, entry, id, isDismissed),
+    ),
   'proxbox.alarms': openAlarmsPage,
   'proxbox.alarm': openAlarmPage,
   'proxbox.approvalList': (_key, services, { poller }) => openApprovalsPage(services, poller),

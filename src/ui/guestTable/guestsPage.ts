@@ -9,7 +9,7 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { GuestTable } from './guestTable.ts';
-import { guestViewSchema } from './guestView.ts';
+import { guestPresetNames, guestPresets, guestViewSchema } from './guestView.ts';
 
 /** The Guests page, which lists the VMs and containers of one or all clusters in a filterable table. */
 
@@ -18,6 +18,18 @@ export const guestsPageSchema = guestViewSchema.extend({
   clusterId: z.string().max(400).default(allClusters),
 });
 type GuestsPageParams = z.output<typeof guestsPageSchema>;
+
+/** Returns the view that a link opens. A search that is also a preset selects that preset. */
+export function guestsViewOf({
+  id,
+  query,
+}: {
+  readonly id: string;
+  readonly query: string;
+}): GuestsPageParams {
+  const preset = guestPresetNames.find((name) => name !== 'topCpu' && guestPresets[name].query === query);
+  return { preset: preset ?? 'all', query: preset === undefined ? query : '', sort: null, clusterId: id };
+}
 
 /** Opens the Guests page. An empty or invalid key shows all guests. */
 export function openGuestsPage(pageKey: string, services: PageServices): PageController {

@@ -36,14 +36,6 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly isAtRisk: boolean;
 }
 
-/** The names of the `input` actions that open the Guests page. Each value except `guests` is also the name of a filter preset. */
-export const guestInputs = {
-  all: 'guests',
-  down: 'down',
-  uncovered: 'noBackupJob',
-  topCpu: 'topCpu',
-} as const;
-
 const dataAge = timedText((age) => messages.dataAge({ age }));
 
 /** Builds the row of a cluster. */
@@ -56,6 +48,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
   };
   const tones = Object.values(verdicts).map(({ tone }) => tone);
   const { withoutBackupCount = 0, uncheckedCount = 0 } = stats.entry.record.backups ?? {};
+  const isAtRisk = tones.some(isProblemTone) || withoutBackupCount > 0;
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
   return {
@@ -64,13 +57,13 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     tone: healthTone(stats),
     backupTone: verdicts.backups.tone,
     isFullyChecked: !tones.includes('unknown') && uncheckedCount === 0,
-    isAtRisk: tones.some(isProblemTone) || withoutBackupCount > 0,
+    isAtRisk,
     get menuTags() {
       tags ??= menuTags(model, id);
       return tags;
     },
     get cells() {
-      cells ??= clusterCells(model, stats, verdicts);
+      cells ??= clusterCells(model, stats, verdicts, isAtRisk);
       return cells;
     },
   };
@@ -80,6 +73,7 @@ function clusterCells(
   model: FleetModel,
   stats: ClusterStats,
   { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
+  isAtRisk: boolean,
 ): ClusterRow['cells'] {
   const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
@@ -94,9 +88,13 @@ function clusterCells(
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' });
   };
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
-  const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
+  const riskBadge: Span[] =
+    isAtRisk && healthTone(stats) === 'ok'
+      ? [' ', { badge: messages.atRisk(), tone: 'warn', hint: messages.atRiskHint() }]
+      : [];
+  const runningAction: PageAction = { kind: 'guests', id, query: 'is:running' };
   return {
-    cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name)], key: 0 },
+    cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name), ...riskBadge], key: 0 },
     nodes: nodesCell(model, stats),
     votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
@@ -114,9 +112,9 @@ function clusterCells(
     ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
     backups: verdictCell(
       backups,
-      backups.isUncoveredCount === true
-        ? { kind: 'input', name: guestInputs.uncovered, value: id }
-        : { kind: 'open', id, tab: 'backups' },
+      backups.query === undefined
+        ? { kind: 'open', id, tab: 'backups' }
+        : { kind: 'guests', id, query: backups.query },
     ),
     alarms: alarmsCell(stats),
   };
@@ -190,7 +188,7 @@ function unmonitoredCell({ lastProblem, explanation: hint }: Alarm): SortableCel
 
 function downCell(stats: ClusterStats): SortableCell {
   const { downCount: count, mayBeDownCount: uncertain, frozenCount: frozen } = stats;
-  const action: PageAction = { kind: 'input', name: guestInputs.down, value: stats.entry.id };
+  const action: PageAction = { kind: 'guests', id: stats.entry.id, query: 'is:outage' };
   if (uncertain > 0) {
     const down = count ?? 0;
     const text = messages.downRange({ min: formatCount(down), max: formatCount(down + uncertain) });

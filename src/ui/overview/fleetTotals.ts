@@ -1,17 +1,43 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
+import type { PageAction } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { displayedStateMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
-import { usageWithBar } from '../pages/usageSpans.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
+import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { type ClusterFilter, clusterFilters } from './clusterFilters.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Builds the tiles with the totals of all clusters on the Overview. */
 
-/** A count in the second line of a tile, which is omitted if it is zero. */
-type Detail = readonly [count: number, format: (params: { count: string }) => string, tone?: Tone];
+/** A count in the second line of a tile, which is omitted if it is zero. It links to what it counts. */
+type Detail = readonly [
+  count: number,
+  format: (params: { count: string }) => string,
+  action: PageAction | null,
+  tone?: Tone,
+];
+
+const guests = (query: string): PageAction => ({ kind: 'guests', id: allClusters, query });
+const clusters = (filter: ClusterFilter | ''): PageAction => ({
+  kind: 'input',
+  name: 'filter',
+  value: filter,
+});
+const capacity: PageAction = { kind: 'capacity', id: allClusters };
+
+/** Returns a link to the map of the only cluster with such nodes, or else to those clusters. */
+function nodesAction(rows: readonly ClusterRow[], filter: ClusterFilter): PageAction {
+  const [first, second] = rows.filter((row) => clusterFilters.get(filter)?.(row));
+  return first !== undefined && second === undefined ? { kind: 'open', id: first.id } : clusters(filter);
+}
+
+function linked(text: string, action: PageAction, tone: Tone = 'neutral'): Span {
+  return { coloredText: text, tone, action };
+}
 
 /**
  * Returns the totals of the fleet. A total includes only the clusters whose value is known, and notes how many are
@@ -28,17 +54,22 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
       messages.nodesOnline(),
       rows.map(({ nodes }) => nodes),
       (sum) => [
-        messages.onlineOfTotal({
-          online: formatCount(sum('online')),
-          total: formatCount(sum('total') + uncounted('nodes')),
-        }),
+        [
+          linked(
+            messages.onlineOfTotal({
+              online: formatCount(sum('online')),
+              total: formatCount(sum('total') + uncounted('nodes')),
+            }),
+            clusters(''),
+          ),
+        ],
         counts(
-          [sum('offline'), messages.offlineCount, 'fail'],
-          [sum('unreachable'), messages.unreachableCount, 'fail'],
-          [sum('withoutQuorum'), messages.withoutQuorumCount, 'fail'],
-          [uncounted('nodes'), messages.unknownCount, 'unknown'],
-          [sum('maintenance'), messages.maintenanceCount],
-          [sum('intentionallyOff'), messages.offCount],
+          [sum('offline'), messages.offlineCount, nodesAction(rows, 'node:offline'), 'fail'],
+          [sum('unreachable'), messages.unreachableCount, nodesAction(rows, 'node:unreachable'), 'fail'],
+          [sum('withoutQuorum'), messages.withoutQuorumCount, nodesAction(rows, 'node:no-quorum'), 'fail'],
+          [uncounted('nodes'), messages.unknownCount, nodesAction(rows, 'node:unknown'), 'unknown'],
+          [sum('maintenance'), messages.maintenanceCount, nodesAction(rows, 'node:maintenance')],
+          [sum('intentionallyOff'), messages.offCount, nodesAction(rows, 'node:off')],
         ),
       ],
     ),
@@ -58,10 +89,11 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
 }
 
 function counts(...details: readonly Detail[]): Span[] {
-  return details.flatMap(([count, format, tone]) => {
-    const text = format({ count: formatCount(count) });
-    return count === 0 ? [] : [tone === undefined ? text : { coloredText: text, tone }];
-  });
+  return details.flatMap(([count, format, action, tone = 'neutral']) =>
+    count === 0
+      ? []
+      : { coloredText: format({ count: formatCount(count) }), tone, ...(action && { action }) },
+  );
 }
 
 function joinWithCommas(spans: readonly Span[]): Span[] {
@@ -92,22 +124,25 @@ function totalTile<Key extends string>(
 function clustersTile(rows: readonly ClusterRow[], missingConnections: number): Tile {
   const count = (tone: Tone): number => rows.filter((row) => healthTone(row) === tone).length;
   const problems = counts(
-    [count('fail'), messages.criticalCount, 'fail'],
-    [count('warn'), messages.warningCount, 'warn'],
-    [count('unknown'), messages.unknownCount],
-    [count('notice'), messages.plannedCount],
-    [count('busy'), messages.loadingCount],
-    [missingConnections, messages.missingConnections, 'warn'],
+    [count('fail'), messages.criticalCount, clusters('is:critical'), 'fail'],
+    [count('warn'), messages.warningCount, clusters('is:warning'), 'warn'],
+    [count('unknown'), messages.unknownCount, clusters('is:unknown')],
+    [count('notice'), messages.plannedCount, clusters('is:planned')],
+    [count('busy'), messages.loadingCount, clusters('is:loading')],
+    [missingConnections, messages.missingConnections, null, 'warn'],
   );
   const unchecked = rows.filter(({ isFullyChecked }) => !isFullyChecked).length;
   const atRisk = rows.filter(({ isAtRisk }) => isAtRisk).length;
   const details =
     problems.length > 0
       ? problems
-      : counts([atRisk, messages.atRiskCount], [unchecked, messages.uncheckedCount]);
+      : counts(
+          [atRisk, messages.atRiskCount, clusters('is:at-risk')],
+          [unchecked, messages.uncheckedCount, clusters('is:unchecked')],
+        );
   return {
     label: messages.clusters(),
-    value: formatCount(rows.length),
+    value: [linked(formatCount(rows.length), clusters(''))],
     detail:
       details.length === 0 ? [{ coloredText: messages.allHealthy(), tone: 'ok' }] : joinWithCommas(details),
   };
@@ -115,22 +150,36 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
 
 function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
   const outages = counts(
-    [rows.reduce((sum, { downCount }) => sum + (downCount ?? 0), 0), messages.downCount, 'fail'],
-    [rows.reduce((sum, { frozenCount }) => sum + frozenCount, 0), displayedStateMessages.frozenCount, 'fail'],
+    [
+      rows.reduce((sum, { downCount }) => sum + (downCount ?? 0), 0),
+      messages.downCount,
+      guests('is:down'),
+      'fail',
+    ],
+    [
+      rows.reduce((sum, { frozenCount }) => sum + frozenCount, 0),
+      displayedStateMessages.frozenCount,
+      guests('is:frozen'),
+      'fail',
+    ],
     [
       rows.reduce((sum, { mayBeDownCount }) => sum + mayBeDownCount, 0),
       quorumLossMessages.mayBeDownCount,
+      guests('is:outage -is:down -is:frozen'),
       'warn',
     ],
   );
   const tile = totalTile(
     messages.guestsRunning(),
-    rows.map(({ guests }) => guests),
+    rows.map((row) => row.guests),
     (sum) => [
-      formatCount(sum('running')),
+      [linked(formatCount(sum('running')), guests('is:running'))],
       [
         ...outages,
-        ...counts([unknownCount, messages.unknownCount, 'unknown'], [sum('stopped'), messages.stoppedCount]),
+        ...counts(
+          [unknownCount, messages.unknownCount, guests('is:unknown'), 'unknown'],
+          [sum('stopped'), messages.stoppedCount, guests('is:stopped')],
+        ),
       ],
     ],
   );
@@ -147,42 +196,40 @@ function usageTile(
 ): Tile {
   return totalTile(label, usages, (sum) => {
     const ratio = ratioOf({ used: sum('used'), max: sum('max') });
-    return [ratio === null ? commonMessages.unknown() : usageWithBar(ratio, null), [describe(sum('max'))]];
+    return [
+      ratio === null
+        ? commonMessages.unknown()
+        : [linked(formatPercent(ratio), capacity), usageBar(ratio, null)],
+      [describe(sum('max'))],
+    ];
   });
 }
 
+/** Counts the guests that can be restored, rather than those that a job selects. */
 function backupTile(rows: readonly ClusterRow[]): Tile {
-  const coverage = rows.map(({ entry, guests }) => {
-    const uncovered = entry.record.backups?.uncoveredCount ?? null;
-    const { withoutBackupCount = 0, uncheckedCount = 0 } = entry.record.backups ?? {};
-    return guests === null || uncovered === null
+  const coverage = rows.map((row) => {
+    const { withoutBackupCount, uncheckedCount, uncoveredCount } = row.entry.record.backups ?? {};
+    return row.guests === null || withoutBackupCount === undefined || uncheckedCount === undefined
       ? null
-      : { total: guests.total, uncovered, withoutBackupCount, uncheckedCount };
+      : { total: row.guests.total, uncovered: uncoveredCount ?? 0, withoutBackupCount, uncheckedCount };
   });
-  return totalTile(messages.inBackupJob(), coverage, (sum) => {
-    const covered = Math.max(0, sum('total') - sum('uncovered'));
-    // Rounded down, so that 100% means every guest.
-    const value = sum('total') === 0 ? '–' : formatPercent(Math.floor((100 * covered) / sum('total')) / 100);
+  return totalTile(messages.withBackup(), coverage, (sum) => {
+    const usable = Math.max(0, sum('total') - sum('withoutBackupCount') - sum('uncheckedCount'));
+    const value = messages.onlineOfTotal({ online: formatCount(usable), total: formatCount(sum('total')) });
     // Clusters without coverage data are counted separately.
     const count = (tone: Tone): number =>
       rows.filter(
         ({ backupTone }, index) => backupTone === tone && (tone === 'warn' || coverage[index] !== null),
       ).length;
-    const details = counts(
-      [count('warn'), messages.backupProblems, 'warn'],
-      [sum('withoutBackupCount'), messages.withoutBackupCount, 'warn'],
-      [count('unknown'), messages.backupsUnknownCount, 'unknown'],
-      [sum('uncovered'), messages.withoutJob],
-      [sum('uncheckedCount'), messages.backupsNotCheckedCount],
-    );
-    // Dim the value if some backup states are unknown, so that 100% is not mistaken for "all backed up".
-    const valueLine: Line =
-      count('unknown') === 0
-        ? value
-        : [{ icon: 'question', tone: 'unknown', label: commonMessages.unknown() }, ' ', { muted: value }];
     return [
-      valueLine,
-      details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })],
+      [linked(value, guests('is:guest -is:template -is:no-backup -is:backup-unknown'))],
+      counts(
+        [sum('withoutBackupCount'), messages.withoutBackupCount, guests('is:no-backup'), 'warn'],
+        [count('warn'), messages.backupProblems, clusters('backups:failing'), 'warn'],
+        [sum('uncheckedCount'), messages.backupsNotCheckedCount, guests('is:backup-unknown'), 'unknown'],
+        [count('unknown'), messages.backupsUnknownCount, clusters('backups:unknown'), 'unknown'],
+        [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
+      ),
     ];
   });
 }

@@ -39,10 +39,9 @@ export const overviewMessages = defineMessages('overview', {
   stoppedCount: '{count} stopped',
   ofCores: 'of {cores} cores',
   ofTotal: 'of {total}',
-  inBackupJob: 'Guests in a backup job',
+  withBackup: 'Guests with a backup',
   backupProblems: '{count} {count:cluster|clusters} with problems',
   backupsUnknownCount: '{count} {count:cluster|clusters} unknown',
-  ofGuests: 'of {count} {count:guest|guests}',
   withoutJob: '{count} without a job',
   partial: 'Incomplete for {count} {count:cluster|clusters}',
 
@@ -61,12 +60,13 @@ export const overviewMessages = defineMessages('overview', {
   storageHint: 'Highest usage of any storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
-  backups: 'Backup jobs',
-  backupsHint:
-    'Whether backup jobs cover all guests and are succeeding. To see the backups themselves, open the Guests page.',
+  backups: 'Backups',
+  backupsHint: 'Whether every guest has a backup job that succeeds, and a usable backup',
   noMatch: 'No clusters match the filter.',
 
   healthy: 'Healthy',
+  atRisk: 'At risk',
+  atRiskHint: 'Nothing is down, but a check in this row found a risk.',
   nodeState: '{node}: {state}',
   nodesSummary: '{online} of {total} nodes online',
   dataAge: '{age} old',
@@ -97,15 +97,14 @@ export const overviewMessages = defineMessages('overview', {
   cephError: 'Error',
   cephExternal: 'External',
   noGuests: 'This cluster has no guests.',
-  noJobCount: '{count} not covered',
+  noJobCount: '{count} without a job',
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
-  backupsNotFound: 'The jobs succeeded, but no usable backup was found for {count} {count:guest|guests}.',
+  backupsNotFound: 'No usable backup was found for {count} {count:guest|guests}.',
   backupsNotChecked:
     'The jobs succeeded, but the backups of {count} {count:guest|guests} could not be listed.',
   withoutBackupCount: '{count} without a backup',
   backupsNotCheckedCount: '{count} not checked',
-  backupsOk:
-    'Every guest is in a backup job, and all jobs are running on schedule. To see the backups themselves, open the Guests page.',
+  backupsOk: 'Every guest is in a backup job, and all jobs are running on schedule.',
   oldestBackup: "The longest time since a guest's last backup is {age}.",
   backupsUnknown: 'The backup jobs have not been loaded.',
 });

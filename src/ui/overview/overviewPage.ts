@@ -4,6 +4,7 @@ import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { AlarmList } from '../alarms/alarmList.ts';
 import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
@@ -13,7 +14,9 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
-import { type ClusterRow, guestInputs } from './clusterRow.ts';
+import { AttentionList, type SetDismissed } from './attentionList.ts';
+import { clusterFilters } from './clusterFilters.ts';
+import type { ClusterRow } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
 import { nodesOf } from './clusterStats.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
@@ -30,39 +33,46 @@ const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['addConnection', 'proxbox.connection.add'],
   ['startDemo', 'proxbox.demo.start'],
   ['stageFailure', 'proxbox.demo.stageFailure'],
-  ['capacity', 'proxbox.cluster.capacity'],
 ]);
+
+const topCpu = 'topCpu';
 
 const rankingOptions: RankingOptions = {
   location: 'cluster',
   lists: [
-    { name: 'guestCpu', showAll: { kind: 'input', name: guestInputs.topCpu, value: '' } },
-    { name: 'storage', showAll: { kind: 'input', name: 'capacity', value: '' } },
-    { name: 'nodeCpu' },
-    { name: 'nodeMemory' },
+    { name: 'guestCpu', showAll: { kind: 'input', name: topCpu, value: '' } },
+    { name: 'nodeMemory', showAll: { kind: 'capacity', id: allClusters } },
   ],
 };
 
 /** Opens the Overview. Its key holds the order of the clusters, so that the order survives a reload. */
-export function openOverviewPage(pageKey: string, services: PageServices): PageController {
-  return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services);
+export function openOverviewPage(
+  pageKey: string,
+  services: PageServices,
+  setDismissed: SetDismissed = async () => undefined,
+): PageController {
+  return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services, setDismissed);
 }
 
-/** The start page: fleet totals, active alarms, and one row per cluster. */
+/** The start page: fleet totals, active alarms, what needs attention, and one row per cluster. */
 class OverviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #alarms: AlarmList;
+  readonly #attention: AttentionList;
   readonly #rows: ClusterRowCache;
   readonly #rankings: Rankings;
   #order: ClusterOrder;
   #filter = '';
 
-  constructor(order: ClusterOrder, services: PageServices) {
+  constructor(order: ClusterOrder, services: PageServices, setDismissed: SetDismissed) {
     super();
     const { model, clock } = services;
     this.#services = services;
     this.#order = order;
     this.#alarms = new AlarmList(services);
+    this.#attention = this.disposables.add(
+      new AttentionList(services, setDismissed, () => this.changed.fire()),
+    );
     this.#rows = new ClusterRowCache(model, clock);
     this.#rankings = new Rankings(model, rankingOptions);
     this.disposables.add(model.onDidChangeSync((change) => this.#rows.invalidate(change)));
@@ -111,6 +121,7 @@ class OverviewPage extends BasePage implements PageController {
       blocks: [
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missingConnections.length))]),
         alarmSection(model, alarms, this.#alarms),
+        ...(entries.length === 0 ? [] : [this.#attention.block(entries)]),
         this.#clusterSection(rows, visibleRows, nowMs),
         ...(entries.length === 0 ? [] : [this.#rankings.block(entries, nowMs)]),
         ...(notices.length === 0 ? [] : [noticeSection(notices)]),
@@ -123,24 +134,28 @@ class OverviewPage extends BasePage implements PageController {
     const { run } = this.#services;
     const command = commands.get(name);
     if (command !== undefined) return run(command);
-    if (name === guestInputs.all) return run('proxbox.showGuests', { clusterId: value });
-    if (name === guestInputs.topCpu) return run('proxbox.showGuests', { preset: name });
-    if (name === guestInputs.down || name === guestInputs.uncovered)
-      return run('proxbox.showGuests', { clusterId: value, preset: name });
+    if (name === topCpu) return run('proxbox.showGuests', { preset: name });
     const column = name === 'sort' ? columnIds.find((id) => id === value) : undefined;
     if (column !== undefined) this.#order = nextOrder(this.#order, column);
     else if (name === 'filter') this.#filter = value;
-    else await this.#alarms.handle(input);
+    else await (this.#attention.handles(input) ? this.#attention : this.#alarms).handle(input);
     this.changed.fire();
   }
 
+  setVisible(isVisible: boolean): void {
+    this.#attention.setVisible(isVisible);
+  }
+
   #filtered(rows: readonly ClusterRow[]): ClusterRow[] {
-    return rows.filter(({ id, name, entry }) =>
-      matchesWords(this.#filter, () => [
-        name,
-        entry.record.name,
-        ...nodesOf(this.#services.model, id).map((node) => node.name),
-      ]),
+    const matchesTotal = clusterFilters.get(this.#filter.trim());
+    return rows.filter(
+      matchesTotal ??
+        (({ id, name, entry }) =>
+          matchesWords(this.#filter, () => [
+            name,
+            entry.record.name,
+            ...nodesOf(this.#services.model, id).map((node) => node.name),
+          ])),
     );
   }
 

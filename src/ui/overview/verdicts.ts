@@ -28,8 +28,8 @@ export interface Verdict {
   readonly hint: string;
   /** Whether the result is unknown because the cluster's data is stale. */
   readonly isStale?: boolean;
-  /** Whether the label is the number of guests without a backup job. */
-  readonly isUncoveredCount?: boolean;
+  /** The search for the guests that the label counts. */
+  readonly query?: string;
 }
 
 const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
@@ -130,25 +130,27 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
       };
   if (!backups.isComplete || hasJob('unknown'))
     return unknown(backups.unknown[0] ?? backupStateMessages.unknownExplanation());
+  const { withoutBackupCount = 0, uncheckedCount = 0 } = backups;
+  // The totals above the table count these guests, so their row names them first.
+  if (withoutBackupCount > 0)
+    return {
+      label: messages.withoutBackupCount({ count: withoutBackupCount }),
+      tone: 'notice',
+      hint: messages.backupsNotFound({ count: withoutBackupCount }),
+      query: 'is:no-backup',
+    };
   if (count > 0)
     return {
       label: messages.noJobCount({ count }),
       tone: 'notice',
       hint: messages.noJobHint({ count }),
-      isUncoveredCount: true,
+      query: 'is:no-backup-job',
     };
   if (jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
     return {
       label: backupStateMessages.notRun(),
       tone: 'notice',
       hint: backupStateMessages.notRunExplanation(),
-    };
-  const { withoutBackupCount = 0, uncheckedCount = 0 } = backups;
-  if (withoutBackupCount > 0)
-    return {
-      label: backupStateMessages.notFoundShort(),
-      tone: 'notice',
-      hint: messages.backupsNotFound({ count: withoutBackupCount }),
     };
   if (uncheckedCount > 0)
     return {

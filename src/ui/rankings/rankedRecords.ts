@@ -5,10 +5,10 @@ import type { Tone } from '../../contract/stateView.ts';
 import { effectiveState } from '../../domain/effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
-import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
-import { nodeMemoryTone, usageTone } from '../pages/usageSpans.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nodeMemoryTone } from '../pages/usageSpans.ts';
 
-/** Finds the guests, nodes and storages with the highest usage. */
+/** Finds the guests and nodes with the highest usage. */
 
 const rankingLength = 5;
 
@@ -66,29 +66,16 @@ function rankNodes(
     });
 }
 
-const rankStorages: Ranker = (model, entry) =>
-  [...model.index(entry.id).ids.storage].flatMap((id) => {
-    const storage = model.storage(id);
-    if (storage?.usedRatio == null || model.isOffline(entry.id, storage.node)) return [];
-    const ratio = storage.usedRatio;
-    const tone = usageTone(ratio, levelsOf(storage, 'storage', entry.record.thresholds));
-    return { id, entry, label: () => storageLabel(storage), node: null, ratio, tone };
-  });
-
 /** The ranking functions, by the message key of their title. */
 export const rankers = {
   guestCpu: rankGuests(({ cpuRatio }) => cpuRatio),
   guestMemory: rankGuests(({ memoryBytes, maxMemoryBytes }) => memoryRatio(memoryBytes, maxMemoryBytes)),
-  nodeCpu: rankNodes(({ cpuRatio: ratio, levels }, { record }) =>
-    ratio === null ? null : { ratio, tone: usageTone(ratio, levelsOf({ levels }, 'cpu', record.thresholds)) },
-  ),
   nodeMemory: rankNodes((node, { record }) => {
     const ratio = memoryRatio(node.memoryBytes, node.maxMemoryBytes);
     return ratio === null
       ? null
       : { ratio, tone: nodeMemoryTone([node], levelsOf(node, 'memory', record.thresholds)) };
   }),
-  storage: rankStorages,
 } satisfies Record<string, Ranker>;
 
 export type RankingName = keyof typeof rankers;

@@ -11,7 +11,7 @@ import { usageBar } from '../pages/usageSpans.ts';
 import { type RankedRecord, type RankingName, rankers, topByUsage } from './rankedRecords.ts';
 import { rankingMessages as messages } from './rankingMessages.ts';
 
-/** Builds the lists of the guests, nodes and storages with the highest usage. */
+/** Builds the lists of the guests and nodes with the highest usage. */
 
 /** The minimum time between re-rankings, so that rows do not jump while the user points at them. */
 export const rankingIntervalMs = 15_000;

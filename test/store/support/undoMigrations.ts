@@ -9,6 +9,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'live_marker',
     'cluster_addresses',
     'kernel_observations',
+    'attention_dismissals',
     'leases',
     'people',
     'person_links',

@@ -6,7 +6,6 @@ import { storageLabel } from '../../../src/domain/text/labels.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
-import { growthText } from '../../../src/ui/capacity/storageGrowth.ts';
 import { storageHealthMessages } from '../../../src/ui/capacity/storageHealthMessages.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
@@ -178,23 +177,6 @@ describe('the storage page', () => {
       totalBytes: 1000 * gib,
     }));
 
-  it('describes the growth trend and forecasts at most a year ahead', () => {
-    const text = (perDay: number) => growthText(points(perDay), 600 * gib, 1000 * gib);
-    assert.equal(text(20 * gib), capacityMessages.fullInDays({ size: '20 GiB', days: 20 }));
-    assert.equal(text(gib / 2), capacityMessages.growing({ size: '512 MiB' }));
-    assert.equal(text(-30 * gib), capacityMessages.shrinking({ size: '30 GiB' }));
-    assert.equal(
-      growthText(points(20 * gib), 995 * gib, 1000 * gib),
-      capacityMessages.fullWithinDay({ size: '20 GiB' }),
-    );
-    assert.equal(
-      growthText(points(20 * gib), 1000 * gib, 1000 * gib),
-      capacityMessages.growing({ size: '20 GiB' }),
-    );
-    assert.equal(text(0), capacityMessages.growthStable());
-    assert.equal(growthText([], 1, 2), commonMessages.notReported());
-  });
-
   it("shows the storage's own alarm with a link to its details", () => {
     const storages = ['local-lvm', 'local'].map((name) => buildStorage(name, { usedRatio: 1 }));
     const fixture = openModel({ demo: { ...buildFleet('prod'), storages } });
@@ -243,6 +225,7 @@ describe('the storage page', () => {
         },
         growth: points(20 * gib),
         growthTimeframe: 'week',
+        forecast: { trend: 'growing', bytesPerDay: 20 * gib, daysLeft: 20 },
         guests: [{ vmid: 101, sizeBytes: 32 * gib }],
         totalGuests: 5,
         loadedGuests: requests.length === 1 ? 3 : 5,

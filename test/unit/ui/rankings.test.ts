@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import { lineText } from '../../../src/ui/pages/pageText.ts';
 import type { RankingName } from '../../../src/ui/rankings/rankedRecords.ts';
 import { rankingMessages } from '../../../src/ui/rankings/rankingMessages.ts';
 import { Rankings, rankingIntervalMs } from '../../../src/ui/rankings/rankings.ts';
@@ -69,20 +68,9 @@ describe('the lists of the highest usage', () => {
   });
 
   it('drop a node as soon as it goes offline', () => {
-    const { ids, fixture } = openRanking('nodeCpu', buildSite('a'));
+    const { ids, fixture } = openRanking('nodeMemory', buildSite('a'));
     assert.equal(ids().length, 3);
     onlyConnection(fixture).change(buildSite('a', { hasOfflineNode: true }));
     assert.deepEqual(ids(), ['a/pve1', 'a/pve3']);
-  });
-
-  it('color a storage that has reached a threshold', () => {
-    const { rows } = openRanking('storage', buildSite('a'), buildSite('b', { storageRatio: 0.99 }));
-    assert.deepEqual(
-      rows().map(({ cells }) => [lineText(cells[1] ?? ''), cells[2]?.[0]]),
-      [
-        ['b', { meter: 0.99, tone: 'fail' }],
-        ['a', { meter: 0.4 }],
-      ],
-    );
   });
 });

@@ -4,7 +4,7 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { LoadTimeframe } from '../../../contract/model/loadTimeframe.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
-import type { StorageDetail, ThinPool } from '../../../contract/model/storage/storageDetail.ts';
+import type { StorageDetail, StoragePoint, ThinPool } from '../../../contract/model/storage/storageDetail.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
@@ -34,11 +34,7 @@ export async function readStorageDetail(
   clock: Clock,
 ): Promise<StorageDetail> {
   const { storage, timeframe } = request;
-  const reachable = records.nodes.filter(
-    ({ name, online }) => storage.nodes.includes(name) && online === true,
-  );
-  // Prefer a node that reports the storage, because other nodes would block on it.
-  const node = reachable.find(({ name }) => !storage.unresponsiveNodes.includes(name)) ?? reachable[0];
+  const node = nodeForStorage(records, storage);
   const read = async <T>(request: (node: string) => Promise<T>): Promise<PartResult<T>> => {
     if (node === undefined)
       return {
@@ -46,7 +42,7 @@ export async function readStorageDetail(
         error: fleetError('nodeUnreachable', detailReadMessages.storageNodesOffline()),
       };
     try {
-      return { value: await request(node.name), error: null };
+      return { value: await request(node), error: null };
     } catch (error) {
       return { value: null, error: toFleetError(error, clock.now(), null) };
     }
@@ -57,7 +53,7 @@ export async function readStorageDetail(
   );
   const [usage, growth, thinPool] = await Promise.all([
     read((node) => pveApi.storageStatus.read(get, { node, storage: storage.name })),
-    read((node) => pveApi.storageLoad.read(get, { node, storage: storage.name, timeframe, cf: 'AVERAGE' })),
+    read((node) => readStorageHistory(get, node, storage.name, timeframe)),
     storage.type === 'lvmthin'
       ? read((node) => readThinPool(get, node, storage.name))
       : { value: null, error: null },
@@ -75,9 +71,7 @@ export async function readStorageDetail(
     statusError: usage.error,
     thinPool: thinPool.value,
     thinPoolError: thinPool.error,
-    growth: (growth.value?.rows ?? []).flatMap(({ time, used, total }) =>
-      time === null ? [] : [{ timeSeconds: time, usedBytes: used, totalBytes: total }],
-    ),
+    growth: growth.value ?? [],
     growthTimeframe: timeframe,
     growthError: growth.error,
     guests: entries.flatMap(({ vmid, disks }) =>
@@ -86,6 +80,25 @@ export async function readStorageDetail(
     totalGuests: candidates.length,
     loadedGuests: entries.length,
   };
+}
+
+/** Returns an online node of a storage. It prefers one that reports the storage, because others would block on it. */
+export function nodeForStorage({ nodes }: FleetRecords, storage: ClusterStorage): string | undefined {
+  const reachable = nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
+  return (reachable.find(({ name }) => !storage.unresponsiveNodes.includes(name)) ?? reachable[0])?.name;
+}
+
+/** Reads a storage's usage over time, oldest first. */
+export async function readStorageHistory(
+  get: PveGet,
+  node: string,
+  storage: string,
+  timeframe: LoadTimeframe,
+): Promise<StoragePoint[]> {
+  const { rows } = await pveApi.storageLoad.read(get, { node, storage, timeframe, cf: 'AVERAGE' });
+  return rows.flatMap(({ time, used, total }) =>
+    time === null ? [] : [{ timeSeconds: time, usedBytes: used, totalBytes: total }],
+  );
 }
 
 async function readThinPool(get: PveGet, node: string, storage: string): Promise<ThinPool | null> {

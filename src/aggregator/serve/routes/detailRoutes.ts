@@ -14,6 +14,7 @@ import { readNodeDetail } from '../../collect/details/nodeDetail.ts';
 import { readNodeTasks, type TaskFilter } from '../../collect/details/nodeTasks.ts';
 import { readGuestSnapshot } from '../../collect/details/snapshotConfig.ts';
 import { readStorageDetail } from '../../collect/details/storageDetail.ts';
+import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
 import type { UpdateStatusReader } from '../../collect/updates/updateStatusReader.ts';
 import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
@@ -30,6 +31,7 @@ export interface DetailRoutesOptions {
   readonly addressIndex: FleetAddressIndex;
   readonly backups: FleetBackupReader;
   readonly updates: UpdateStatusReader;
+  readonly forecasts: StorageForecastReader;
   readonly addTaskActors: AddTaskActors;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
@@ -122,13 +124,11 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
           : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
         apiErrorMessages.storageNotFoundHint(),
       );
-    return readStorageDetail(
-      client,
-      records,
-      index,
-      { storage, timeframe: query.timeframe ?? 'week' },
-      clock,
-    );
+    const [detail, forecast] = await Promise.all([
+      readStorageDetail(client, records, index, { storage, timeframe: query.timeframe ?? 'week' }, clock),
+      options.forecasts.readOne(params.cluster, storage),
+    ]);
+    return { ...detail, forecast };
   });
 
   const readTasks = async (

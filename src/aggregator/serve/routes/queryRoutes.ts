@@ -1,21 +1,20 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
-import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import type { FleetBackups } from '../../../contract/model/storage/backupCoverage.ts';
 import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { explainUnknownFilter, needsProtectionData } from '../../../domain/queries/filters.ts';
 import { queryNodes, queryStorages, summarizeCluster } from '../../../domain/queries/fleetQueries.ts';
-import type { GuestProtection } from '../../../domain/queries/guestFacets.ts';
+import { toProtection } from '../../../domain/queries/guestFacets.ts';
 import { explainImpossibleFilter, queryGuests } from '../../../domain/queries/guestQueries.ts';
 import { queryMessages } from '../../../domain/queries/queryMessages.ts';
 import { isAddressTerm, parseQuery } from '../../../domain/queries/searchTerms.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import { normalizeAddress } from '../../collect/details/guestAddressIndex.ts';
-import { authorize } from '../../identity/authorize.ts';
-import { ReplyError, unknownCluster } from '../replyError.ts';
+import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
-import { identityOf } from './identityRoutes.ts';
+import { loadClusterEntries } from './loadClusterEntries.ts';
 
 export interface QueryRoutesOptions {
   readonly alarms: AlarmEngine;
@@ -33,18 +32,8 @@ export function registerQueryRoutes(
   registrar: RouteRegistrar,
   { alarms, clock, addressIndex, readBackups }: QueryRoutesOptions,
 ): void {
-  const loadClusters = async (request: FastifyRequest, key: string | undefined): Promise<ClusterEntry[]> => {
-    await alarms.ensureCurrent(key);
-    const entries = alarms
-      .entries()
-      .filter(
-        ({ record }) =>
-          (key ?? record.key) === record.key &&
-          authorize(identityOf(request), 'view', { cluster: record.key }),
-      );
-    if (key !== undefined && entries.length === 0) throw unknownCluster();
-    return entries;
-  };
+  const loadClusters = (request: FastifyRequest, key: string | undefined) =>
+    loadClusterEntries(alarms, request, key);
 
   const readAddresses = async (entries: readonly ClusterEntry[]): Promise<Map<string, readonly string[]>> => {
     const lists = entries.map(async ({ record: { key } }) => {
@@ -92,13 +81,4 @@ export function registerQueryRoutes(
       summarizeCluster(alarms.model, entry, clock.now()),
     ),
   }));
-}
-
-function toProtection({ backup, state, snapshots }: GuestCoverage): GuestProtection {
-  return {
-    backup,
-    jobState: state,
-    snapshotNames: snapshots?.map(({ name }) => name) ?? null,
-    oldestSnapshotMs: snapshots?.find(({ takenAtMs }) => takenAtMs !== null)?.takenAtMs ?? null,
-  };
 }

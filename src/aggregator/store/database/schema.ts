@@ -504,6 +504,13 @@ export interface StoreSchema {
   people: PeopleTable;
   person_links: PersonLink & { person_id: string };
   sessions: SessionRow;
+  attention_dismissals: {
+    cluster: string;
+    item: string;
+    subjects_json: string;
+    dismissed_by: string;
+    until_ms: number;
+  };
   kernel_observations: {
     cluster: string;
     node: string;

@@ -36,6 +36,7 @@ import { missedOutages } from './migrations/029MissedOutages.ts';
 import { reportedOrphans } from './migrations/030ReportedOrphans.ts';
 import { restoresAndRenames } from './migrations/031RestoresAndRenames.ts';
 import { guestSettings } from './migrations/032GuestSettings.ts';
+import { attentionDismissals } from './migrations/033AttentionDismissals.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -72,6 +73,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '030ReportedOrphans': { up: reportedOrphans },
     '031RestoresAndRenames': { up: restoresAndRenames },
     '032GuestSettings': { up: guestSettings },
+    '033AttentionDismissals': { up: attentionDismissals },
   };
 }
 

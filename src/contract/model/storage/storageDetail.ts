@@ -4,6 +4,7 @@ import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 import { loadTimeframes } from '../loadTimeframe.ts';
 import { clusterStorageSchema } from './storage.ts';
+import { storageForecastSchema } from './storageForecast.ts';
 
 /** The details of one storage that are loaded on demand. */
 
@@ -45,6 +46,8 @@ export const storageDetailSchema = z.object({
   growth: lenientRows(storagePointSchema),
   growthTimeframe: openEnum(loadTimeframes),
   growthError: nullableError,
+  /** Independent of the timeframe. Omitted by older servers. */
+  forecast: storageForecastSchema.optional().catch(undefined),
   /** The guests with disks on this storage, and the total size of those disks. */
   guests: lenientRows(z.object({ vmid: z.number(), sizeBytes: lenientNumber })),
   /**

@@ -223,9 +223,32 @@ describe('the Overview', () => {
       backupStateMessages.unknownExplanation(),
       messages.backupsUnknown(),
     ]);
-    const [value, detail] = view.tile(messages.inBackupJob());
-    assert.equal(value, `${commonMessages.unknown()} 94%`);
-    assert.ok(detail?.includes(messages.backupsUnknownCount({ count: 1 })), detail);
+  });
+
+  it('counts the guests that have a backup, names the others in their row, and links each figure', () => {
+    const backups = buildBackups({ withoutBackupCount: 1, uncheckedCount: 2 });
+    const view = openOverview(buildSite('a', { cluster: { backups } }));
+    const withoutBackup = messages.withoutBackupCount({ count: 1 });
+    assert.deepEqual(view.tile(messages.withBackup()), [
+      messages.onlineOfTotal({ online: 9, total: 12 }),
+      `${withoutBackup}, ${messages.backupsNotCheckedCount({ count: 2 })}`,
+    ]);
+    assert.deepEqual(view.verdicts(messages.backups()), [withoutBackup]);
+    assert.ok(view.text().includes(messages.atRisk()));
+    const totals = view.content().blocks.find((block) => block.kind === 'tiles') ?? assert.fail();
+    assert.ok(totals.tiles.every(({ value }) => actionsIn(value).length === 1));
+    assert.deepEqual(actionsIn(totals.tiles.at(-1)?.detail)[0], {
+      kind: 'guests',
+      id: 'all',
+      query: 'is:no-backup',
+    });
+  });
+
+  it('filters the clusters to those that a total counts', async () => {
+    const view = openOverview(buildSite('a'), buildSite('b', { hasOfflineNode: true }));
+    const totals = view.content().blocks.find((block) => block.kind === 'tiles') ?? assert.fail();
+    await view.click(actionsIn(totals.tiles[0]?.detail)[0]);
+    assert.ok(view.text().includes(messages.filteredClusters({ count: 1, total: 2 })));
   });
 
   it('names what a node failure would break', async () => {
@@ -336,10 +359,9 @@ describe('the Overview', () => {
   it('opens the guests that are down', async () => {
     const view = openOverview(buildSite('a', { hasOfflineNode: true }));
     const { columns, rows } = view.lists()[1] ?? assert.fail();
-    await view.click(
-      actionsIn(rows[0]?.cells[columns.findIndex(({ title }) => title === messages.down())])[0],
-    );
-    assert.deepEqual(view.commands, [['proxbox.showGuests', { clusterId: 'cluster:c0.a', preset: 'down' }]]);
+    assert.deepEqual(actionsIn(rows[0]?.cells[columns.findIndex(({ title }) => title === messages.down())]), [
+      { kind: 'guests', id: 'cluster:c0.a', query: 'is:outage' },
+    ]);
   });
 
   it('is not healthy while a connection has reported no cluster', () => {

@@ -1,0 +1,109 @@
+import * as z from 'zod';
+import { lenientRows, lenientText, openEnum } from './lenient.ts';
+import { storageForecastSchema } from './model/storage/storageForecast.ts';
+import { noParams, noQuery, route, segment } from './routeDefinition.ts';
+
+/** Routes for the problems that are coming. Unlike alarms, they notify no one. */
+
+export const attentionKinds = [
+  'storageFilling',
+  'noBackup',
+  'failureTolerance',
+  'rebootPending',
+  'excludedDisks',
+  'expiredSnapshots',
+  'oldSnapshots',
+] as const;
+
+const attentionItemSchema = z.object({
+  id: z.string().describe('Identifies the item within its cluster.'),
+  cluster: z.string(),
+  kind: openEnum(attentionKinds),
+  severity: openEnum(['warning', 'info']),
+  text: z.string().describe('The problem, as a sentence.'),
+  detail: lenientText.describe('The evidence or the consequence.'),
+  vmids: lenientRows(z.number()).describe('The guests that it is about.'),
+  nodes: lenientRows(z.string()).describe('The nodes that it is about.'),
+  storage: lenientText.describe('The storage that it is about. A local storage has its node in `nodes`.'),
+  query: lenientText.describe('A search that finds the guests.'),
+  dismissed: z
+    .object({ by: z.string(), untilMs: z.number() })
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('Set if a user has dismissed it, and it has not become worse since.'),
+});
+export type AttentionItem = z.infer<typeof attentionItemSchema>;
+
+const attentionSchema = z.object({
+  items: lenientRows(attentionItemSchema).describe('The most urgent first, and dismissed ones last.'),
+  notChecked: lenientRows(z.object({ cluster: z.string(), reason: z.string() })).describe(
+    'What could not be checked. While it is not empty, the list may be incomplete.',
+  ),
+  isLoading: z.boolean().catch(false).describe('Whether data is still being read. Repeat the request.'),
+});
+export type Attention = z.infer<typeof attentionSchema>;
+
+const storageForecastsSchema = z.object({
+  storages: lenientRows(
+    storageForecastSchema.extend({ cluster: z.string(), name: z.string(), node: lenientText }),
+  ),
+  isLoading: z.boolean().catch(false).describe('Whether data is still being read. Repeat the request.'),
+});
+export type StorageForecasts = z.infer<typeof storageForecastsSchema>;
+
+const cluster = segment.optional().describe('Only the cluster with this key.');
+const dismissal = {
+  method: 'POST',
+  isPublic: false,
+  scope: 'cluster',
+  params: z.strictObject({ cluster: segment }),
+  query: noQuery,
+  body: z.strictObject({ id: z.string().min(1).max(300) }),
+} as const;
+
+export const attentionRoutes = {
+  attention: route({
+    method: 'GET',
+    path: '/fleet/attention',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Lists what needs attention before it becomes an alarm',
+    params: noParams,
+    query: z.strictObject({
+      cluster,
+      maxAgeSeconds: z.coerce
+        .number()
+        .int()
+        .min(0)
+        .max(3_600)
+        .optional()
+        .describe('The snapshots and disks of guests are read again if they are older. Default: 300.'),
+    }),
+    reply: attentionSchema,
+  }),
+  dismissAttention: route({
+    ...dismissal,
+    path: '/fleet/clusters/{cluster}/attention/dismissals',
+    summary: 'Hides an item for all users for 30 days, or until it gets worse',
+    reply: z.object({ untilMs: z.number() }),
+  }),
+  restoreAttention: route({
+    ...dismissal,
+    path: '/fleet/clusters/{cluster}/attention/dismissals/end',
+    summary: 'Shows a dismissed item again',
+    reply: z.object({ ended: z.boolean() }),
+  }),
+  storageForecasts: route({
+    method: 'GET',
+    path: '/fleet/storage-forecasts',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Predicts when each storage will be full',
+    params: noParams,
+    query: z.strictObject({ cluster }),
+    reply: storageForecastsSchema,
+  }),
+} as const;

@@ -1,0 +1,27 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the items that need attention, and of what could not be checked. */
+export const attentionMessages = defineMessages('attention', {
+  storageFull: '{storage} will be full in about {days} {days:day|days}.',
+  storageFullToday: '{storage} will be full within a day.',
+  storageGrowth: 'It grows by {size} per day.',
+  noBackup: '{guest} has no usable backup.',
+  noBackups: '{count} guests have no usable backup.',
+  excludedDisk: '{guest} has a disk that its backups omit.',
+  excludedDisks: '{count} guests have disks that their backups omit.',
+  failureTolerance: 'A node failure would not be tolerated.',
+  expiredSnapshots: '{count} {count:snapshot|snapshots} named {name} {count:is|are} past the removal date.',
+  oldSnapshot: '{guest} has a snapshot older than {days} days.',
+  oldSnapshots: '{count} guests have snapshots older than {days} days.',
+  rebootPending: '{count} {count:node needs|nodes need} a reboot to run the new kernel.',
+
+  dataNotCurrent: 'Nothing was checked, because the data is not current.',
+  storagesNotChecked: 'The growth of {names} is unknown.',
+  backupsNotChecked: 'The backups of {count} {count:guest|guests} could not be checked.',
+  guestsNotChecked: 'The snapshots and disks of {count} {count:guest|guests} could not be read.',
+  rebootsNotChecked: 'Could not determine whether {names} {count:needs|need} a reboot.',
+  toleranceNotChecked: 'Could not determine whether a node failure would be tolerated.',
+  historyNotLoaded: 'The history has not been loaded yet.',
+  dismissalsUnavailable: 'Dismissed items are shown, because the store could not be read.',
+  unknownItem: 'This item no longer needs attention. Reload the list.',
+});

@@ -1,0 +1,119 @@
+import { formatBytes, formatNameList } from '../../base/format.ts';
+import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
+import { nameText, storageLabel } from '../text/labels.ts';
+import { type CheckResult, foundItem } from './attentionItem.ts';
+import { attentionMessages as messages } from './attentionMessages.ts';
+import { fillingWarningDays } from './forecastStorage.ts';
+import { checkBackups, checkGuestDetails } from './guestChecks.ts';
+
+/** A dismissed storage returns when it has this many days left. */
+const urgentDays = 7;
+const maxNames = 3;
+
+/** What the checks need besides the fleet model. It is read on demand. */
+export interface AttentionEvidence {
+  readonly forecasts: StorageForecasts['storages'];
+  readonly coverage: readonly GuestCoverage[];
+  readonly updates: ClusterUpdates | undefined;
+}
+
+/** Finds the problems of a cluster that are not alarms yet. Missing data is reported, and never taken as healthy. */
+export function findAttention(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { forecasts, coverage, updates }: AttentionEvidence,
+  nowMs: number,
+): CheckResult {
+  if (model.staleReason(entry.id) !== null || entry.record.sections.resources.state !== 'read')
+    return { items: [], notChecked: [messages.dataNotCurrent()] };
+  const guests = [...model.index(entry.id).ids.guest]
+    .flatMap((id) => model.guest(id) ?? [])
+    .sort((a, b) => a.vmid - b.vmid);
+  const hidden = (['guests', 'storages'] as const).flatMap(
+    (part) => explainHiddenData(entry.record, part) ?? [],
+  );
+  const results = [
+    checkStorages(forecasts),
+    checkBackups(guests),
+    checkTolerance(model, entry),
+    checkReboots(model, entry, updates),
+    checkGuestDetails(guests, coverage, nowMs),
+  ];
+  return {
+    items: results.flatMap(({ items }) => items),
+    notChecked: [...hidden, ...results.flatMap(({ notChecked }) => notChecked)],
+  };
+}
+
+function checkStorages(forecasts: AttentionEvidence['forecasts']): CheckResult {
+  const items = forecasts.flatMap((forecast) => {
+    const { name, node, daysLeft: days, bytesPerDay } = forecast;
+    if (days === null || days > fillingWarningDays) return [];
+    const storage = storageLabel(forecast);
+    return foundItem({
+      kind: 'storageFilling',
+      id: `storageFilling:${name}${node === null ? '' : `@${node}`}`,
+      severity: 'warning',
+      text: days === 0 ? messages.storageFullToday({ storage }) : messages.storageFull({ storage, days }),
+      detail: messages.storageGrowth({ size: formatBytes(bytesPerDay ?? 0) }),
+      storage: name,
+      nodes: node === null ? [] : [node],
+      subjects: days <= urgentDays ? ['urgent'] : [],
+      rank: days,
+    });
+  });
+  const unknown = forecasts.filter(({ trend }) => trend === 'unknown' || trend === 'tooLittleHistory');
+  const names = formatNameList(unknown.map(storageLabel), maxNames);
+  return { items, notChecked: unknown.length === 0 ? [] : [messages.storagesNotChecked({ names })] };
+}
+
+function checkTolerance(model: FleetModel, { id, record }: ClusterEntry): CheckResult {
+  if (record.mode === 'standalone') return { items: [], notChecked: [] };
+  const tolerance = model.failureTolerance(id);
+  if (tolerance === undefined || tolerance.tone === 'unknown')
+    return { items: [], notChecked: [messages.toleranceNotChecked()] };
+  const item = foundItem({
+    kind: 'failureTolerance',
+    severity: 'warning',
+    text: messages.failureTolerance(),
+    detail: `${tolerance.badge}.`,
+    nodes: tolerance.worstNode === undefined ? [] : [tolerance.worstNode],
+    subjects: [tolerance.cause ?? tolerance.code],
+  });
+  return { items: tolerance.tone === 'warn' ? [item] : [], notChecked: [] };
+}
+
+function checkReboots(
+  model: FleetModel,
+  { id }: ClusterEntry,
+  updates: ClusterUpdates | undefined,
+): CheckResult {
+  const statuses = new Map(updates?.nodes.map((status) => [status.node, status]));
+  const online = [...model.index(id).ids.node]
+    .flatMap((nodeId) => model.node(nodeId)?.name ?? [])
+    .filter((name) => !model.isOffline(id, name));
+  const withState = (state: string): string[] =>
+    online.filter((name) => (statuses.get(name)?.reboot ?? 'unknown') === state);
+  const namesOf = (nodes: readonly string[]): string => formatNameList(nodes.map(nameText), maxNames);
+  const nodes = withState('needed');
+  const unknown = withState('unknown');
+  const item = foundItem({
+    kind: 'rebootPending',
+    severity: 'info',
+    text: messages.rebootPending({ count: nodes.length }),
+    detail: namesOf(nodes),
+    nodes,
+    subjects: nodes.map((name) => `${name} ${statuses.get(name)?.newestKernel}`),
+  });
+  return {
+    items: nodes.length === 0 ? [] : [item],
+    notChecked:
+      unknown.length === 0
+        ? []
+        : [messages.rebootsNotChecked({ names: namesOf(unknown), count: unknown.length })],
+  };
+}

@@ -1,0 +1,102 @@
+import { formatNameList } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import { hasOldSnapshot, oldSnapshotDays, toProtection } from '../queries/guestFacets.ts';
+import { isPastRemovalDate } from '../snapshots/removalDate.ts';
+import { hasUsableBackup } from '../states/backupStates.ts';
+import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
+import { attentionMessages as messages } from './attentionMessages.ts';
+
+/** The checks of guests. Each item counts the same guests as the search that it links to. */
+
+/** Finds the guests without a usable backup. */
+export function checkBackups(allGuests: readonly Guest[]): CheckResult {
+  const guests = allGuests.filter(({ template }) => !template);
+  const count = guests.filter((guest) => hasUsableBackup(guest) === null).length;
+  return {
+    items: guestItem(
+      guests.filter((guest) => hasUsableBackup(guest) === false),
+      { kind: 'noBackup', severity: 'warning', query: 'is:no-backup' },
+      (guest, total) => (total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: total })),
+    ),
+    notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
+  };
+}
+
+/** Finds the disks that backups omit, and the snapshots that are old or past their removal date. */
+export function checkGuestDetails(
+  guests: readonly Guest[],
+  coverage: readonly GuestCoverage[],
+  nowMs: number,
+): CheckResult {
+  const byVmid = new Map(coverage.map((details) => [details.vmid, details]));
+  const where = (matches: (details: GuestCoverage, guest: Guest) => boolean): Guest[] =>
+    guests.filter((guest) => {
+      const details = byVmid.get(guest.vmid);
+      return details !== undefined && matches(details, guest);
+    });
+  const expired = new Map<string, Guest[]>();
+  for (const guest of guests)
+    for (const snapshot of byVmid.get(guest.vmid)?.snapshots ?? []) {
+      if (!isPastRemovalDate(snapshot, nowMs)) continue;
+      const list = expired.get(snapshot.name) ?? [];
+      list.push(guest);
+      expired.set(snapshot.name, list);
+    }
+  const days = oldSnapshotDays;
+  const count = guests.length - where(({ snapshots }) => snapshots !== null).length;
+  return {
+    items: [
+      ...guestItem(
+        where(
+          ({ excludedDisks }, guest) =>
+            Boolean(excludedDisks?.length) && !guest.template && hasUsableBackup(guest) === true,
+        ),
+        { kind: 'excludedDisks', severity: 'info' },
+        (guest, total) =>
+          total === 1 ? messages.excludedDisk({ guest }) : messages.excludedDisks({ count: total }),
+      ),
+      ...[...expired].flatMap(([name, owners]) =>
+        guestItem(
+          owners,
+          {
+            kind: 'expiredSnapshots',
+            id: `expiredSnapshots:${name}`,
+            severity: 'info',
+            query: `snapshot:${name}`,
+          },
+          (_guest, total) => messages.expiredSnapshots({ count: total, name: plainText(name, 60) }),
+        ),
+      ),
+      ...guestItem(
+        where((details) => hasOldSnapshot(toProtection(details), nowMs)),
+        { kind: 'oldSnapshots', severity: 'info', query: 'is:old-snapshot' },
+        (guest, total) =>
+          total === 1 ? messages.oldSnapshot({ guest, days }) : messages.oldSnapshots({ count: total, days }),
+      ),
+    ],
+    notChecked: count === 0 ? [] : [messages.guestsNotChecked({ count })],
+  };
+}
+
+/** Returns one item for all of these guests, or none if there are no guests. */
+export function guestItem(
+  guests: readonly Guest[],
+  fields: Pick<FoundItem, 'kind' | 'severity'> & Partial<FoundItem>,
+  describe: (firstGuest: string, count: number) => string,
+): FoundItem[] {
+  const [first] = guests;
+  if (first === undefined) return [];
+  const names = guests.map((guest) => (guest.name ? plainText(guest.name, 60) : guestLabel(guest)));
+  return [
+    foundItem({
+      text: describe(guestLabel(first), guests.length),
+      detail: guests.length === 1 ? null : formatNameList(names, 3),
+      vmids: guests.map(({ vmid }) => vmid),
+      rank: -guests.length,
+      ...fields,
+    }),
+  ];
+}

@@ -1,0 +1,29 @@
+import type { Tone } from '../../contract/stateView.ts';
+import { type ClusterRow, healthTone } from './clusterRow.ts';
+
+const hasTone = (tone: Tone) => (row: ClusterRow) => healthTone(row) === tone;
+
+const filters = {
+  'is:critical': hasTone('fail'),
+  'is:warning': hasTone('warn'),
+  'is:unknown': hasTone('unknown'),
+  'is:planned': hasTone('notice'),
+  'is:loading': hasTone('busy'),
+  'is:at-risk': ({ isAtRisk }) => isAtRisk,
+  'is:unchecked': ({ isFullyChecked }) => !isFullyChecked,
+  'node:offline': ({ nodes }) => Boolean(nodes?.offline),
+  'node:unreachable': ({ nodes }) => Boolean(nodes?.unreachable),
+  'node:no-quorum': ({ nodes }) => Boolean(nodes?.withoutQuorum),
+  'node:unknown': ({ uncounted }) => uncounted.nodes > 0,
+  'node:maintenance': ({ nodes }) => Boolean(nodes?.maintenance),
+  'node:off': ({ nodes }) => Boolean(nodes?.intentionallyOff),
+  'backups:failing': ({ backupTone }) => backupTone === 'warn',
+  'backups:unknown': ({ backupTone }) => backupTone === 'unknown',
+} as const satisfies Record<string, (row: ClusterRow) => boolean>;
+
+export type ClusterFilter = keyof typeof filters;
+
+/** The texts of the Overview's filter that select the clusters behind one of its totals. */
+export const clusterFilters: ReadonlyMap<string, (row: ClusterRow) => boolean> = new Map(
+  Object.entries(filters),
+);

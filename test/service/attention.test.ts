@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
+import { routes } from '../../src/contract/routes.ts';
+import { installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { attentionListMessages } from '../../src/ui/overview/attentionListMessages.ts';
+import { pageText } from '../../src/ui/pages/pageText.ts';
+import { openFlows } from '../support/flows/flowHarness.ts';
+import { eventually } from './harness.ts';
+import { type IntentService, startIntentService } from './intentHarness.ts';
+
+describe('what needs attention, through the aggregator', () => {
+  let service: IntentService;
+  let mira: Awaited<ReturnType<typeof openFlows>>;
+  before(async () => {
+    service = await startIntentService({ clusters: ['lab', 'prod'] });
+    const node = service.simulator.world.cluster('lab').world.nodes.get('pve2') ?? assert.fail();
+    publishUpdates(node.packages, { withKernel: true });
+    installUpdates(node.packages);
+    mira = await openFlows(service, 'aggregator');
+  });
+  after(async () => {
+    mira.dispose();
+    await service.stop();
+  });
+
+  const read = () =>
+    eventually(
+      () => mira.server.intent.call(attentionRoutes.attention),
+      ({ isLoading, items }) => !isLoading && items.some(({ kind }) => kind === 'storageFilling'),
+    );
+
+  it('gives the same forecast in the list, for the Capacity page and for the storage', async () => {
+    const { call } = mira.server.intent;
+    const [first] = (await read()).items;
+    assert.partialDeepStrictEqual(first, { cluster: 'prod', kind: 'storageFilling', storage: 'ceph-vm' });
+    const { storages } = await call(attentionRoutes.storageForecasts, { query: { cluster: 'prod' } });
+    const days = storages.find(({ name }) => name === 'ceph-vm')?.daysLeft;
+    assert.ok(first?.text.includes(` ${days} `), first?.text);
+    const params = { cluster: 'prod', storage: 'ceph-vm' };
+    assert.equal(
+      (await call(routes.storageDetail, { params, query: { timeframe: 'hour' } })).forecast?.daysLeft,
+      days,
+    );
+  });
+
+  it('lets a user dismiss a row for everyone on the Overview, and restore it', async () => {
+    const rebootItem = async () =>
+      (await read()).items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab');
+    const item = (await rebootItem()) ?? assert.fail();
+    assert.deepEqual(item.nodes, ['pve2']);
+    const text = `${item.text} pve2`;
+    const page = createPage(mira.context, 'proxbox.overview', '') ?? assert.fail();
+    const shown = () => pageText(page.build(Date.now()));
+    const press = (name: string) =>
+      page.handle({ kind: 'input', name, value: 'cluster:main.lab rebootPending' });
+    try {
+      page.setVisible?.(true);
+      await mira.until(() => shown().includes(text));
+      await press('attention.dismiss');
+      assert.ok(!shown().includes(text));
+      assert.ok(shown().includes(attentionListMessages.showDismissed({ count: 1 })));
+      assert.equal((await rebootItem())?.dismissed?.by, 'mira');
+      await press('attention.restore');
+      assert.ok(shown().includes(text));
+    } finally {
+      page.dispose();
+    }
+  });
+
+  it('refuses to dismiss an item that does not exist', async () => {
+    const { status } = await service.request('mira', 'POST', '/fleet/clusters/lab/attention/dismissals', {
+      id: 'other',
+    });
+    assert.equal(status, 404);
+  });
+});
