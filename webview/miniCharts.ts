@@ -15,9 +15,9 @@ export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
 /**
  * Renders one square per object. Each tone has its own shape and fill, so tones are distinguishable without color.
  */
-export function statusMarkers(list: readonly StatusMarker[], label: string): TemplateResult {
-  return html`<span class="squares" role="img" aria-label=${label}>${list.map(
+export function statusMarkers(list: readonly StatusMarker[], label: string, isStrip = false): TemplateResult {
+  return html`<span class=${isStrip ? 'day-strip' : 'squares'} role="img" aria-label=${label}>${list.map(
     ({ tone, hint, action }) =>
-      html`<span class="square tone-${tone}" title=${hint} @click=${() => action !== undefined && sendAction(action)}></span>`,
+      html`<span class="${isStrip ? 'day' : 'square'} tone-${tone}" title=${hint} @click=${() => action !== undefined && sendAction(action)}></span>`,
   )}</span>`;
 }

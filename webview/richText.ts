@@ -24,7 +24,10 @@ function renderSpan(span: Span): RenderedSpan {
   if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
   if ('code' in span) return html`<code>${span.code}</code>`;
   if ('tag' in span) return html`<span class="tag" .style=${`--hue:${hueOf(span.tag)}`}>${span.tag}</span>`;
-  if ('state' in span) return stateBadge(span.state);
+  if ('state' in span)
+    return span.isOwnLine === true
+      ? html`<span class="own-line">${stateBadge(span.state)}</span>`
+      : stateBadge(span.state);
   if ('badge' in span || 'coloredText' in span) {
     const { tone, hint, action } = span;
     const [style, text] =
@@ -37,7 +40,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('icon' in span)
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);
-  if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label);
+  if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label, span.isStrip);
   if ('ageSinceMs' in span) return age(span.ageSinceMs);
   if ('sinceMs' in span) return stopwatch(span.sinceMs);
   if ('milestones' in span) return deadlineTimer(span.milestones, span.subject);

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { backupServerMetrics } from '../../src/aggregator/serve/metrics/backupServerMetrics.ts';
 import { clusterMetrics } from '../../src/aggregator/serve/metrics/clusterMetrics.ts';
 import { serverMetrics } from '../../src/aggregator/serve/metrics/serverMetrics.ts';
 import { storageMetrics } from '../../src/aggregator/serve/metrics/storageMetrics.ts';
@@ -12,7 +13,7 @@ import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
-import { noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
+import { backupServerKinds, noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
 import { configJsonSchema, configSections } from './configReference.ts';
 import { httpApiPage } from './httpApiReference.ts';
 import { table } from './markdownTable.ts';
@@ -111,6 +112,8 @@ function alarmsPage(): string[] {
         ]),
       ),
     ]),
+    '## Backup servers',
+    table(head, Object.entries(backupServerKinds).map(row)),
     '## Aggregator',
     table(head, Object.entries(serverKinds).map(row)),
     '## Notices',
@@ -132,6 +135,9 @@ function metricsPage(): string[] {
     '## Clusters',
     'Each series has the label `cluster`.',
     table([...clusterMetrics, ...storageMetrics]),
+    '## Backup servers',
+    'Each series has the label `server`.',
+    table(backupServerMetrics),
     '## Aggregator',
     table(serverMetrics),
   ];

@@ -20,10 +20,9 @@ import { toActor } from './changes/actorLookup.ts';
 import type { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { RollingService } from './changes/rolling/rollingService.ts';
-import type { BackupTracker } from './collect/backups/backupTracker.ts';
 import type { FleetCollector } from './collect/collector.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
-import { FleetBackupReader } from './collect/details/fleetBackups.ts';
+import { type BackupSources, FleetBackupReader } from './collect/details/fleetBackups.ts';
 import { StorageForecastReader } from './collect/details/storageForecasts.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
 import { UpdateStatusReader } from './collect/updates/updateStatusReader.ts';
@@ -56,6 +55,7 @@ import { registerAlarmRoutes } from './serve/routes/alarmRoutes.ts';
 import { registerApprovalRoutes } from './serve/routes/approvalRoutes.ts';
 import { registerAttentionRoutes } from './serve/routes/attentionRoutes.ts';
 import { registerAuditRoutes } from './serve/routes/auditRoutes.ts';
+import { registerBackupRoutes } from './serve/routes/backupRoutes.ts';
 import { registerConsoleRoutes } from './serve/routes/consoleRoutes.ts';
 import { registerDetailRoutes } from './serve/routes/detailRoutes.ts';
 import { type FleetRoutesOptions, registerFleetRoutes } from './serve/routes/fleetRoutes.ts';
@@ -105,8 +105,8 @@ declare module 'fastify' {
 
 export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageInputs'> {
   readonly collector: FleetCollector;
-  /** Returns the tracker of a cluster's backup jobs. If omitted, no coverage is served. */
-  readonly backupTracker?: (clusterKey: string) => BackupTracker | null;
+  /** If omitted, no backups are served. The caller disposes of them. */
+  readonly backupSources?: BackupSources;
   /** The timeline recorder. The caller disposes of it. */
   readonly history: HistoryRecorder;
   /** The alarm engine. The caller disposes of it. Without it, there are no alarm routes. */
@@ -313,14 +313,15 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     waitMs: options.fleetTimeoutMs ?? 2_000,
   });
   const { alarms, notifications } = options;
+  const backupServers = options.backupSources?.servers;
   if (alarms !== undefined) {
     registerAlarmRoutes(registrar, { alarms, recorder: options.alarmRecorder, collector });
-    registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock });
+    registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock, backupServers });
   }
   if (notifications !== undefined)
     registrar.route(notificationRoutes.test, async () => ({ channels: await notifications.sendTest() }));
   const addressIndex = new FleetAddressIndex(collector);
-  const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
+  const backups = new FleetBackupReader(collector, options.backupSources ?? null, clock);
   const snapshotSource = {
     collector,
     maxAgeMs: options.maxAgeMs ?? 5_000,
@@ -355,6 +356,13 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     addTaskActors,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
+  });
+  registerBackupRoutes(registrar, {
+    ...snapshotSource,
+    servers: backupServers,
+    backups,
+    addressIndex,
+    clock,
   });
   registerHistoryRoutes(registrar, {
     recorder: options.history,

@@ -37,6 +37,7 @@ import {
 } from './createAggregator.ts';
 import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { Sessions } from './identity/sessions.ts';
+import { openBackupServices } from './openBackupServices.ts';
 import { openNetBoxServices } from './openNetBoxServices.ts';
 import { openWriteServices, type WriteServicesOptions } from './openWriteServices.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
@@ -142,6 +143,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const core: CoreServices = { config, store, writeServices, clusters, collector, clock, logger };
   const { suppressions, alarmService, storeWatch, cleaner } = await startAlarms(core, input);
   const alarms = alarmService.engine;
+  const backups = await openBackupServices(core, alarms);
   const { history, runRetention } = startHistory(core);
   const netbox = await openNetBoxServices({ ...core, secrets });
   const rolling = createRollingService(core, alarms, input);
@@ -172,7 +174,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       const cluster = clusters.intentClusters.find((candidate) => candidate.key === key);
       return cluster === undefined ? null : readOutageInputs(cluster, clock);
     },
-    backupTracker: (key) => collector.backups(key),
+    backupSources: backups.sources,
     netbox: netbox.currentSync,
     plugin: netbox.plugin,
     history,
@@ -216,6 +218,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         void storedState?.refresh();
         return hasChanged;
       },
+      backupServers: (next) => backups.configure(next),
       notifications: (next) => notifications.update(next.notifications),
       publicUrl: applyHostPolicy,
       allowedHosts: applyHostPolicy,
@@ -236,6 +239,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();
+      backups.dispose();
       storeWatch?.dispose();
       storedState?.dispose();
       netbox.stop();

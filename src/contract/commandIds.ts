@@ -62,6 +62,8 @@ export type SharedCommandId =
   | 'proxbox.cluster.timeline'
   | 'proxbox.cluster.exportTimeline'
   | 'proxbox.cluster.capacity'
+  | 'proxbox.cluster.whatIfLost'
+  | 'proxbox.showBackups'
   | 'proxbox.cluster.failedTasks'
   | 'proxbox.cluster.setProtection'
   | 'proxbox.row.openConsole'

@@ -30,7 +30,7 @@ export type Span =
   | { readonly aside: string }
   | { readonly code: string }
   /** An icon, a label and a live elapsed time. */
-  | { readonly state: StateView }
+  | { readonly state: StateView; readonly isOwnLine?: boolean }
   /** A badge in the color of its tone. */
   | { readonly badge: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
   /** A guest's tag. Its color is derived from its name. */
@@ -46,8 +46,8 @@ export type Span =
   | { readonly icon: string; readonly tone: Tone; readonly label: string }
   /** A usage bar from 0 to 1. The line must also state the value. */
   | { readonly meter: number; readonly tone?: Tone }
-  /** One small status marker per object. `label` summarizes them for screen readers. */
-  | { readonly statusMarkers: readonly StatusMarker[]; readonly label: string }
+  /** One small status marker per object. `label` summarizes them for screen readers. A strip has one bar per period. */
+  | { readonly statusMarkers: readonly StatusMarker[]; readonly label: string; readonly isStrip?: boolean }
   /** A live elapsed time in its largest unit, such as "14m". */
   | { readonly ageSinceMs: number }
   /** A live elapsed time. */

@@ -20,6 +20,8 @@ import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
 import { outageCheckSchema } from './model/nodeOutage.ts';
 import { placementExplanationSchema, placementRequestSchema } from './model/placementExplanation.ts';
 import { fleetBackupsSchema } from './model/storage/backupCoverage.ts';
+import { backupServersSchema } from './model/storage/backupServer.ts';
+import { dataLossSchema } from './model/storage/dataLoss.ts';
 import { storageDetailSchema } from './model/storage/storageDetail.ts';
 import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
@@ -458,8 +460,50 @@ export const routes = {
         .optional()
         .describe('The maximum number of guests. Default: all.'),
       offset: z.coerce.number().int().min(0).optional().describe('The number of guests to skip.'),
+      utcOffsetMinutes: z.coerce
+        .number()
+        .int()
+        .min(-840)
+        .max(840)
+        .optional()
+        .describe("The time zone of `days`. Default: the server's."),
     }),
     reply: fleetBackupsSchema,
+  }),
+  backupServers: route({
+    method: 'GET',
+    path: '/fleet/backup-servers',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Lists the backup servers with their datastores and jobs',
+    params: noParams,
+    query: noQuery,
+    reply: backupServersSchema,
+  }),
+  dataLoss: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/data-loss',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: 'Predicts which guests can be restored after the loss of a cluster or one of its storages',
+    params: z.strictObject({ cluster: segment }),
+    query: z.strictObject({
+      storage: segment.optional().describe('The lost storage. Default: the whole cluster.'),
+      node: segment.optional().describe('For a local storage, the node that loses it. Default: all nodes.'),
+    }),
+    reply: dataLossSchema,
+  }),
+  backupServerLoss: route({
+    method: 'GET',
+    path: '/fleet/backup-servers/{server}/data-loss',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Predicts which guests still have a backup after the loss of a backup server',
+    params: z.strictObject({ server: segment }),
+    query: noQuery,
+    reply: dataLossSchema,
   }),
   fleetUpdates: route({
     method: 'GET',

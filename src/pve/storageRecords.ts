@@ -25,6 +25,8 @@ export const pveStorageConfig = z
     namespace: pveText,
     port: pveNumber,
     username: pveText,
+    fingerprint: pveText,
+    portal: pveText,
     monhost: pveText,
     subdir: pveText,
     mountpoint: pveText,
@@ -47,6 +49,9 @@ export const pveStorageConfig = z
 
 /** A storage as configured (`/storage`). */
 export type StorageRecord = z.infer<typeof pveStorageConfig>;
+
+/** Body of `/nodes/{node}/storage/{storage}/identity`. */
+export const pveStorageIdentity = z.object({ id: z.string().min(1) });
 
 /** An LVM thin pool (`/nodes/{node}/disks/lvmthin`). Sizes are bytes. */
 export const pveThinPool = z.object({

@@ -23,7 +23,13 @@ async function main(): Promise<void> {
     process.stdin.resume();
   }
   const { clusters, admin } = simulator;
-  process.stdout.write(`${JSON.stringify({ ready: true, clusters, admin })}\n`);
+  const backupServers = simulator.backupServers.map(({ url, server: { name, token, fingerprint } }) => ({
+    name,
+    url,
+    token,
+    ...(url.startsWith('https:') && { fingerprint }),
+  }));
+  process.stdout.write(`${JSON.stringify({ ready: true, clusters, backupServers, admin })}\n`);
 }
 
 main().catch((error: unknown) => {

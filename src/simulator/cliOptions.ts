@@ -42,6 +42,7 @@ const schema = z.strictObject({
   seed: z.coerce.number().int().exactOptional(),
   speed: z.coerce.number().positive().max(1000).exactOptional(),
   healthy: z.boolean().exactOptional(),
+  backupServers: z.boolean().exactOptional(),
   past: z.boolean().exactOptional(),
   calm: z.boolean().default(false),
   scenario: z.enum(scenarioIds).exactOptional(),
@@ -88,6 +89,7 @@ function createCommand(): Command {
     .option('--seed <N>', help.seed())
     .option('--speed <FACTOR>', help.speed())
     .option('--healthy', help.healthy())
+    .option('--backup-servers', help.backupServers())
     .option('--past', help.past())
     .option('--calm', help.noActivity())
     .option('--scenario <NAME>', help.scenario({ scenarios: scenarioIds.join(', ') }))

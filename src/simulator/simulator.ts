@@ -3,6 +3,8 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import type { AdminCluster } from './admin/adminRoute.ts';
 import { AdminServer } from './admin.ts';
 import { AccessControl } from './auth.ts';
+import { startBackupServers } from './backupServer/attachBackupServers.ts';
+import type { BackupServerListener } from './backupServer/backupServerListener.ts';
 import { type Certificate, createCa, createNodeCertificate } from './certificate.ts';
 import { pveproxyIdleTimeoutMs } from './connections.ts';
 import { FaultRegistry } from './faults/fault.ts';
@@ -80,6 +82,8 @@ export interface SimulatorOptions {
   readonly healthy?: boolean;
   /** Applies {@link withPast} to every cluster, and limits its token to the roles in the manual. */
   readonly past?: boolean;
+  /** Also starts the backup server of the clusters, and an off-site one. */
+  readonly backupServers?: boolean;
   /** Disables spontaneous migrations. */
   readonly noActivity?: boolean;
   /** A scenario to start immediately, on the largest suitable cluster. */
@@ -121,6 +125,7 @@ export interface SimulatedCluster {
 /** A running simulation. */
 export interface Simulator {
   readonly clusters: readonly SimulatedCluster[];
+  readonly backupServers: readonly BackupServerListener[];
   readonly admin: { readonly url: string; readonly token: string };
   /** The simulated state, for tests that inspect or change it without HTTP. */
   readonly world: World;
@@ -149,6 +154,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
     AdminCluster & { readonly token: string; readonly password: string }
   >();
   const listeners: NodeListener[] = [];
+  const backupServers: BackupServerListener[] = [];
   const updateListeners = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.update()));
   };
@@ -193,6 +199,10 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       clusterServices.set(name, { ...services, listeners: clusterListeners, token, password });
       listeners.push(...clusterListeners);
     }
+    if (options.backupServers === true) {
+      const clusters = [...world.clusters.values()].map((cluster) => cluster.world);
+      backupServers.push(...(await startBackupServers(clusters, clock, options.http !== true)));
+    }
     await listen([...clusterServices.values()], admin, options);
     if (options.scenario !== undefined) scenario.start(options.scenario);
     world.onDidChange = () => {
@@ -221,6 +231,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
           nodes: [...cluster.nodes.keys()],
         };
       }),
+      backupServers,
       admin: { url: admin.url, token: adminToken },
       world,
       requests: new Map([...clusterServices].map(([name, entry]) => [name, entry.requests])),
@@ -228,12 +239,18 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       updateListeners,
       async close() {
         world.dispose();
-        await Promise.all([admin.close(), ...listeners.map((listener) => listener.close())]);
+        await Promise.all([
+          admin.close(),
+          ...[...listeners, ...backupServers].map((listener) => listener.close()),
+        ]);
       },
     };
   } catch (error) {
     world.dispose();
-    await Promise.allSettled([admin.close(), ...listeners.map((listener) => listener.close())]);
+    await Promise.allSettled([
+      admin.close(),
+      ...[...listeners, ...backupServers].map((listener) => listener.close()),
+    ]);
     throw error;
   }
 }

@@ -17,6 +17,7 @@ export const simulatorCliMessages = defineMessages('simulatorCli', {
   seed: 'random seed; the same seed produces the same clusters (default: 1)',
   speed: 'speed up simulated activity by this factor (default: 1)',
   healthy: 'start without the deliberate faults, such as an invalid HA rule and backup warnings',
+  backupServers: 'also start the Proxmox Backup Server of the clusters, and an off-site one',
   past: 'add reused VMIDs, foreign volumes, mixed CPUs, iSCSI, thick ZFS and SDN, and limit the token',
   noActivity: 'disable spontaneous guest migrations',
   scenario: 'run a scenario: {scenarios}',

@@ -32,6 +32,8 @@ const routes: Readonly<Record<PageType, PageRoute>> = {
   'proxbox.node': withPrefix('node', `node:${connectionId}.`),
   'proxbox.guest': withPrefix('guest', `guest:${connectionId}.`),
   'proxbox.guests': { name: 'guests' },
+  'proxbox.backups': { name: 'backups' },
+  'proxbox.dataLoss': { name: 'data-loss' },
   'proxbox.capacity': { name: 'capacity' },
   'proxbox.updates': { name: 'updates' },
   'proxbox.timeline': { name: 'history', defaultKey: historyPageKey(null, null) },

@@ -14,6 +14,8 @@ export const pages: Record<PageType, readonly [address: string, loaded: string]>
   'proxbox.node': ['node?id=lab/pve1', '.facts'],
   'proxbox.guest': ['guest?id=lab/101', '.facts'],
   'proxbox.guests': ['guests', 'tr[data-id]'],
+  'proxbox.backups': ['backups', '.day-strip'],
+  'proxbox.dataLoss': ['data-loss?id={"clusterId":"cluster:server.prod"}', 'tbody tr'],
   'proxbox.capacity': ['capacity', 'tbody tr'],
   'proxbox.updates': ['updates', 'tbody tr'],
   'proxbox.timeline': ['history', 'tr[data-id]'],

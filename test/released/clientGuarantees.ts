@@ -13,6 +13,7 @@ const intentDocument = path.join(import.meta.dirname, 'commands.proxbox-intent.y
 
 const toolInputs: Record<string, Record<string, unknown>> = {
   what_if: { cluster: 'lab', nodes: ['pve2'] },
+  what_if_data_loss: { cluster: 'lab' },
   maintenance_readiness: { cluster: 'lab', node: 'pve2' },
   ok_to_stop: { cluster: 'lab', node: 'pve2' },
   explain_placement: { cluster: 'lab', sid: 'vm:101' },

@@ -29,6 +29,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },
   ...{ mode: 'reboot', executor_id: 'executor', preview_id: anyUuid, step: 'update' },
   console_id: anyUuid,
+  server: 'pbs',
   backup: 'local:backup/any',
   type: 'node',
   id: path.startsWith('/auth/')

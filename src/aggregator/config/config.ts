@@ -12,7 +12,9 @@ import {
   type IntentionallyOffConfig,
   type ListenConfig,
 } from '../../contract/config/aggregatorConfig.ts';
+import type { BackupServerConfig } from '../../contract/config/backupServerConfig.ts';
 import { configFileMessages } from '../../contract/config/configFileMessages.ts';
+import { parsePbsToken } from '../../contract/config/pbsToken.ts';
 import { formatPveToken, parsePveToken } from '../../contract/config/pveToken.ts';
 import { findPasteArtifacts } from '../../contract/pastedText.ts';
 import {
@@ -55,9 +57,15 @@ export interface ResolvedCluster {
   readonly intentionallyOff?: IntentionallyOffConfig;
 }
 
+/** A backup server with its token resolved. */
+export type ResolvedBackupServer = Omit<BackupServerConfig, 'token' | 'tokenEnv'> & {
+  readonly token: string;
+};
+
 /** A validated configuration with all secrets resolved. */
 export interface ResolvedConfig {
   readonly clusters: readonly ResolvedCluster[];
+  readonly backupServers: readonly ResolvedBackupServer[];
   readonly apiKeys: readonly ConfiguredKey[];
   /** `null` makes the aggregator read-only. */
   readonly store: ResolvedStore | null;
@@ -239,6 +247,14 @@ export function resolveConfig(
       clusterCa: cluster.ca ?? null,
     })),
   }));
+  const backupServers = (config.backupServers ?? []).map(({ token, tokenEnv = '', ...server }, index) => {
+    const path = `backupServers[${index}].tokenEnv`;
+    const text = token ?? readVariable(tokenEnv, path);
+    const parsed = parsePbsToken(text);
+    if (text !== '' && parsed === null)
+      problems.push(configFileMessages.variableNotPbsToken({ path, name: tokenEnv }));
+    return { ...server, token: parsed?.token ?? '' };
+  });
   const apiKeys = config.apiKeys.map((entry, index) => {
     const path = `apiKeys[${index}].keyEnv`;
     const key = entry.key ?? readVariable(entry.keyEnv ?? '', path);
@@ -275,6 +291,7 @@ export function resolveConfig(
   if (problems.length > 0) throw new ConfigError(problems);
   return {
     clusters,
+    backupServers,
     apiKeys,
     store,
     listen: config.listen ?? {},
@@ -355,6 +372,7 @@ export function secretsOf(config: ResolvedConfig): string[] {
     ...config.apiKeys.map(({ key }) => key),
     ...(config.oidc?.clientSecret === undefined ? [] : [config.oidc.clientSecret]),
     ...notificationSecrets(config.notifications),
+    ...config.backupServers.flatMap(({ token }) => [token, parsePbsToken(token)?.secret ?? token]),
     ...(config.netbox === null ? [] : [config.netbox.token]),
     ...(config.pluginEncryptionKey === null ? [] : [config.pluginEncryptionKey]),
     ...(config.store?.kind === 'postgres' ? urlSecrets(config.store.url) : []),

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { defaultPbsPort } from '../../contract/config/backupServerConfig.ts';
 import { parsePveToken } from '../../contract/config/pveToken.ts';
 import type { ClusterEndpoint } from '../../contract/model/cluster.ts';
 import { InvalidCaError, parseCaCertificates } from '../../http/caCertificates.ts';
@@ -6,6 +7,7 @@ import { loadCaFile } from '../../http/caFile.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { httpMessages } from '../../http/httpMessages.ts';
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
+import { PbsClient } from '../../pbs/pbsClient.ts';
 import {
   PveClient,
   type PveEndpoint,
@@ -14,10 +16,11 @@ import {
   sendDestroy,
 } from '../../pve/pveClient.ts';
 import type { ConsoleOptions, PveConsole } from '../../pve/pveConsole.ts';
+import type { BackupServerAccess } from '../collect/backupServers/serverState.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import { EndpointSet } from '../collect/endpoints/endpointSet.ts';
-import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
+import type { ResolvedBackupServer, ResolvedConfig, ResolvedEndpoint } from './config.ts';
 
 /** Creates the Proxmox API clients for the configured clusters. */
 
@@ -34,7 +37,7 @@ export function createReaders(
       const endpointId = endpointIdAt(count);
       count += 1;
       const url = new URL(endpoint.url);
-      const port = resolvePort(endpoint.url, url);
+      const port = resolvePort(endpoint.url, 8006);
       const { tls, trust } = resolveTlsTrust(endpoint, url, `${url.hostname}:${port}`);
       const origin = `${url.protocol}//${url.hostname}:${port}`;
       return {
@@ -126,7 +129,7 @@ class LazyEndpoint implements PveEndpoint {
 
 /** Returns the TLS trust mode of an endpoint. A pinned fingerprint takes precedence because it is the strictest. */
 function resolveTlsTrust(
-  endpoint: ResolvedEndpoint,
+  endpoint: Omit<ResolvedEndpoint, 'url' | 'credential'>,
   url: URL,
   /** `host:port`. */
   address: string,
@@ -164,11 +167,30 @@ function parseClusterCa(pem: string, address: string): string {
   }
 }
 
-/**
- * Returns the port, which defaults to Proxmox's 8006. It is read from the original text because `URL` drops 443 and
- * 80.
- */
-function resolvePort(configuredUrl: string, url: URL): number {
+/** Returns the port. It is read from the original text because `URL` drops 443 and 80. */
+function resolvePort(configuredUrl: string, defaultPort: number): number {
   const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(configuredUrl)?.[1];
-  return explicit !== undefined ? Number(explicit) : url.port === '' ? 8006 : Number(url.port);
+  return Number(explicit ?? (new URL(configuredUrl).port || defaultPort));
+}
+
+/** Resolves the address of a backup server, and returns it with the function that creates its client. */
+export function toBackupServerAccess(
+  { token, verifyTls = true, caFile, ...server }: ResolvedBackupServer,
+  readCaFile: (path: string) => Uint8Array,
+  clock: Clock,
+): BackupServerAccess {
+  const url = new URL(server.url);
+  const port = resolvePort(server.url, defaultPbsPort);
+  const origin = `${url.protocol}//${url.hostname}:${port}`;
+  const fingerprint = server.fingerprint ?? null;
+  const tlsSettings = { verifyTls, fingerprint, caFile: caFile ?? null, clusterCa: null };
+  const { trust } = resolveTlsTrust(tlsSettings, url, `${url.hostname}:${port}`);
+  return {
+    ...server,
+    url: origin,
+    host: url.hostname,
+    port,
+    fingerprint,
+    connect: () => new PbsClient({ origin, trust: trust(readCaFile), token, clock }),
+  };
 }

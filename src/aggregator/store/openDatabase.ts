@@ -14,6 +14,7 @@ import { findDamage } from './findDamage.ts';
 import { acknowledgementRepository } from './repositories/acknowledgementRepository.ts';
 import { alarmRepository } from './repositories/alarmRepository.ts';
 import { approvalRequestRepository } from './repositories/approvalRequestRepository.ts';
+import { backupInventoryRepository } from './repositories/backupInventoryRepository.ts';
 import { clusterNameRepository } from './repositories/clusterNameRepository.ts';
 import { dismissalRepository } from './repositories/dismissalRepository.ts';
 import { historyRepository } from './repositories/historyRepository.ts';
@@ -89,6 +90,7 @@ export async function openDatabase(
     approvalRequests: approvalRequestRepository(db, (text) => redact(scrubText(text, secrets))),
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
+    backupInventories: backupInventoryRepository(db),
     placement: placementRepository(db),
     rolling: rollingRepository(db),
     kernels: kernelRepository(db),

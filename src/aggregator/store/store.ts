@@ -16,6 +16,7 @@ import type { KernelObservationStore } from './records/pinnedKernel.ts';
 import type { PlacementRepository } from './records/placementRepository.ts';
 import type { PluginRepository } from './records/pluginRecord.ts';
 import type { AcknowledgementRepository } from './repositories/acknowledgementRepository.ts';
+import type { BackupInventoryRepository } from './repositories/backupInventoryRepository.ts';
 import type { ClusterNameRepository } from './repositories/clusterNameRepository.ts';
 import type { DismissalRepository } from './repositories/dismissalRepository.ts';
 import type { IntentStore } from './repositories/intentStore.ts';
@@ -56,6 +57,7 @@ export interface Store extends IntentStore {
   readonly history: HistoryStore;
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
+  readonly backupInventories: BackupInventoryRepository;
   readonly kernels: KernelObservationStore;
   readonly dismissals: DismissalRepository;
   readonly leases: LeaseRepository;

@@ -26,6 +26,7 @@ import {
 } from './alarmCommands.ts';
 import { approvalsCommand, approveCommand, executeCommand, rejectCommand } from './approvalCommands.ts';
 import { attentionCommand } from './attentionCommand.ts';
+import { backupServersCommand, backupsCommand, whatIfLostCommand } from './backupCommands.ts';
 import { createCompletionCommand } from './completionCommand.ts';
 import { ResultUnknownError } from './executeRun.ts';
 import { exportCommand } from './exportCommand.ts';
@@ -55,6 +56,8 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['guests', guestsCommand],
   ['show', showCommand],
   ['snapshots', snapshotsCommand],
+  ['backups', backupsCommand],
+  ['backup-servers', backupServersCommand],
   ['runs', runsCommand],
   ['history', historyCommand],
   ['alarms', alarmsCommand],
@@ -63,6 +66,7 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['silences', silencesCommand],
   ['unsilence', unsilenceCommand],
   ['what-if', whatIfCommand],
+  ['what-if-lost', whatIfLostCommand],
   ['readiness', readinessCommand],
   ['ok-to-stop', okToStopCommand],
   ['drain', drainCommand],

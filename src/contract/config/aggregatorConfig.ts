@@ -10,6 +10,7 @@ import { roleListSchema } from '../access/roles.ts';
 import { fingerprintSchema } from '../fingerprint.ts';
 import { actorSchema, permissionListSchema } from '../intent/permissions.ts';
 import { objectNameSchema } from '../model/alarms/acknowledgement.ts';
+import { backupServerListSchema } from './backupServerConfig.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { notificationsConfigSchema } from './notificationConfig.ts';
@@ -285,6 +286,9 @@ export const aggregatorConfigSchema = z
       .optional()
       .describe('Location of the JSON Schema, for editors. The aggregator ignores it.'),
     clusters: z.array(clusterConfigSchema).describe('The Proxmox VE clusters to monitor.'),
+    backupServers: backupServerListSchema
+      .optional()
+      .describe('The Proxmox Backup Servers to monitor. They are only read.'),
     apiKeys: z.array(apiKeyConfigSchema).default([]).describe('API keys in addition to those in the store.'),
     store: storeConfigSchema
       .optional()

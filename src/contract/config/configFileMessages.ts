@@ -51,5 +51,6 @@ export const configFileMessages = defineMessages('configFile', {
   variableNotUrl: '{path}: Environment variable {name} must be a URL that starts with http:// or https://.',
   gotifyTokenMissing: '{path}: Gotify requires the token of an application. Set token or tokenEnv.',
   ntfyTopicMissing: '{path}: The URL must end with the topic, as in https://ntfy.example.net/proxmox.',
+  variableNotPbsToken: '{path}: Environment variable {name} must have the format user@realm!tokenid:secret.',
   variableTooShort: '{path}: Environment variable {name} must be at least 32 characters long.',
 });

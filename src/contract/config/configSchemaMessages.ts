@@ -2,6 +2,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Validation errors for the aggregator's configuration and simple request fields, shown after the field's path. */
 export const configSchemaMessages = defineMessages('configSchema', {
+  invalidPbsToken: 'expected a token in the form user@realm!tokenid:secret',
+  onePbsToken: 'specify exactly one of token or tokenEnv',
+  invalidStorageReference: 'expected the form cluster/storage',
+  duplicateBackupServer: 'the names of backup servers must be unique',
   invalidToken: 'expected a token in the form user@realm!tokenid=secret',
   urlNotOrigin: 'specify only the scheme, host and port, without a path or credentials',
   portZero: 'port 0 is not valid',

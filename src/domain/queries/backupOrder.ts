@@ -1,14 +1,17 @@
+import { backupHealths } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import { hasUsableBackup } from '../states/backupStates.ts';
+import { isTemplateWithoutJob, reportedHealth } from '../backups/backupHealth.ts';
 
-/** Sorts guests without a usable backup first, then unchecked ones, then those with a failing job or a damaged backup. */
+/** Sorts guests by the result of their backups, worst first. Guests with an excluded disk precede their equals. */
 export function worstCoverageFirst(guests: readonly GuestCoverage[]): GuestCoverage[] {
-  return guests.toSorted((a, b) => rank(a) - rank(b));
+  return guests
+    .map((guest) => ({ guest, rank: coverageRank(guest) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ guest }) => guest);
 }
 
-function rank(guest: GuestCoverage): number {
-  const isUsable = hasUsableBackup(guest);
-  if (isUsable === false) return 0;
-  if (isUsable === null) return 1;
-  return guest.state === 'ok' && guest.backup?.state === 'usable' ? 3 : 2;
+/** Returns a guest's position in {@link worstCoverageFirst}, lowest first. */
+export function coverageRank(guest: GuestCoverage): number {
+  if (isTemplateWithoutJob(guest)) return 2 * backupHealths.length;
+  return 2 * backupHealths.indexOf(reportedHealth(guest)) + (guest.excludedDisks?.length ? 0 : 1);
 }

@@ -10,7 +10,7 @@ export const backupVerdictMessages = defineMessages('backupVerdict', {
   damagedExplanation: 'The backup on {storage} failed verification, or its archive is damaged.',
   doubtful: 'Possibly damaged',
   doubtfulExplanation:
-    'The backup on {storage} may share damaged data with a newer one that failed verification. Verify it again.',
+    'The backup on {storage} may share damaged data with another one that failed verification. Verify it again.',
   needsKey: 'Needs another key',
   needsKeyExplanation: 'The backup on {storage} needs an encryption key that this storage does not have.',
   noData: 'No disks',

@@ -9,6 +9,7 @@ import { hasFailed } from '../../contract/model/history.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
+import { lossVerdict } from '../backups/predictDataLoss.ts';
 import { defineTool, type QueryTool } from './queryTool.ts';
 import { toolMessages as messages } from './toolMessages.ts';
 
@@ -108,6 +109,35 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
     messages.backups(),
     anyCluster.extend({ vmid, offset }),
     (call, query) => call(routes.fleetBackups, { query: { ...query, order: 'problems', limit }, timeoutMs }),
+  ),
+  list_backup_servers: defineTool(
+    'List Backup Servers',
+    messages.backupServers(),
+    anyCluster,
+    async (call, { cluster }) => {
+      const { servers } = await call(routes.backupServers, { timeoutMs });
+      return {
+        servers: servers.filter(({ clusters }) => cluster === undefined || clusters.includes(cluster)),
+      };
+    },
+  ),
+  what_if_data_loss: defineTool(
+    'Predict Data Loss',
+    messages.dataLoss(),
+    z.strictObject({
+      cluster,
+      storage: z.string().min(1).max(255).optional().describe(messages.lostStorage()),
+      node: node.optional(),
+      server: z.string().min(1).max(255).optional().describe(messages.lostServer()),
+      offset,
+    }),
+    async (call, { cluster, server, offset, ...query }) => {
+      const { guests, ...prediction } = await (server === undefined
+        ? call(routes.dataLoss, { params: { cluster }, query, timeoutMs })
+        : call(routes.backupServerLoss, { params: { server }, timeoutMs }));
+      const summary = lossVerdict({ ...prediction, guests }).sentences;
+      return { ...prediction, summary, total: guests.length, guests: guests.slice(offset) };
+    },
   ),
   list_updates: defineTool('List Updates', messages.updates(), list, async (call, { offset, ...query }) => {
     const result = await call(routes.fleetUpdates, { query, timeoutMs });

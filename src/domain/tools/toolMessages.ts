@@ -47,7 +47,14 @@ export const toolMessages = defineMessages('tool', {
   placement:
     'Explains why a Proxmox HA resource runs on its node, which rules apply, and whether it will move.',
   backups:
-    'Reports the backup jobs and last backups of Proxmox guests, 50 at a time. Guests with a problem come first. backup.state says whether a guest can be restored; state describes only its jobs.',
+    'Reports the backup jobs and last backups of Proxmox guests, 50 at a time. Guests with a problem come first. health is the overall result, and problems explains it. backup.state says whether a guest can be restored, copies from where; state describes only its jobs.',
+  backupServers:
+    'Lists the Proxmox Backup Servers with their datastores and their sync, verify, prune and garbage collection jobs.',
+  dataLoss:
+    'Predicts which Proxmox guests can be restored, from where and with how much lost data, after the loss of a cluster, one of its storages or a backup server. The worst outcomes come first.',
+  lostStorage: 'The lost storage of the cluster. Omit it for the whole cluster.',
+  lostServer:
+    'The lost backup server, instead of the cluster itself. The result covers all clusters that use it.',
   updates: 'Lists the versions and pending updates of Proxmox nodes, and which need a reboot.',
   failedTasks: 'Lists recent Proxmox tasks that failed or had warnings.',
   person: 'A user of the aggregator, or a Proxmox user or token such as root@pam.',

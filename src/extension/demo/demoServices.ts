@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
+import { backupServerListSchema } from '../../contract/config/backupServerConfig.ts';
 import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
@@ -30,6 +31,7 @@ const simulatorReadySchema = z.object({
       }),
     )
     .min(1),
+  backupServers: backupServerListSchema,
   admin: z.object({ url: z.url(), token: z.string() }),
 });
 
@@ -38,7 +40,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
   const simulator = await startChildService({
     script: `${options.programFolder}/simulator.js`,
     // Give every node a listener, so that a cluster stays reachable when any one of them is powered off.
-    args: ['--exit-with-parent', '--healthy', '--calm', '--listeners-per-cluster', '5'],
+    args: ['--exit-with-parent', '--healthy', '--calm', '--backup-servers', '--listeners-per-cluster', '5'],
     input: undefined,
     logger: options.logger,
     label: 'simulator',
@@ -63,6 +65,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
             ...(fingerprint === null ? {} : { fingerprint }),
           })),
         })),
+        backupServers: ready.data.backupServers,
         pollIntervalMs: 2_000,
         store: { sqlite: path.join(folder, 'store.db') },
       },

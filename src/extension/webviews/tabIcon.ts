@@ -18,6 +18,8 @@ const outlines: Readonly<Record<PageType, string>> = {
   'proxbox.updates': 'M8 2v9M4 7l4 4 4-4M2 14h12',
   'proxbox.rollingUpdate': 'M14 8a6 6 0 1 1-1-3.3M13 1v4H9',
   'proxbox.timeline': 'M14 8A6 6 0 1 1 2 8a6 6 0 0 1 12 0M8 4v4l3 2',
+  'proxbox.backups': 'M2 3h12v3H2zM3 6v8h10V6M6 9h4',
+  'proxbox.dataLoss': 'M2 3h12v3H2zM3 6v8h10V6M6 8l4 4M10 8l-4 4',
   'proxbox.capacity': 'M2 14h12M4 14V9M8 14V2M12 14V6',
   'proxbox.whatIf': 'M9 1L3 9h5l-1 6 6-8H8z',
 };

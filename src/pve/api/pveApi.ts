@@ -47,6 +47,7 @@ import { parsePermissions } from '../permissions.ts';
 import {
   pveNodeStorage,
   pveStorageConfig,
+  pveStorageIdentity,
   pveStorageUsage,
   pveThinPool,
   pveVolume,
@@ -135,6 +136,8 @@ export const pveApi = {
   storages: defineListReader('/storage', pveStorageConfig),
   nodeStorages: defineListReader('/nodes/{node}/storage', pveNodeStorage, ['storage']),
   storageStatus: defineReader('/nodes/{node}/storage/{storage}/status', pveStorageUsage),
+  /** The ID of a backup server. Since pve-storage 9.1.3. */
+  storageIdentity: defineReader('/nodes/{node}/storage/{storage}/identity', pveStorageIdentity),
   storageLoad: defineListReader('/nodes/{node}/storage/{storage}/rrddata', pveStorageUsage, [
     'timeframe',
     'cf',

@@ -7,10 +7,15 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { BackupData } from '../backups/backupData.ts';
+import { backupPageMessages } from '../backups/backupPageMessages.ts';
+import { backupSummary } from '../backups/backupsPage.ts';
+import { guestBackupBlocks, moreInput, pageSize } from '../backups/guestBackupList.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { noQuorum } from '../operations/operationChecks.ts';
 import { buttons, columns, liveTable, pageButton, section, text } from '../pages/blocks.ts';
+import { tableNotice, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -34,20 +39,34 @@ const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
 
 const unknown = withLabel(notReportedState(messages.backupProblemsUnknown()), commonMessages.unknown());
 
-/** Creates the Backups tab: the backups that need attention, coverage and jobs. */
-export function backupsTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
+/** Creates the Backups tab: the backups that need attention, coverage, jobs and each guest's backups. */
+export function backupsTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
+  const { model, run } = services;
+  const data = new BackupData(services, onChange);
+  let limit = pageSize;
+  let isVisible = false;
+  const poll = (): void => data.setClusters(isVisible ? selectedClusters(model, clusterId) : []);
   const jobs = new DiffedTable(() => backupJobTable(model, selectedClusters(model, clusterId), false));
   const problems = new DiffedTable(() => backupProblemTable(model, model.clusterEntry(clusterId)));
   return {
     blocks: (view) => {
+      const guests = data.view([view.entry]);
+      const notice = tableNotice(guests.notices);
       const overview = [
         columns(
           'coverage',
           section(
             'facts',
             messages.coverage(),
-            { kind: 'facts', facts: coverageFacts(model, view) },
+            {
+              kind: 'facts',
+              facts: [
+                { label: commonMessages.guests(), value: backupSummary(guests) },
+                ...coverageFacts(model, view),
+              ],
+            },
             buttons(
+              pageButton('backupsPage', backupPageMessages.showAll()),
               pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
               operationButton(
                 'restore',
@@ -60,10 +79,24 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
         ),
         liveTable('backupJobs', clusterId, jobs),
       ];
+      const guestSection = section(
+        'guestBackups',
+        commonMessages.guests(),
+        notice === null ? null : warningNotice(notice),
+        ...(guests.rows.length === 0
+          ? []
+          : guestBackupBlocks(model, guests.rows, { limit, showsCluster: false })),
+      );
+      const guestSections = guestSection.blocks.length === 0 ? [] : [guestSection];
       const problemTable = liveTable('backupProblems', clusterId, problems);
       if (listBackupProblems(view.entry.record).length > 0) {
         const retry = retryButton(model, view.entry);
-        return [problemTable, ...(retry === null ? [] : [{ id: 'retry', ...buttons(retry) }]), ...overview];
+        return [
+          problemTable,
+          ...(retry === null ? [] : [{ id: 'retry', ...buttons(retry) }]),
+          ...overview,
+          ...guestSections,
+        ];
       }
       return [
         ...overview,
@@ -75,10 +108,22 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
               messages.backupProblems(),
               text([{ state: unknown }, { note: unknown.explanation }]),
             ),
+        ...guestSections,
       ];
     },
-    handle: ({ name }) =>
-      Object.hasOwn(guestPresets, name) ? run('proxbox.showGuests', { preset: name, clusterId }) : undefined,
+    handle({ name }) {
+      if (name === 'backupsPage') return run('proxbox.showBackups', clusterId);
+      if (Object.hasOwn(guestPresets, name)) return run('proxbox.showGuests', { preset: name, clusterId });
+      if (name === moreInput) limit += pageSize;
+      return onChange();
+    },
+    invalidate: poll,
+    refresh: () => data.refresh(),
+    setVisible(value) {
+      isVisible = value;
+      poll();
+    },
+    dispose: () => data.dispose(),
   };
 }
 

@@ -32,6 +32,7 @@ export const commandMessages = defineMessages('command', {
   overviewLink: 'Overview',
   alarmsLink: 'Alarms',
   guestsLink: 'Guests',
+  backupsLink: 'Backups',
   capacityLink: 'Capacity',
   updatesLink: 'Updates',
   historyLink: 'History',

@@ -42,6 +42,7 @@ import { compareSnapshots } from './row/compareSnapshots.ts';
 import type { CopyFormat } from './row/copyRow.ts';
 import { copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
+import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
 import {
@@ -83,6 +84,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.showOverview': ({ host }) => host.openPage('proxbox.overview', ''),
   'proxbox.showAlarms': showAlarms,
   'proxbox.showGuests': showGuests,
+  'proxbox.showBackups': showBackups,
   'proxbox.showUpdates': showUpdates,
   'proxbox.openNode': openNode,
   'proxbox.view.search': searchEverything,
@@ -93,6 +95,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.openHaStatus': openHaStatus,
   'proxbox.cluster.copySummary': copyClusterSummary,
   'proxbox.cluster.whatIf': openWhatIf,
+  'proxbox.cluster.whatIfLost': whatIfLost,
   'proxbox.cluster.timeline': openHistory,
   'proxbox.cluster.exportTimeline': exportHistory,
   'proxbox.cluster.capacity': showCapacity,

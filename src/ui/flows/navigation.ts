@@ -15,6 +15,7 @@ const destinations: readonly (readonly [type: PageType, label: string, command?:
   ['proxbox.alarms', messages.alarmsLink(), 'proxbox.showAlarms'],
   ['proxbox.guests', messages.guestsLink(), 'proxbox.showGuests'],
   ['proxbox.approvalList', activityMessages.approvalsTitle()],
+  ['proxbox.backups', messages.backupsLink(), 'proxbox.showBackups'],
   ['proxbox.capacity', messages.capacityLink(), 'proxbox.cluster.capacity'],
   ['proxbox.updates', messages.updatesLink(), 'proxbox.showUpdates'],
   ['proxbox.timeline', messages.historyLink(), 'proxbox.cluster.timeline'],

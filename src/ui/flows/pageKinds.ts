@@ -3,8 +3,10 @@ import { openApprovalsPage } from '../activity/approvalsPage.ts';
 import { openAlarmPage } from '../alarms/alarmPage.ts';
 import { openAlarmsPage } from '../alarms/alarmsPage.ts';
 import { openRequestPage } from '../approvals/requestPage.ts';
+import { openBackupsPage } from '../backups/backupsPage.ts';
 import { openCapacityPage } from '../capacity/capacityPage.ts';
 import { openClusterPage } from '../cluster/clusterPage.ts';
+import { openDataLossPage } from '../dataLoss/dataLossPage.ts';
 import { openGuestPage } from '../guest/guestPage.ts';
 import { openGuestsPage } from '../guestTable/guestsPage.ts';
 import { openHistoryPage } from '../history/historyPage.ts';
@@ -46,6 +48,8 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.approvalList': (_key, services, { poller }) => openApprovalsPage(services, poller),
   'proxbox.timeline': (key, services, { poller }) => openHistoryPage(key, services, poller),
   'proxbox.guests': openGuestsPage,
+  'proxbox.backups': (key, services, { host }) => openBackupsPage(key, services, host),
+  'proxbox.dataLoss': openDataLossPage,
   'proxbox.capacity': openCapacityPage,
   'proxbox.whatIf': openPredictionPage,
 };

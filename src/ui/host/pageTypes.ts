@@ -16,6 +16,8 @@ export const pageTypes = [
   'proxbox.timeline',
   'proxbox.guests',
   'proxbox.capacity',
+  'proxbox.backups',
+  'proxbox.dataLoss',
   'proxbox.whatIf',
 ] as const;
 

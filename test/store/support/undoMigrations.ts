@@ -7,7 +7,9 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
   for (const table of [
     'audit_open',
     'live_marker',
+    'backup_inventories',
     'cluster_addresses',
+    'guest_settings',
     'kernel_observations',
     'attention_dismissals',
     'leases',

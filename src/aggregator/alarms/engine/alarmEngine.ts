@@ -64,6 +64,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #clusterIds = new Map<string, string>();
   readonly #serverAlarms = new ServerAlarmState();
   #storedStartTimes: ReadonlyMap<string, number> = new Map();
+  #readPending: (waitMs: number) => Promise<FleetAlarm[]> = async () => [];
   #sortedAlarms: readonly FleetAlarm[] | null = null;
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
@@ -165,6 +166,16 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#scheduleEvaluation();
   }
 
+  /** Returns when an alarm that is open in the store has started. */
+  storedStartTime(id: string): number | undefined {
+    return this.#storedStartTimes.get(id);
+  }
+
+  /** Sets the function that waits for data that belongs to no cluster, and returns an alarm for each part that is late. */
+  setPendingSource(read: (waitMs: number) => Promise<FleetAlarm[]>): void {
+    this.#readPending = read;
+  }
+
   /** Returns the id of a cluster in {@link model}. */
   clusterId(key: string): string {
     const id = this.#clusterIds.get(key) ?? toFleetId(ownConnectionId, `cluster:${key}`);
@@ -210,7 +221,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
    * are neither stored nor sent. An alarm whose end cannot be confirmed stays if the cluster would look better without it.
    */
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
-    await this.ensureCurrent(clusterKey);
+    const [, pending] = await Promise.all([
+      this.ensureCurrent(clusterKey),
+      clusterKey === undefined ? this.#readPending(this.#options.waitMs) : [],
+    ]);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
     const additions = this.entries().flatMap((entry) => {
       if (this.#isAwaitingFirstPoll(entry)) return dataPendingAlarm(entry.record, 'cluster', sinceMs);
@@ -220,6 +234,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       const held = decisiveUnconfirmedAlarms(this.unconfirmed(key), this.#clusters.get(key)?.alarms ?? []);
       return part === null ? held : [...held, dataPendingAlarm(entry.record, part, sinceMs)];
     });
+    additions.push(...pending);
     const alarms = additions.length === 0 ? this.all() : sortBySeverity([...this.all(), ...additions]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }

@@ -57,6 +57,9 @@ const maxLoadWaitMs = 10_000;
 /** How long the alarm rules and the list of clusters take to load their state from a store that has returned. */
 const storeLoadMs = 30_000;
 
+/** How long an alarm may outlast its cause, because a cluster notices a recovery later than the aggregator. */
+const effectGraceMs = 60_000;
+
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
 export function resolveDelayMs(view: AlarmView): number {
   return Math.min(view.pollIntervalMs() + 1_000, maxResolveDelayMs);
@@ -73,6 +76,8 @@ export class IncidentTracker {
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
   readonly #rateLimit = new AlarmRateLimit();
+  /** Until when each alarm is explained by another one, on the monotonic clock. */
+  readonly #explainedUntilMs = new Map<string, number>();
   #adopted: { readonly keys: ReadonlySet<string>; readonly untilMs: number } | null = null;
   /** The pending changes by incident key. Times are monotonic. */
   #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
@@ -115,6 +120,11 @@ export class IncidentTracker {
       this.#clock.now(),
     );
 
+    for (const [id, untilMs] of this.#explainedUntilMs)
+      if (untilMs <= nowMs) this.#explainedUntilMs.delete(id);
+    for (const cause of alarms.filter((alarm) => meetsSeverity(alarm, filter.minSeverity)))
+      for (const id of cause.explains ?? []) this.#explainedUntilMs.set(id, nowMs + effectGraceMs);
+
     const before = this.#pending;
     this.#pending = new Map();
     const markPending = (key: string, state: PendingChange): number => {
@@ -131,7 +141,7 @@ export class IncidentTracker {
         : current;
       const incident = this.#announcedIncident(key);
       const state = this.#compare(alarm, incident, filter);
-      if (state === null) continue;
+      if (state === null || this.#explainedUntilMs.has(alarm.id)) continue;
       const sinceMs = markPending(key, state);
       const isAwaitingLoad =
         state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);

@@ -11,7 +11,13 @@ const maxGapMs = 15_000;
 const graceMs = 60_000;
 
 /** The kinds that report that a cluster or a receiver cannot be reached. */
-const contactKinds: readonly string[] = ['unreachable', 'connection', 'channelFailing', 'heartbeatFailing'];
+const contactKinds: readonly string[] = [
+  'unreachable',
+  'connection',
+  'backupServerUnreachable',
+  'channelFailing',
+  'heartbeatFailing',
+];
 
 /** The kinds that report one missing list. Their start time can be that of an earlier loss of the whole cluster. */
 const missingDataKinds: readonly string[] = ['statusUnavailable', 'haStatusIncomplete', 'tasksUnavailable'];

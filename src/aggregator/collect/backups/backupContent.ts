@@ -14,10 +14,11 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import type { BackupListing } from './backupListing.ts';
-import { listingsByVmid, withStorageKey } from './backupListing.ts';
+import { listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { isUnfinished, judgeListings } from './judgeBackups.ts';
+import type { ServerBackups } from './serverBackups.ts';
 
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
 
@@ -60,8 +61,20 @@ interface ContentList {
   readonly isHidden: (vmid: number) => boolean;
 }
 
+/** What one list of a storage says about one guest. */
+interface GuestList {
+  readonly listing: BackupListing | undefined;
+  readonly listedAtMs: number;
+  /** Whether it would contain the guest's backups. */
+  readonly isComplete: boolean;
+  /** Why it is not current. */
+  readonly problem: string | null;
+}
+
 /** Lists the backups on a cluster's storages. A shared storage is listed once, and a local one per node. */
 export class BackupContent {
+  /** A monitored backup server replaces a storage's own list, which costs the server a read of every snapshot. */
+  servers: ServerBackups | null = null;
   /** Keyed by `node/storage`. */
   readonly #lists: KeyedPoller<ContentList>;
   /** The `node/storage` keys to read, by storage name. `null` marks a location that no online node can list. */
@@ -88,7 +101,7 @@ export class BackupContent {
         const hasAllRows = dropped === 0;
         // Read the privileges again, because the cached ones can be minutes old.
         const permissions = await orNull(pveApi.permissions.read(get));
-        const guests = listingsByVmid(await withStorageKey(get, { node, storage, volumes: rows }));
+        const guests = listingsByVmid(await withStorageSettings(get, { node, storage, volumes: rows }));
         const deniedVmids = await findDeniedVmids(get, storage, this.#lists.value(key), guests);
         const isHidden = (vmid: number): boolean =>
           deniedVmids.has(vmid) || (permissions !== null && !canSeeBackups(permissions, storage, vmid));
@@ -108,7 +121,10 @@ export class BackupContent {
   /** Reads the lists that are not current. Never rejects. */
   read(records: FleetRecords): Promise<void> {
     this.selectNodes(records);
-    return this.#lists.readDue([...this.#keys.values()].flat().flatMap((key) => key ?? []));
+    const keys = [...this.#keys].flatMap(([storage, ofStorage]) =>
+      this.#needsOwnList(storage) ? ofStorage : [],
+    );
+    return this.#lists.readDue(keys.flatMap((key) => key ?? []));
   }
 
   /**
@@ -120,7 +136,7 @@ export class BackupContent {
     const nowMs = this.#clock.monotonicMs();
     const due = [...storages].flatMap(([storage, isOutdated]) =>
       (this.#keys.get(storage) ?? []).flatMap((key) => {
-        if (key === null) return [];
+        if (key === null || !this.#needsOwnList(storage)) return [];
         const state = this.#lists.resultOf(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
         const ageMs = nowMs - (this.#polledAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
         const backoff = 2 ** Math.max(0, this.#lists.failureCount(key) - 1);
@@ -158,30 +174,62 @@ export class BackupContent {
    * @param backedUpAtMs when the guest's last backup to the storage had ended, or `null` if its task is still running.
    */
   checkPresence(storage: string, vmid: number, backedUpAtMs: number | null): BackupPresence {
-    const lists = (this.#keys.get(storage) ?? [null]).map((key) =>
-      key === null ? null : this.#lists.value(key),
-    );
+    const lists = this.#guestLists(storage, vmid);
     if (
       lists.some(
-        (list) =>
-          list?.guests.get(vmid)?.volumes.some(({ verification }) => verification?.state === 'failed') &&
-          list.requestedAtMs <= (backedUpAtMs ?? 0),
+        ({ listing, listedAtMs }) =>
+          listing?.volumes.some(({ verification }) => verification?.state === 'failed') &&
+          listedAtMs <= (backedUpAtMs ?? 0),
       )
     )
       return 'superseded';
-    if (lists.some((list) => list?.guests.get(vmid)?.volumes.some((volume) => !isUnfinished(volume))))
+    if (lists.some(({ listing }) => listing?.volumes.some((volume) => !isUnfinished(volume))))
       return 'present';
-    if (backedUpAtMs === null || !lists.every((list) => list?.covers(vmid))) return 'unknown';
-    return lists.every((list) => list !== null && list.requestedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
+    if (backedUpAtMs === null || !lists.every(({ isComplete }) => isComplete)) return 'unknown';
+    return lists.every(({ listedAtMs }) => listedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
   }
 
-  /** Returns the cached lists that have a backup with this VMID. */
+  /** Returns the cached lists that have a backup with this VMID, and a node that can read it. */
   listingsOf(vmid: number): BackupListing[] {
-    return [...this.#keys.values()].flat().flatMap((key) => this.#listing(key, vmid) ?? []);
+    return this.storages
+      .flatMap((storage) => this.#guestLists(storage, vmid))
+      .flatMap(({ listing }) => (listing === undefined || listing.node === '' ? [] : listing));
   }
 
-  #listing(key: string | null, vmid: number): BackupListing | undefined {
-    return key === null ? undefined : this.#lists.value(key)?.guests.get(vmid);
+  /** Returns the last known backups of a guest on a storage, with one list per node if it is local. */
+  lastKnownLists(storage: string, vmid: number): { listing: BackupListing; staleReason: string | null }[] {
+    const known = this.#guestLists(storage, vmid).flatMap(({ listing, problem }) =>
+      listing === undefined ? [] : { listing, staleReason: problem },
+    );
+    if (known.some(({ staleReason }) => staleReason === null)) return known;
+    const onServer = this.servers?.listingOf(storage, vmid);
+    return onServer?.staleReason && onServer.listing.volumes.length > 0 ? [onServer] : known;
+  }
+
+  #needsOwnList(storage: string): boolean {
+    const { servers } = this;
+    return servers === null || !this.#guests.every(({ vmid }) => servers.covers(storage, vmid));
+  }
+
+  #guestLists(storage: string, vmid: number): GuestList[] {
+    const keys = this.#keys.get(storage) ?? [null];
+    const onServer = this.servers?.covers(storage, vmid) ? this.servers.listingOf(storage, vmid) : null;
+    if (onServer != null) {
+      const { listing, listedAtMs } = onServer;
+      const node = keys[0]?.split('/')[0] ?? '';
+      const found = listing.volumes.length === 0 ? undefined : { ...listing, node };
+      return [{ listing: found, listedAtMs, isComplete: true, problem: null }];
+    }
+    return keys.map((key) => {
+      const list = key === null ? null : this.#lists.value(key);
+      const listing = list?.guests.get(vmid);
+      return {
+        listing: listing && (this.servers?.correct(listing, vmid) ?? listing),
+        listedAtMs: list?.requestedAtMs ?? 0,
+        isComplete: list?.covers(vmid) === true,
+        problem: this.#findListProblem(key, storage, vmid),
+      };
+    });
   }
 
   /** Returns what a storage lists for a guest. `lastSuccessMs` is the time of the guest's newest finished backup. */
@@ -191,16 +239,16 @@ export class BackupContent {
     permissions: PvePermissions | null,
     evidence: BackupEvidence,
   ): GuestBackupStorage {
-    const keys = this.#keys.get(storage) ?? [null];
-    const problems = keys.map((key) => this.#findListProblem(key, storage, vmid));
-    const judge = (selected: typeof keys) =>
+    const lists = this.#guestLists(storage, vmid);
+    const judge = (selected: typeof lists) =>
       judgeListings(
-        selected.flatMap((key) => this.#listing(key, vmid) ?? []),
+        selected.flatMap(({ listing }) => listing ?? []),
         evidence,
       );
-    const found = judge(keys);
-    const readableKeys = keys.filter((_, index) => problems[index] === null);
-    const current = readableKeys.length === keys.length ? found : judge(readableKeys);
+    const found = judge(lists);
+    const readable = lists.filter(({ problem }) => problem === null);
+    const current = readable.length === lists.length ? found : judge(readable);
+    const mayBeHidden = found.length === 0 && this.servers?.covers(storage, vmid) !== true;
     const own = found.filter(isOwnBackup);
     const newest = own[0]?.volume;
     const verdict = (own[0] ?? found[0])?.verdict;
@@ -211,7 +259,7 @@ export class BackupContent {
       verification: newest === undefined ? null : verificationOf(newest),
       ...(verdict !== undefined && { verdict }),
     };
-    if (found.length === 0 && permissions !== null && !canSeeBackups(permissions, storage, vmid))
+    if (mayBeHidden && permissions !== null && !canSeeBackups(permissions, storage, vmid))
       return {
         ...commonFields,
         content: 'notVisible',
@@ -219,8 +267,8 @@ export class BackupContent {
         count: null,
       };
     const reason =
-      problems.find((problem) => problem !== null) ??
-      (found.length === 0 && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
+      lists.find(({ problem }) => problem !== null)?.problem ??
+      (mayBeHidden && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
     if (reason !== null) return { ...commonFields, content: 'unknown', reason, count: null };
     return {
       ...commonFields,

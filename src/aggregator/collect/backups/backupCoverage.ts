@@ -1,5 +1,6 @@
 import { internJson } from '../../../base/interner.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
+import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import {
   type BackupJob,
@@ -8,6 +9,7 @@ import {
   backupJobStates,
   type StalledBackup,
 } from '../../../contract/model/storage/backupStatus.ts';
+import { backupHealthOf, countHealths, withSyncedCopies } from '../../../domain/backups/backupHealth.ts';
 import {
   evaluateBackups,
   findUnusableJobStorage,
@@ -18,6 +20,7 @@ import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
+import type { JudgedPlace } from './backupPlaces.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
 import { guestStorages } from './guestStorages.ts';
@@ -46,6 +49,10 @@ export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, St
   /** Why the jobs are unknown or not current. */
   readonly jobsProblem: string | null;
   readonly isPoolVisible: (pool: string) => boolean;
+  /** The monitored backup servers that keep the cluster's backups. */
+  readonly servers: readonly string[];
+  readonly syncedPlacesOf: (vmid: number) => JudgedPlace[];
+  readonly storagePlacesOf: (storage: string, vmid: number) => JudgedPlace[];
 }
 
 /** A guest's coverage according to the jobs and the task history. */
@@ -56,6 +63,7 @@ export interface JobCoverage extends Pick<GuestCoverage, 'state' | 'reason' | 'l
 /** A guest's coverage according to its jobs and the content of the storages. */
 export interface StoredCoverage extends JobCoverage, ReturnType<typeof guestStorages> {
   readonly backup: BackupAvailability;
+  readonly syncedCopies: readonly BackupCopy[];
 }
 
 /** Evaluates the backup jobs of a cluster for each guest. */
@@ -94,20 +102,27 @@ export class BackupCoverage {
     const coverage = this.#jobCoverage(guest);
     const stored = guestStorages(this.#inputs, guest.vmid, coverage.jobs);
     const ownRuns = index.ownBackups(guest.vmid);
-    const backup = internJson(
-      evaluateBackups(
-        {
-          jobs: coverage.jobs,
-          storages: stored.storages,
-          lastSuccessMs: latest(ownRuns.map(({ run }) => run.startMs)),
-        },
-        reason === null ? null : { state: 'notVisible', reason },
-      ),
+    const syncedCopies = this.#inputs.syncedPlacesOf(guest.vmid).map(({ copy }) => copy);
+    const onStorages = evaluateBackups(
+      {
+        jobs: coverage.jobs,
+        storages: stored.storages,
+        lastSuccessMs: latest(ownRuns.map(({ run }) => run.startMs)),
+      },
+      reason === null ? null : { state: 'notVisible', reason },
     );
-    const result = { ...coverage, ...stored, backup };
+    const backup = internJson(withSyncedCopies(onStorages, syncedCopies));
+    const result = { ...coverage, ...stored, backup, syncedCopies };
     if (!['ok', 'running', 'notRun'].includes(coverage.state)) return result;
     if (hasCorruptBackup(result)) return { ...result, state: 'corrupt' };
     return findUnusableJobStorage(result) === undefined ? result : { ...result, state: 'unusable' };
+  }
+
+  /** Returns every place that has backups of a guest, or should have a copy. */
+  places(vmid: number, storages: readonly { readonly storage: string }[]): JudgedPlace[] {
+    const synced = this.#inputs.syncedPlacesOf(vmid);
+    const others = storages.filter(({ storage }) => !synced.some(({ copy }) => copy.storage === storage));
+    return [...others.flatMap(({ storage }) => this.#inputs.storagePlacesOf(storage, vmid)), ...synced];
   }
 
   /** Returns whether each guest has a usable backup, by VMID. Equal results share one object. */
@@ -166,7 +181,7 @@ export class BackupCoverage {
 
   /** Summarizes the cluster for its record. */
   status(): BackupStatus {
-    const { index, nodes, nodeState, jobsProblem } = this.#inputs;
+    const { index, nodes, nodeState, jobsProblem, servers } = this.#inputs;
     const guests = this.#allGuests();
     const jobs = [...this.#evaluators].map(([job, { lastRunMs }]) =>
       summarizeJob(
@@ -210,6 +225,12 @@ export class BackupCoverage {
       ),
       withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
       uncheckedCount: results.filter((isUsable) => isUsable === null).length,
+      healthCounts: countHealths(
+        guests.flatMap(({ guest, coverage }) =>
+          guest.template === true ? [] : backupHealthOf({ ...coverage, copies: coverage.syncedCopies }),
+        ),
+      ),
+      ...(servers.length > 0 && { servers: [...servers] }),
       oldestSuccessMs: earliest(covered.map(({ coverage }) => coverage.lastSuccessMs)),
       uncoveredCount: this.#selectionProblem === null ? uncovered.length : null,
       uncoveredVmids: uncovered

@@ -36,7 +36,7 @@ export async function readBackupSubject(
     identity: toGuestIdentity(config),
     disks: config.disks
       .filter((disk) => holdsGuestData(disk) && isOnStorage(disk))
-      .map(({ key, role, isBackedUp }) => ({ key, role, isBackedUp })),
+      .map(({ key, role, isBackedUp, storage }) => ({ key, role, isBackedUp, storage })),
     origin: tasks === null ? 'unreadable' : findOrigin(tasks),
   };
 }

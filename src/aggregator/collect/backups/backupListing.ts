@@ -1,5 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
@@ -9,11 +10,14 @@ import type { PveVolume } from '../../../pve/storageRecords.ts';
 /** The timeout for reading from a backup storage. A backup server can be much slower than the rest of the API. */
 export const backupReadTimeoutMs = 25_000;
 
+/** A listed backup. A synced copy keeps the verification of its original, which is then removed. */
+export type ListedBackup = PveVolume & { readonly hasInheritedVerification?: boolean };
+
 /** The backups that one node lists on one storage. */
 export interface BackupListing {
   readonly node: string;
   readonly storage: string;
-  readonly volumes: readonly PveVolume[];
+  readonly volumes: readonly ListedBackup[];
   /** The fingerprint of the storage's key, `null` if it has none, or `undefined` if that was not read. */
   readonly key: string | null | undefined;
 }
@@ -36,14 +40,34 @@ export function listingsByVmid(listing: BackupListing): Map<number, BackupListin
   return new Map([...groups].flatMap(([vmid, volumes]) => (vmid ? [[vmid, { ...listing, volumes }]] : [])));
 }
 
-/** Adds the storage's key to a list. It is read only if a backup is encrypted. */
-export async function withStorageKey(
+/** Applies the storage's configuration to a list. It is read only if a backup is encrypted or verified. */
+export async function withStorageSettings(
   source: PveSource,
   list: Omit<BackupListing, 'key'>,
 ): Promise<BackupListing> {
-  const isNeeded = list.volumes.some(({ encrypted }) => encrypted !== null);
+  const isNeeded = list.volumes.some(
+    ({ encrypted, verification }) => encrypted !== null || verification?.upid,
+  );
   const storages = isNeeded ? await orNull(pveApi.storages.read(source)) : null;
-  return { ...list, key: storages?.rows.find(({ name }) => name === list.storage)?.['encryption-key'] };
+  const storage = storages?.rows.find(({ name }) => name === list.storage);
+  return {
+    ...list,
+    volumes: withoutInheritedVerifications(list.volumes, storage?.datastore ?? null),
+    key: storage?.['encryption-key'],
+  };
+}
+
+/** Removes the successful verifications that took place on another datastore. */
+export function withoutInheritedVerifications(
+  volumes: readonly PveVolume[],
+  datastore: string | null,
+): ListedBackup[] {
+  return volumes.map((volume) => {
+    const verified = volume.verification?.state === 'ok' ? parsePbsUpid(volume.verification.upid) : null;
+    return verified === null || datastore === null || verified.datastore === datastore
+      ? volume
+      : { ...volume, verification: null, hasInheritedVerification: true };
+  });
 }
 
 /** Lists a storage's backups, or those with one VMID. Rejects with `HttpFailure`. */
@@ -57,5 +81,5 @@ export async function readBackupListing(
     { node, storage, content: 'backup', vmid },
     backupReadTimeoutMs,
   );
-  return withStorageKey(source, { node, storage, volumes });
+  return withStorageSettings(source, { node, storage, volumes });
 }

@@ -22,6 +22,7 @@ export const backupMessages = defineMessages('backupCoverage', {
   storageUnavailable: 'Storage {storage} is unavailable or not visible.',
   privilegesUnknown:
     "No backups are listed on {storage}, but they may be hidden. The API token's privileges could not be checked.",
+  notCompared: 'The backups cannot be compared with the guest now.',
   configNotLoaded: "The guest's configuration has not been loaded yet.",
   snapshotsUnreadable: 'The snapshots could not be read: {reason}',
 });

@@ -26,12 +26,14 @@ import { BackupInspector } from './backupInspector.ts';
 import type { BackupListing } from './backupListing.ts';
 import { BackupLogReader } from './backupLogReader.ts';
 import { backupMessages } from './backupMessages.ts';
+import { judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
 import { DeletedGuests } from './deletedGuests.ts';
 import type { NodeTaskState } from './guestJobState.ts';
 import { type JobObservation, observeJobs } from './jobChanges.ts';
 import type { BackupEvidence, JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
 import { mayBeSameStorage, type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
+import type { ServerBackups } from './serverBackups.ts';
 
 /** Polls a cluster's backup jobs and tasks, and publishes their state. */
 
@@ -182,6 +184,14 @@ export class BackupTracker implements Disposable {
     this.#isOutdated = true;
   }
 
+  /** Sets what the backup servers know about this cluster. The next round evaluates it. */
+  useServers(servers: ServerBackups | null): void {
+    if (servers === this.content.servers) return;
+    this.content.servers = servers;
+    this.#isOutdated = true;
+    this.inspector.wake();
+  }
+
   /** Returns the coverage of the current guests, without any I/O. */
   coverage(): BackupCoverage {
     const index = this.#index();
@@ -197,7 +207,10 @@ export class BackupTracker implements Disposable {
     );
     const index = this.#index();
     return listings.flatMap((listing) =>
-      judgeBackups(listing, this.#evidence(index, listing.storage, guest.vmid)),
+      judgeBackups(
+        this.content.servers?.correct(listing, guest.vmid) ?? listing,
+        this.#evidence(index, listing.storage, guest.vmid),
+      ),
     );
   }
 
@@ -370,7 +383,30 @@ export class BackupTracker implements Disposable {
     const states = new Map<string, NodeTaskState>();
     this.content.selectNodes(this.#options.records());
     const [cluster] = this.#options.records().clusters;
+    const { servers } = this.content;
+    const localStorages = new Set(
+      this.#options.records().storages.flatMap(({ name, node }) => (node === null ? [] : name)),
+    );
     return new BackupCoverage({
+      servers: servers?.servers ?? [],
+      syncedPlacesOf: (vmid) =>
+        servers
+          ?.copiesOf(vmid)
+          .map((synced) => judgeSyncedPlace(synced, this.#evidence(index, synced.listing.storage, vmid))) ??
+        [],
+      storagePlacesOf: (storage, vmid) =>
+        this.content.lastKnownLists(storage, vmid).map(({ listing, staleReason }) =>
+          judgePlace(
+            {
+              storage,
+              staleReason,
+              node: localStorages.has(storage) ? listing.node : null,
+              ...servers?.placeOf(storage),
+            },
+            listing,
+            this.#evidence(index, storage, vmid),
+          ),
+        ),
       index,
       failures,
       nodes,
@@ -400,13 +436,16 @@ export class BackupTracker implements Disposable {
   #evidence(index: BackupIndex, storage: string, vmid: number): BackupEvidence {
     return {
       ...this.inspector.evidenceOf({ vmid, kind: index.guest(vmid)?.kind ?? 'unknown' }),
-      isPresumedOwn: index.ownBackups(vmid).some((backup) => mayBeSameStorage(backup.storage, storage)),
+      isPresumedOwn:
+        this.content.servers?.isContested(storage, vmid) !== true &&
+        index.ownBackups(vmid).some((backup) => mayBeSameStorage(backup.storage, storage)),
     };
   }
 
   #presence(storage: string, vmid: number, runs: readonly BackupRun[]): BackupPresence {
     const { permissions } = this;
-    if (permissions !== null && !canSeeBackups(permissions, storage, vmid)) return 'hidden';
+    const isHidden = permissions !== null && !canSeeBackups(permissions, storage, vmid);
+    if (isHidden && this.content.servers?.covers(storage, vmid) !== true) return 'hidden';
     const endsMs = runs.flatMap(({ node, endMs }) =>
       endMs === null ? [] : endMs - (this.#nodeClocks.value(node)?.clockOffsetMs ?? 0) + clockMarginMs,
     );

@@ -3,18 +3,22 @@ import type { GuestDisk } from '../../../base/guestDisk.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { BackupVerdict } from '../../../contract/model/storage/backupAvailability.ts';
+import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
-import type { BackupListing } from './backupListing.ts';
+import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
+import { shortKey } from './storageSites.ts';
 
 /** The one verdict on a backup, which alarms, pages, approvals and restores share. */
 
 /** The guest that backups are compared with. Times are epoch seconds. */
 export interface BackupSubject {
   readonly identity: GuestIdentity;
-  readonly disks: readonly Pick<GuestDisk, 'key' | 'role' | 'isBackedUp'>[];
+  readonly disks: readonly (Pick<GuestDisk, 'key' | 'role' | 'isBackedUp'> & {
+    readonly storage?: string | null;
+  })[];
   /** The guest's last creation or restore in its node's task history. */
   readonly origin: { readonly type: 'create' | 'restore'; readonly at: number } | 'notListed' | 'unreadable';
 }
@@ -38,7 +42,7 @@ export interface BackupEvidence {
 
 /** A backup with its verdict. */
 export interface JudgedBackup {
-  readonly volume: PveVolume;
+  readonly volume: ListedBackup;
   readonly storage: string;
   readonly verdict: BackupVerdict;
   /** The guest's current disks that it lacks; `null` if it has not been inspected. */
@@ -50,8 +54,18 @@ const minDiskBytes = 16 * 1024;
 
 /** Judges the backups with one VMID on one storage, and returns them newest first. */
 export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): JudgedBackup[] {
-  /** When damage was last found in a newer backup of each guest type. They share chunks on a backup server. */
+  /** When damage was last found in a backup of each guest type. They share chunks on a backup server. */
   const damageFoundAt = new Map<string | null, number>();
+  const recordDamage = (volume: PveVolume, unknownTime: number): void => {
+    if (volume.verification?.state !== 'failed') return;
+    const kind = backupKindOf(volume);
+    damageFoundAt.set(
+      kind,
+      Math.max(damageFoundAt.get(kind) ?? 0, verificationTimeOf(volume) ?? unknownTime),
+    );
+  };
+  // A periodic verification reaches the oldest backup first, so damage there also puts the newer ones in doubt.
+  for (const volume of listing.volumes) recordDamage(volume, 0);
   /** Only the newest backups are inspected. Older ones are assumed to have the same owner and disks. */
   let inherited: BackupVerdict = evidence.isPresumedOwn ? 'usable' : 'unknown';
   const keyProblems = new Map(
@@ -69,11 +83,7 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
     const saved = evidence.saved?.get(volume.volid);
     const content = judgeContent(volume, evidence);
     const problem = findDamage(volume, saved, damageFoundAt.get(kind)) ?? keyProblems.get(volume.encrypted);
-    if (volume.verification?.state === 'failed')
-      damageFoundAt.set(
-        kind,
-        Math.max(damageFoundAt.get(kind) ?? 0, verificationTimeOf(volume) ?? Number.POSITIVE_INFINITY),
-      );
+    recordDamage(volume, Number.POSITIVE_INFINITY);
     if (saved !== undefined) inherited = content ?? inherited;
     return {
       volume,
@@ -99,10 +109,9 @@ export function isUnfinished({ size }: PveVolume): boolean {
   return size === 1;
 }
 
-/** Returns when a backup was last verified, in epoch seconds. A backup server's task ID has one more field than a node's. */
+/** Returns when a backup was last verified, in epoch seconds. */
 export function verificationTimeOf({ verification }: PveVolume): number | null {
-  const start = /^UPID:[^:]+(?::[\dA-F]+){3}:([\dA-F]{8}):/i.exec(verification?.upid ?? '')?.[1];
-  return start === undefined ? null : Number.parseInt(start, 16);
+  return parsePbsUpid(verification?.upid)?.startSeconds ?? null;
 }
 
 function byNewest(a: PveVolume, b: PveVolume): number {
@@ -113,13 +122,14 @@ function byNewest(a: PveVolume, b: PveVolume): number {
 function findDamage(
   volume: PveVolume,
   saved: SavedContent | undefined,
-  newerDamageAt: number | undefined,
+  damageFoundAt: number | undefined,
 ): BackupVerdict | null {
   const state = volume.verification?.state;
   if (isUnfinished(volume)) return 'unfinished';
   if (state === 'failed' || volume.size === 0 || saved === 'damaged') return 'damaged';
   if (state !== undefined && state !== 'ok') return 'unknown';
-  return newerDamageAt !== undefined && (verificationTimeOf(volume) ?? 0) < newerDamageAt ? 'doubtful' : null;
+  const intactAt = verificationTimeOf(volume) ?? volume.ctime ?? 0;
+  return damageFoundAt !== undefined && intactAt < damageFoundAt ? 'doubtful' : null;
 }
 
 /** @param attempts the results of reading the backups that have this key. */
@@ -129,10 +139,8 @@ function findKeyProblem(
   attempts: readonly SavedContent[],
 ): BackupVerdict | null {
   if (key === null) return null;
-  // Some tools show only the first eight bytes of a fingerprint.
-  const shorten = (fingerprint: string): string => fingerprint.slice(0, 23).toLowerCase();
   if (storageKey && storageKey !== '1' && key !== '1')
-    return shorten(key) === shorten(storageKey) ? null : 'needsKey';
+    return shortKey(key) === shortKey(storageKey) ? null : 'needsKey';
   // Proxmox uses a key file that was copied into place even if the storage's configuration does not mention it.
   if (attempts.some((attempt) => typeof attempt === 'object')) return null;
   if (storageKey) return attempts.includes('unreadable') ? 'unknown' : null;

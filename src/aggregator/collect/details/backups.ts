@@ -6,6 +6,7 @@ import type { PveGet } from '../../../pve/api/reader.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import type { StorageRecord } from '../../../pve/storageRecords.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
+import { withoutInheritedVerifications } from '../backups/backupListing.ts';
 
 /** Lists the backups on a cluster's backup storages. */
 
@@ -32,7 +33,7 @@ export async function readStorageBackups(
   let hasAllBackups = permissions !== null && canSeeAllBackups(permissions);
   const locations = storages
     .filter(({ content, disable }) => disable !== true && content?.split(',').includes('backup') === true)
-    .flatMap(({ name, shared, type, nodes: allowedNodes, 'encryption-key': key }) => {
+    .flatMap(({ name, shared, type, nodes: allowedNodes, datastore, 'encryption-key': key }) => {
       const nodesWithStorage = nodes.filter(
         (node) => allowedNodes === null || allowedNodes.split(',').includes(node.name),
       );
@@ -43,19 +44,19 @@ export async function readStorageBackups(
         (nodesToQuery === reachable && reachable.length < nodesWithStorage.length)
       )
         hasAllBackups = false;
-      return nodesToQuery.map((node) => ({ name, key, node: node.name }));
+      return nodesToQuery.map((node) => ({ name, key, datastore, node: node.name }));
     });
   const listings: BackupListing[] = [];
   // A network storage need not be marked as shared, so several nodes can list the same backup.
   const seen = new Set<string>();
-  await forEachBounded(locations, inFlightLimit, async ({ name, node, key }) => {
+  await forEachBounded(locations, inFlightLimit, async ({ name, node, key, datastore }) => {
     const list = await orNull(
       pveApi.storageContent.read(get, { node, storage: name, content: 'backup', vmid: vmid ?? undefined }),
     );
     if (list === null || list.dropped > 0) hasAllBackups = false;
     const volumes = list?.rows.filter(({ volid }) => !seen.has(volid)) ?? [];
     for (const { volid } of volumes) seen.add(volid);
-    listings.push({ node, storage: name, key, volumes });
+    listings.push({ node, storage: name, key, volumes: withoutInheritedVerifications(volumes, datastore) });
   });
   return {
     listings,

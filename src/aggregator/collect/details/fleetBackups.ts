@@ -1,25 +1,35 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Clock } from '../../../base/clock.ts';
+import { utcOffsetMinutes } from '../../../base/formatTime.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
+import type { GuestAddresses } from '../../../contract/model/guests/guestAddresses.ts';
+import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import type { BackupCoverage } from '../backups/backupCoverage.ts';
-import { latest } from '../backups/backupIndex.ts';
+import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
+import type { HostedAddress } from '../../../domain/backups/lostHardware.ts';
+import type { BackupServers } from '../backupServers/backupServers.ts';
+import type { BackupInventory } from '../backups/backupInventory.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
+import { findHosts } from '../backups/findHosts.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { describeGuest, describeSavedGuest, downgradeHealthyState } from './describeGuestBackups.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
 
 /** Builds the report on the backup coverage of all guests. */
 
 /** How long a request waits for Proxmox. Data that arrives later is included in the next response. */
 const timeoutMs = 4_000;
+
+/** How long it waits for the backup servers, and for the store. */
+const serverTimeoutMs = 1_500;
+const storeTimeoutMs = 1_000;
 
 /** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
 const guestIntervalMs = 10;
@@ -37,54 +47,149 @@ export interface CoverageQuery {
   readonly vmid?: number | undefined;
   /** Whether to list the backups on the storages. Default: true. */
   readonly includeContent?: boolean;
+  /** The time zone of the days. Default: that of this process. */
+  readonly utcOffsetMinutes?: number | undefined;
+}
+
+/** What the report uses beyond the clusters' own responses. */
+export interface BackupSources {
+  readonly getTracker: (clusterKey: string) => BackupTracker | null;
+  readonly servers: BackupServers;
+  readonly inventory: BackupInventory;
+}
+
+/** The report on one cluster. */
+export interface ClusterReport {
+  readonly cluster: FleetBackups['clusters'][number];
+  readonly guests: GuestCoverage[];
+  readonly hosts: readonly HostedAddress[];
+  /** Whether the guests are all that the cluster has, or had when it was last read. */
+  readonly hasAllGuests: boolean;
 }
 
 type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache'>;
 
-/** Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots. */
+/**
+ * Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots.
+ * What cannot be read now comes from the inventory.
+ */
 export class FleetBackupReader implements Disposable {
   readonly #collector: Collector;
-  readonly #getTracker: (clusterKey: string) => BackupTracker | null;
+  readonly #sources: BackupSources | null;
   readonly #clock: Clock;
   readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
   readonly #readers = new Map<string, ClusterReaders>();
 
-  constructor(collector: Collector, getTracker: (clusterKey: string) => BackupTracker | null, clock: Clock) {
-    this.#getTracker = getTracker;
+  /** @param sources without them, the report is empty. */
+  constructor(collector: Collector, sources: BackupSources | null, clock: Clock) {
+    this.#sources = sources;
     this.#collector = collector;
     this.#clock = clock;
   }
 
   /** Returns the coverage of these clusters' guests. Never rejects. Yields to the event loop between clusters. */
   async read(keys: readonly string[], query: CoverageQuery): Promise<FleetBackups> {
-    await waitWithTimeout(Promise.all(keys.map((key) => this.#load(key, query))), this.#clock, timeoutMs);
+    await this.load(keys, query);
     const result: FleetBackups = { serverTimeMs: this.#clock.now(), clusters: [], guests: [] };
     for (const key of keys) {
-      const records = this.#collector.records(key);
-      const readers = this.#readers.get(key);
-      if (records === null || readers === undefined) continue;
-      const coverage = readers.tracker.coverage();
-      const { jobs, unknown } = coverage.status();
-      const problem = clusterProblem(records);
-      const hiddenGuestNotes = coverage.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()];
-      result.clusters.push({
-        cluster: key,
-        jobs: problem === null ? jobs : (jobs?.map((job) => downgradeHealthyState(job, problem)) ?? null),
-        unknown: [...(problem === null ? [] : [problem]), ...hiddenGuestNotes, ...unknown],
-      });
-      const guests = records.guests.filter(({ vmid }) => query.vmid === undefined || vmid === query.vmid);
-      for (const guest of guests.sort((a, b) => a.vmid - b.vmid))
-        result.guests.push(this.#describe(guest, coverage, readers, problem));
+      const report = await this.report(key, query);
+      if (report === null) continue;
+      result.clusters.push(report.cluster);
+      for (const guest of report.guests) result.guests.push(guest);
       if (keys.length > 1) await yieldToEventLoop();
     }
     return result;
+  }
+
+  /** Reads what is due for these clusters, and waits for a few seconds at most. */
+  async load(keys: readonly string[], query: CoverageQuery): Promise<void> {
+    const servers = this.#sources?.servers.ensureCurrent(serverTimeoutMs);
+    await waitWithTimeout(
+      Promise.all(keys.map((key) => this.#load(key, query, servers))),
+      this.#clock,
+      timeoutMs,
+    );
+  }
+
+  /**
+   * Reports on a cluster without sending it a request, and saves a complete report. Never rejects.
+   *
+   * @param guestAddresses the IP addresses of its guests, which show whether one of them is a backup server.
+   */
+  async report(
+    key: string,
+    query: CoverageQuery,
+    guestAddresses: GuestAddresses['guests'] = [],
+  ): Promise<ClusterReport | null> {
+    if (this.#sources === null) return null;
+    const { getTracker, servers, inventory } = this.#sources;
+    const isWholeCluster = query.vmid === undefined;
+    const needsSaved =
+      isWholeCluster || clusterProblem(this.#collector.records(key) ?? emptyRecords()) !== null;
+    const saved = needsSaved ? await inventory.load(key, storeTimeoutMs) : null;
+    const records = this.#collector.records(key);
+    const tracker = getTracker(key);
+    if (records === null || tracker === null) return null;
+    const coverage = tracker.coverage();
+    const { jobs, unknown, isComplete } = coverage.status();
+    const problem = clusterProblem(records);
+    const readAtMs = records.clusters[0]?.sections.resources.readAtMs ?? null;
+    const nowMs = this.#clock.now();
+    const context = { problem, nowMs, utcOffsetMinutes: query.utcOffsetMinutes ?? utcOffsetMinutes(nowMs) };
+    const isSelected = ({ vmid }: { readonly vmid: number }): boolean => vmid === (query.vmid ?? vmid);
+    const savedGuests = new Map(saved?.guests.filter(isSelected).map((guest) => [guest.vmid, guest]));
+    const readers = this.#readers.get(key);
+    const guests = records.guests.filter(isSelected).map((guest) =>
+      describeGuest(guest, context, {
+        coverage,
+        subject: tracker.inspector.evidenceOf(guest).subject,
+        details: readers?.tracker === tracker ? readers.details.get(guest.vmid) : undefined,
+        saved: savedGuests.get(guest.vmid),
+      }),
+    );
+    const unlisted = unlistedVmids(records.clusters[0]);
+    const absent = [...savedGuests.values()].filter(({ vmid }) => readAtMs === null || unlisted.has(vmid));
+    for (const guest of absent) guests.push(describeSavedGuest(guest, context, servers.backupsOf(key)));
+    guests.sort((a, b) => a.vmid - b.vmid);
+
+    const storages = servers.storagesOf(key);
+    const addresses = [
+      ...(storages ?? []).flatMap(({ address }) => address ?? []),
+      ...servers.all.map(({ url }) => new URL(url).hostname),
+    ];
+    const hosts =
+      readAtMs === null
+        ? (saved?.hosts ?? [])
+        : findHosts(records, addresses, guestAddresses, saved?.hosts ?? []);
+    if (isWholeCluster && problem === null && isComplete && storages !== undefined && saved !== undefined)
+      await inventory.save(key, { storages, hosts: [...hosts], guests }, readAtMs ?? nowMs, storeTimeoutMs);
+    const lastKnownAtMs = problem === null ? undefined : (readAtMs ?? saved?.readAtMs);
+    const { hasAllGuests } = coverage.index.sources;
+    return {
+      cluster: {
+        cluster: key,
+        jobs: problem === null ? jobs : (jobs?.map((job) => downgradeHealthyState(job, problem)) ?? null),
+        unknown: [
+          ...(problem === null ? [] : [problem]),
+          ...(hasAllGuests ? [] : [backupMessages.guestsHidden()]),
+          ...unknown,
+        ],
+        ...(lastKnownAtMs !== undefined && { lastKnownAtMs }),
+        ...(storages !== undefined && {
+          storages: storages.map((storage) => storageSiteSchema.parse(storage)),
+        }),
+      },
+      guests,
+      hosts,
+      hasAllGuests: hasAllGuests && (readAtMs !== null || saved != null),
+    };
   }
 
   /** Judges a guest's backups that were just listed. Those of a deleted guest are judged by the list alone. */
   async judge(key: string, vmid: number, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
     const guest = this.#collector.records(key)?.guests.find((candidate) => candidate.vmid === vmid);
     return (
-      (guest && this.#getTracker(key)?.judge(guest, listings)) ??
+      (guest && this.#sources?.getTracker(key)?.judge(guest, listings)) ??
       judgeListings(listings, { isPresumedOwn: true })
     );
   }
@@ -93,22 +198,31 @@ export class FleetBackupReader implements Disposable {
     for (const key of [...this.#readers.keys()]) this.#close(key);
   }
 
-  async #load(key: string, { vmid, includeContent = true }: CoverageQuery): Promise<void> {
+  async #load(
+    key: string,
+    { vmid, includeContent = true }: CoverageQuery,
+    servers: Promise<void> | undefined,
+  ): Promise<void> {
+    // A monitored backup server replaces the list of its storage, so it is read first.
+    const storages = Promise.all([this.#sources?.servers.readStorages(key), servers]);
     const readers = this.#open(key);
     const records = this.#collector.records(key);
-    if (readers === null || records === null || clusterProblem(records) !== null) return;
+    if (readers === null || records === null || clusterProblem(records) !== null)
+      return void (await storages);
     if (vmid !== undefined && !records.guests.some((guest) => guest.vmid === vmid)) return;
     await Promise.all([
       readers.tracker.readAll(),
       includeContent
-        ? readers.tracker.content.read(records).then(() => readers.tracker.inspector.read(vmid))
+        ? waitWithTimeout(storages, this.#clock, serverTimeoutMs)
+            .then(() => readers.tracker.content.read(records))
+            .then(() => readers.tracker.inspector.read(vmid))
         : null,
       readers.details.read(records, vmid, timeoutMs),
     ]);
   }
 
   #open(key: string): ClusterReaders | null {
-    const tracker = this.#getTracker(key);
+    const tracker = this.#sources?.getTracker(key) ?? null;
     const cache = this.#collector.guestConfigCache(key);
     // A cluster that was removed and added again may be a different cluster.
     if (this.#readers.get(key)?.tracker !== tracker) this.#close(key);
@@ -130,63 +244,10 @@ export class FleetBackupReader implements Disposable {
     readers?.details.dispose();
     this.#readers.delete(key);
   }
-
-  /** @param problem why the cluster's data is not current. */
-  #describe(
-    guest: Guest,
-    coverage: BackupCoverage,
-    readers: ClusterReaders,
-    problem: string | null,
-  ): GuestCoverage {
-    const { cluster, vmid, name, node } = guest;
-    const { jobs, storages, backup, outdated: _outdated, ...overall } = coverage.guest(guest);
-    const details = readers.details.get(vmid);
-    const snapshots = details?.snapshots;
-    const nowMs = this.#clock.now();
-    return {
-      cluster,
-      vmid,
-      name,
-      node,
-      ...downgradeHealthyState(overall, problem),
-      backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,
-      lastSuccessMs: latest([overall.lastSuccessMs, ...storages.map(({ lastSuccessMs }) => lastSuccessMs)]),
-      jobs: jobs.map(({ missedAtMs: _, presence: _presence, isOverrunning: _isOverrunning, ...job }) =>
-        downgradeHealthyState(job, problem),
-      ),
-      storages,
-      excludedDisks: details === undefined ? null : [...details.excludedDisks],
-      snapshots:
-        typeof snapshots === 'object'
-          ? snapshots.map((snapshot) => ({
-              ...snapshot,
-              ageSeconds:
-                snapshot.takenAtMs === null
-                  ? null
-                  : Math.max(0, Math.round((nowMs - snapshot.takenAtMs) / 1000)),
-            }))
-          : null,
-      detailsReason:
-        details === undefined
-          ? backupMessages.configNotLoaded()
-          : typeof snapshots === 'string'
-            ? backupMessages.snapshotsUnreadable({ reason: snapshots })
-            : null,
-    };
-  }
 }
 
 function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
   const error = cluster?.freshness.error ?? cluster?.sections.resources.error ?? null;
   if (error !== null) return backupMessages.clusterUnreadable({ reason: error.message });
   return cluster?.sections.resources.readAtMs == null ? backupMessages.jobsNotLoaded() : null;
-}
-
-/** Reports a healthy state as unknown while the data is stale. Other states are left unchanged. */
-function downgradeHealthyState<T extends { state: string; reason: string | null }>(
-  item: T,
-  problem: string | null,
-): T {
-  const isHealthy = ['ok', 'running', 'notRun'].includes(item.state);
-  return problem !== null && isHealthy ? { ...item, state: 'unknown', reason: problem } : item;
 }

@@ -1,3 +1,4 @@
+import { storagesOfDisks } from '../../../base/guestDisk.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { type ExcludedDisk, findExcludedDisks } from '../../../contract/model/guests/excludedDisks.ts';
@@ -23,6 +24,7 @@ const perGuestMs = 1_000;
 
 export interface BackupDetails {
   readonly excludedDisks: readonly ExcludedDisk[];
+  readonly diskStorages: readonly string[];
   /** The snapshots, oldest first, or why they could not be read. */
   readonly snapshots:
     | readonly {
@@ -49,6 +51,7 @@ export class GuestBackupDetails implements Disposable {
           if (!isJsonObject(config) || !('digest' in config)) return null;
           return {
             excludedDisks: findExcludedDisks(guest.kind, config),
+            diskStorages: storagesOfDisks(config),
             snapshots: await readSnapshots(cache, guest),
           };
         },

@@ -133,6 +133,13 @@ export const diskAndBackupMetrics: readonly Metric<ScrapedCluster>[] = [
     ),
   },
   {
+    name: 'proxbox_guest_backup_health',
+    help: 'Number of guests by their result on the Backups page, excluding templates: missing, unknown, atRisk, awaitingFirst or ok.',
+    samples: onlyIfCurrent(({ cluster }) =>
+      Object.entries(cluster.backups?.healthCounts ?? {}).map(([health, count]) => [{ health }, count]),
+    ),
+  },
+  {
     name: 'proxbox_guests_without_backup_job',
     help: 'Number of guests that are not in any enabled backup job, excluding templates.',
     samples: onlyIfCurrent(({ cluster }) => singleSample(cluster.backups?.uncoveredCount)),

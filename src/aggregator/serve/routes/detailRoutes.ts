@@ -82,8 +82,8 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   });
 
   registrar.route(routes.fleetBackups, async ({ query }, request) => {
-    const { cluster, vmid, order, offset = 0, limit = Number.POSITIVE_INFINITY } = query;
-    const coverage = await backups.read(await loadClusterKeys(request, cluster), { vmid });
+    const { cluster, vmid, order, offset = 0, limit = Number.POSITIVE_INFINITY, utcOffsetMinutes } = query;
+    const coverage = await backups.read(await loadClusterKeys(request, cluster), { vmid, utcOffsetMinutes });
     const guests = order === 'problems' ? worstCoverageFirst(coverage.guests) : coverage.guests;
     return { ...coverage, guests: guests.slice(offset, offset + limit), total: guests.length };
   });

@@ -2,9 +2,11 @@ import type { Clock } from '../../../base/clock.ts';
 import { metricsRoutes } from '../../../contract/metricsRoutes.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { NotificationService } from '../../alarms/notifications/notificationService.ts';
+import type { BackupServers } from '../../collect/backupServers/backupServers.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import { authorize, wholeFleet } from '../../identity/authorize.ts';
 import type { StoreHealth } from '../../store/storeHealth.ts';
+import { backupServerMetrics } from '../metrics/backupServerMetrics.ts';
 import { clusterMetrics, type ScrapedCluster } from '../metrics/clusterMetrics.ts';
 import { Scrape } from '../metrics/metric.ts';
 import { serverMetrics } from '../metrics/serverMetrics.ts';
@@ -17,13 +19,14 @@ export interface MetricsRoutesOptions {
   readonly collector: Pick<FleetCollector, 'readers'>;
   readonly notifications: Pick<NotificationService, 'statuses'> | undefined;
   readonly storeHealth: StoreHealth | null;
+  readonly backupServers: Pick<BackupServers, 'all'> | undefined;
   readonly clock: Clock;
 }
 
 /** Registers `GET /metrics`. A key that is limited to clusters gets only their metrics. */
 export function registerMetricsRoutes(
   registrar: RouteRegistrar,
-  { alarms: engine, collector, notifications, storeHealth, clock }: MetricsRoutesOptions,
+  { alarms: engine, collector, notifications, storeHealth, backupServers, clock }: MetricsRoutesOptions,
 ): void {
   registrar.route(metricsRoutes.metrics, async (_input, request, reply) => {
     const identity = identityOf(request);
@@ -43,8 +46,10 @@ export function registerMetricsRoutes(
     const scrape = new Scrape();
     scrape.add([...clusterMetrics, ...storageMetrics], clusters, ({ cluster }) => ({ cluster: cluster.key }));
     const channels = notifications?.statuses().filter(({ isSender }) => isSender) ?? [];
-    if (authorize(identity, 'view', wholeFleet))
+    if (authorize(identity, 'view', wholeFleet)) {
       scrape.add(serverMetrics, [{ store, channels, alarms: alarmsOf(null) }]);
+      scrape.add(backupServerMetrics, backupServers?.all ?? [], ({ name }) => ({ server: name }));
+    }
     await reply.type(scrape.contentType).send(await scrape.text());
   });
 }

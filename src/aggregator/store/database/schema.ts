@@ -478,6 +478,7 @@ export interface ClusterAddressRow {
 export interface StoreSchema {
   /** One row that backups omit. A store without it has just been restored. */
   live_marker: { id: number; restored_at_ms: number | null };
+  backup_inventories: { subject: string; read_at_ms: number; value_json: string };
   cluster_addresses: ClusterAddressRow;
   alarm_occurrences: AlarmOccurrencesTable;
   /** The state of the alarm rules for each cluster, which is restored after a restart. */

@@ -37,6 +37,7 @@ import { reportedOrphans } from './migrations/030ReportedOrphans.ts';
 import { restoresAndRenames } from './migrations/031RestoresAndRenames.ts';
 import { guestSettings } from './migrations/032GuestSettings.ts';
 import { attentionDismissals } from './migrations/033AttentionDismissals.ts';
+import { backupInventoryTable } from './migrations/034BackupInventories.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -74,6 +75,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '031RestoresAndRenames': { up: restoresAndRenames },
     '032GuestSettings': { up: guestSettings },
     '033AttentionDismissals': { up: attentionDismissals },
+    '034BackupInventories': { up: backupInventoryTable },
   };
 }
 

@@ -23,7 +23,7 @@ export const fleetAlarmSchema = z.object({
     .catch('warning')
     .describe('How urgent it is. An acknowledgment does not change it.'),
   cluster: lenientText.describe(
-    'The key of the cluster, or `null` for an alarm about the aggregator itself.',
+    'The key of the cluster, or `null` for an alarm about the aggregator itself or a backup server.',
   ),
   subject: z.string().describe('The name of the affected node, guest, storage, cluster or channel.'),
   summary: z.string().describe('One line that contains no elapsed time.'),
@@ -41,6 +41,13 @@ export const fleetAlarmSchema = z.object({
         .describe('Set in an alarm about guests that are down if this one only may be.'),
     }),
   ).describe('The affected guests.'),
+  explains: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The IDs of the alarms that it can cause. A channel that gets this alarm does not also get those.',
+    ),
   sinceMs: z.number().describe('When the condition started or was first observed, in epoch milliseconds.'),
   acknowledgement: alarmAcknowledgementSchema
     .nullable()

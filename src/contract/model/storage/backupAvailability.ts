@@ -39,6 +39,6 @@ export const backupVerdictSchema = openEnum([
   'needsKey',
   'noData',
 ]).describe(
-  '`usable` includes backups that were never verified. `doubtful`: it may share damaged data with a newer backup. `noData`: it contains none of the disks.',
+  '`usable` includes backups that were never verified. `doubtful`: it may share damaged data with another backup. `noData`: it contains none of the disks.',
 );
 export type BackupVerdict = z.infer<typeof backupVerdictSchema>;

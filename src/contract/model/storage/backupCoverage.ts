@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { backupAvailabilitySchema, backupVerdictSchema } from './backupAvailability.ts';
+import { backupCopySchema, backupHealthSchema, storageSiteSchema } from './backupCopy.ts';
 import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
 
 /** The backups and snapshots of each guest. Times are epoch milliseconds. */
@@ -45,6 +46,25 @@ export const guestCoverageSchema = z.object({
   vmid: z.number(),
   name: lenientText,
   node: lenientText,
+  kind: openEnum(['qemu', 'lxc']).optional(),
+  isTemplate: z.boolean().optional().catch(undefined),
+  /** The overall result. Omitted by older servers, like the next five fields. */
+  health: backupHealthSchema.optional(),
+  /** What keeps `health` from being `ok`, as one sentence each. */
+  problems: z.array(z.string()).optional().catch(undefined),
+  /** The time of the newest usable backup in any place. */
+  usableMs: z.number().nullable().optional().catch(undefined),
+  days: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The best backup of each of the last 30 days, oldest first: `v` verified, `u` usable, `x` unusable, `?` unknown, `-` none.',
+    ),
+  /** Every place that has, or should have, backups of the guest. */
+  copies: z.array(backupCopySchema).optional().catch(undefined),
+  /** The storages of the guest's disks. `null` until the configuration has been read. */
+  diskStorages: z.array(z.string()).nullable().optional().catch(undefined),
   /** Whether the guest has a usable backup, as in its record. Omitted by older servers. */
   backup: backupAvailabilitySchema.optional().catch(undefined),
   /**
@@ -107,6 +127,10 @@ export const fleetBackupsSchema = z.object({
       jobs: z.array(backupJobSchema).nullable().catch(null).default(null),
       /** What could not be read, as one sentence each. */
       unknown: z.array(z.string()).catch([]).default([]),
+      /** Set if the cluster cannot be read: when its guests were last seen. */
+      lastKnownAtMs: z.number().optional().catch(undefined),
+      /** Omitted by older servers, and until the storages have been read. */
+      storages: z.array(storageSiteSchema).optional().catch(undefined),
     }),
   ),
   guests: lenientRows(guestCoverageSchema),

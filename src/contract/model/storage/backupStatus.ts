@@ -108,6 +108,16 @@ export const backupStatusSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The number of guests whose backups could not be listed, without templates.'),
+  healthCounts: z
+    .record(z.string(), z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The number of guests by `health`, as in `GET /fleet/backups`, without templates.'),
+  servers: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe("The monitored backup servers that the cluster's storages use. Absent if there are none."),
   oldestSuccessMs: lenientNumber.describe(
     'The earliest of the last successful backup times, across all guests in an enabled job that have a backup.',
   ),

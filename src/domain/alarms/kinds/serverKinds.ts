@@ -42,6 +42,53 @@ export const serverKinds = {
   },
 } as const satisfies Record<string, KindDescription>;
 
+/** The kinds of alarms about backup servers. Each is raised once, however many clusters use the server. */
+export const backupServerKinds = {
+  backupServerUnreachable: {
+    name: 'Backup server unreachable',
+    description: 'Two polls in a row have failed, and `mayBeOff` is not set.',
+    severities: ['warning'],
+  },
+  backupServerNotChecked: {
+    name: 'Backup server not checked',
+    description: 'The token lacks a privilege, or a list cannot be read.',
+    severities: ['warning'],
+  },
+  datastoreFull: {
+    name: 'Datastore full',
+    description: 'A datastore is above the global `storage` threshold.',
+    severities: ['warning', 'critical'],
+  },
+  datastoreUnavailable: {
+    name: 'Datastore unavailable',
+    description:
+      'A datastore cannot be listed or is in maintenance mode. An unplugged removable datastore is normal.',
+    severities: ['warning'],
+  },
+  datastoreDamaged: {
+    name: 'Datastore damaged',
+    description:
+      'A backup failed a verification on this datastore, and has neither passed one since nor been removed.',
+    severities: ['warning'],
+  },
+  backupServerJobFailed: {
+    name: 'Backup server job failed',
+    description: 'The last sync, verification, prune or garbage collection failed or had warnings.',
+    severities: ['info', 'warning'],
+  },
+  backupServerJobOverdue: {
+    name: 'Backup server job overdue',
+    description: 'A scheduled job has not started within an hour.',
+    severities: ['warning'],
+  },
+  backupCopyBehind: {
+    name: 'Copy behind',
+    description:
+      'A sync has run without copying a finished backup that its filters include, or could not run for `maxCopyLagDays`.',
+    severities: ['warning'],
+  },
+} as const satisfies Record<string, KindDescription>;
+
 /** The kinds of notices, which are sent to channels at once but are not listed as alarms. */
 export const noticeKinds = {
   approvalWaiting: {

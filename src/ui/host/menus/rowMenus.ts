@@ -246,6 +246,8 @@ export const submenus: Readonly<
       item('cluster.failedTasks', '1_pages@3', rows('cluster|node')),
       item('cluster.capacity', '1_pages@4', rows('cluster|storage')),
       item('cluster.openHaStatus', '1_pages@5', rows('group|rule|ha')),
+      item('showBackups', '1_pages@4', rows('cluster')),
+      item('cluster.whatIfLost', '1_pages@6', rows('cluster|storage')),
       item('showUpdates', '1_pages@5', rows('cluster|node')),
       item('guest.explainPlacement', '1_pages@6', managed),
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),

@@ -46,6 +46,38 @@ describe('the messages about an incident', () => {
     assert.deepEqual(channel.lines, ['started nodeLost pve3', 'resolved nodeLost pve3']);
   });
 
+  describe('about a backup server', () => {
+    const effect = nodeAlarm('pbs', {
+      kind: 'storageUnavailable',
+      id: 'storageUnavailable storage:prod/pbs',
+      severity: 'warning',
+    });
+    const cause = {
+      ...effect,
+      kind: 'backupServerUnreachable',
+      id: 'cause',
+      cluster: null,
+      explains: [effect.id],
+    };
+
+    it('omit its effect on a cluster, even if that lasts a little longer', async () => {
+      await start();
+      await show(120, cause, effect);
+      await show(30, effect);
+      await show(30);
+      assert.deepEqual(channel.lines, [
+        'started backupServerUnreachable pbs',
+        'resolved backupServerUnreachable pbs',
+      ]);
+    });
+
+    it('are about its effect in a channel for one cluster', async () => {
+      await start({ clusters: ['prod'] });
+      await show(120, cause, effect);
+      assert.deepEqual(channel.lines, ['started storageUnavailable pbs']);
+    });
+  });
+
   it('omit the consequences of a node failure and of its recovery', async () => {
     await start();
     const lost = nodeAlarm('pve3', { guests: guests(101, 102) });

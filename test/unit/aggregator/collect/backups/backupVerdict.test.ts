@@ -122,7 +122,7 @@ const situations: Record<string, Record<string, Situation>> = {
     "a backup with the storage's key": { rows: [{ encrypted: 'AA:BB' }], key: 'aa:bb' },
     'a readable backup whose key the storage does not list': { rows: [{ encrypted: 'aa:bb' }] },
     'a backup while the next one is running': { rows: [{ size: 1 }, {}] },
-    'a backup that follows a damaged one': { rows: [{}, failed] },
+    'a backup that follows a damaged one': { rows: [{ ctime: 2600 }, failed] },
   },
   none: {
     'a backup that is older than the VM': { guest: { ...vm, meta: 'ctime=2500' }, saved: vm },
@@ -140,6 +140,7 @@ const situations: Record<string, Record<string, Situation>> = {
     'a failed verification': { rows: [failed] },
     'a failed verification behind an unfinished backup': { rows: [{ size: 1 }, failed] },
     'an older backup that was verified before the damage was found': { rows: [failed, verified('ok', 2100)] },
+    'a newer backup that was verified before an older one failed': { rows: [verified('ok', 2100), failed] },
     'an empty file': { rows: [{ size: 0 }] },
     'an archive without a configuration': { saved: failure('ERROR: archive contains no configuration file') },
   },

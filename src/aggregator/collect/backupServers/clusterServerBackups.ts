@@ -1,0 +1,191 @@
+import type { BackupListing, ListedBackup } from '../backups/backupListing.ts';
+import { backupKindOf } from '../backups/backupListing.ts';
+import type { ServerBackups, ServerListing, SyncedListing } from '../backups/serverBackups.ts';
+import {
+  type BackupTopology,
+  type CopyPlace,
+  datastoreOf,
+  isSamePlace,
+  type Place,
+  type StorageUse,
+} from './backupTopology.ts';
+import type { MissingCopy } from './missingCopies.ts';
+import { type Group, joinPath, type Snapshot } from './serverState.ts';
+
+export interface ClusterServerBackupsOptions {
+  readonly topology: BackupTopology;
+  readonly cluster: string;
+  /** The time since which a copy is behind, by {@link copyKey}. */
+  readonly behindSinceMs: ReadonlyMap<string, number>;
+  /** Returns whether a cluster has, or may have, a guest with this VMID. */
+  readonly mayHaveGuest: (cluster: string, vmid: number) => boolean;
+  readonly now: () => number;
+}
+
+interface Source extends StorageUse {
+  /** The storages of other clusters in the same place. */
+  readonly neighbors: readonly StorageUse[];
+  readonly copies: readonly (CopyPlace & { readonly isMixed: boolean })[];
+}
+
+const groupTypes = ['vm', 'ct'] as const;
+
+/** Identifies a group in a place. */
+export function copyKey({ target, group }: Pick<MissingCopy, 'target' | 'group'>): string {
+  return `${target.server?.access.name}:${target.store}:${joinPath(target.ns, group)}`;
+}
+
+/** Selects the backups of one cluster from the servers. A backup records no cluster, so its place and owner decide. */
+export class ClusterServerBackups implements ServerBackups {
+  readonly servers: readonly string[];
+  readonly #options: ClusterServerBackupsOptions;
+  readonly #sources: ReadonlyMap<string, Source>;
+
+  constructor(options: ClusterServerBackupsOptions) {
+    const { topology, cluster } = options;
+    this.#options = options;
+    const othersIn = (place: Place) =>
+      topology.uses.filter((other) => other.cluster !== cluster && isSamePlace(other.place, place));
+    const sources = topology.usesOf(cluster).map((use) => ({
+      ...use,
+      neighbors: othersIn(use.place),
+      copies: topology
+        .copiesOf(use.place)
+        .map((copy) => ({ ...copy, isMixed: topology.isMixed(copy) || othersIn(copy.place).length > 0 })),
+    }));
+    this.#sources = new Map(sources.map((source) => [source.config.name, source]));
+    const places = sources.flatMap(({ place, copies }) => [place, ...copies.map((copy) => copy.place)]);
+    this.servers = [...new Set(places.flatMap(({ server }) => server?.access.name ?? []))];
+  }
+
+  placeOf(storage: string): ReturnType<ServerBackups['placeOf']> {
+    const place = this.#sources.get(storage)?.place;
+    return place?.server === undefined ? null : describePlace(place);
+  }
+
+  covers(storage: string, vmid: number): boolean {
+    const source = this.#sources.get(storage);
+    return (
+      source?.place.server !== undefined &&
+      this.#isOwner(source, vmid) &&
+      this.#options.topology.staleReason(source.place, this.#options.now()) === null
+    );
+  }
+
+  listingOf(storage: string, vmid: number): ServerListing | null {
+    const source = this.#sources.get(storage);
+    return source !== undefined && this.#isOwner(source, vmid)
+      ? this.#list(source, source.place, vmid)
+      : null;
+  }
+
+  correct(listing: BackupListing, vmid: number): BackupListing {
+    const source = this.#sources.get(listing.storage);
+    const known = source && this.#list(source, source.place, vmid);
+    if (known == null) return listing;
+    const volumes = listing.volumes.map((volume): ListedBackup => {
+      const match = known.listing.volumes.find(
+        (other) => other.ctime === volume.ctime && other.subtype === backupKindOf(volume),
+      );
+      // The storage's list can be the newer one.
+      if (match === undefined || volume.verification?.state === 'failed') return volume;
+      return match.verification?.state === 'ok' ? volume : { ...volume, ...pickVerification(match) };
+    });
+    return { ...listing, volumes };
+  }
+
+  isContested(storage: string, vmid: number): boolean {
+    const source = this.#sources.get(storage);
+    return (
+      source?.neighbors.some(
+        ({ cluster, config }) =>
+          config.username === source.config.username && this.#options.mayHaveGuest(cluster, vmid),
+      ) === true
+    );
+  }
+
+  copiesOf(vmid: number): SyncedListing[] {
+    const sources = [...this.#sources.values()];
+    const found: (SyncedListing & { readonly place: Place })[] = [];
+    for (const source of sources) {
+      const originals = groupsOf(source.place, vmid).flatMap(([, { snapshots }]) => snapshots);
+      const isOwner = this.#isOwner(source, vmid);
+      if (source.neighbors.length > 0 && (!isOwner || originals.length === 0)) continue;
+      for (const { place, isMixed } of source.copies) {
+        if (found.some((other) => isSamePlace(other.place, place))) continue;
+        const isOriginal = ({ time }: Snapshot): boolean =>
+          originals.some((original) => original.time === time);
+        const listed = this.#list(source, place, vmid, isMixed ? isOriginal : undefined);
+        const [behindSinceMs = null] = groupTypes.flatMap(
+          (type) =>
+            this.#options.behindSinceMs.get(copyKey({ target: place, group: `${type}/${vmid}` })) ?? [],
+        );
+        if (listed === null || (listed.listing.volumes.length === 0 && behindSinceMs === null)) continue;
+        const storage = sources.find((other) => isSamePlace(other.place, place))?.config.name ?? null;
+        found.push({ ...listed, place, storage, behindSinceMs });
+      }
+    }
+    return found;
+  }
+
+  #isOwner(source: Source, vmid: number): boolean {
+    return (
+      !this.isContested(source.config.name, vmid) &&
+      groupsOf(source.place, vmid).every(([, { owner }]) => owner === source.config.username)
+    );
+  }
+
+  #list(
+    { config }: Source,
+    place: Place,
+    vmid: number,
+    isIncluded: (snapshot: Snapshot) => boolean = () => true,
+  ): ServerListing | null {
+    const { topology, now } = this.#options;
+    const listedAtMs = datastoreOf(place)?.listedAtMs ?? null;
+    if (place.server === undefined || listedAtMs === null) return null;
+    const isVerifiedHere = topology.ownVerificationTest(place.server, place.store);
+    const volumes = groupsOf(place, vmid).flatMap(([type, { snapshots }]) =>
+      snapshots.filter(isIncluded).map((snapshot): ListedBackup => {
+        const { time, size, key, verification } = snapshot;
+        const isInherited = verification !== null && !isVerifiedHere(snapshot);
+        return {
+          volid: `${config.name}:backup/${type}/${vmid}/${new Date(time * 1000).toISOString().slice(0, 19)}Z`,
+          vmid,
+          ctime: time,
+          // Proxmox VE reports an unfinished backup in the same way.
+          size: size ?? 1,
+          format: type === 'vm' ? 'pbs-vm' : 'pbs-ct',
+          subtype: type === 'vm' ? 'qemu' : 'lxc',
+          protected: null,
+          notes: null,
+          encrypted: key,
+          verification: isInherited ? null : verification,
+          hasInheritedVerification: isInherited,
+        };
+      }),
+    );
+    return {
+      ...describePlace(place),
+      staleReason: topology.staleReason(place, now()),
+      listedAtMs,
+      listing: { node: '', storage: config.name, key: config.key, volumes },
+    };
+  }
+}
+
+function pickVerification({ verification, hasInheritedVerification = false }: ListedBackup) {
+  return { verification, hasInheritedVerification };
+}
+
+function describePlace({ server, store, ns }: Place) {
+  return { server: server?.access.name ?? null, datastore: store, namespace: ns };
+}
+
+function groupsOf(place: Place, vmid: number): (readonly ['vm' | 'ct', Group])[] {
+  const groups = datastoreOf(place)?.groups;
+  return groupTypes.flatMap((type) => {
+    const group = groups?.[joinPath(place.ns, `${type}/${vmid}`)];
+    return group === undefined ? [] : [[type, group] as const];
+  });
+}

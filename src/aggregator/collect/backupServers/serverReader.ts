@@ -1,0 +1,209 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { type PbsTask, pbsApi } from '../../../pbs/pbsApi.ts';
+import { hasPbsPrivilege, missingPbsPrivileges, type PbsPermissions } from '../../../pbs/pbsPermissions.ts';
+import type { PveGet } from '../../../pve/api/reader.ts';
+import { toFleetError } from '../toFleetError.ts';
+import { backupServerMessages as messages } from './backupServerMessages.ts';
+import { readDatastores } from './readDatastores.ts';
+import { type JobReadContext, jobReaders } from './readJobs.ts';
+import {
+  type BackupServerAccess,
+  type Job,
+  joinPath,
+  type ServerState,
+  splitGroupPath,
+  unreadServer,
+} from './serverState.ts';
+
+const identityIntervalMs = 30 * 60_000;
+/** Short, so that an outage is known before the clusters report their storages as unavailable. */
+const firstRequestTimeoutMs = 6_000;
+const maxVerifications = 1_000;
+/** How often all snapshots are listed while the verification tasks cannot be read. */
+const relistIntervalMs = 6 * 3_600_000;
+
+const jobPaths = {
+  sync: '/admin/sync',
+  verify: '/admin/verify',
+  prune: '/admin/prune',
+  gc: '/admin/gc',
+} as const;
+
+/** Reads one backup server, and keeps its last known state. */
+export class ServerReader implements Disposable {
+  readonly access: BackupServerAccess;
+  state: ServerState;
+  readonly #clock: Clock;
+  #client: ReturnType<BackupServerAccess['connect']> | null = null;
+  #identityReadAtMs = Number.NEGATIVE_INFINITY;
+  #relistedAtMs = Number.NEGATIVE_INFINITY;
+  #isDisposed = false;
+
+  constructor(access: BackupServerAccess, clock: Clock, state = unreadServer) {
+    this.access = access;
+    this.state = state;
+    this.#clock = clock;
+  }
+
+  /** Replaces the state as a whole, so that jobs and snapshots match. Never rejects. Calls must not overlap. */
+  async read(): Promise<void> {
+    try {
+      this.state = await this.#read();
+    } catch (error) {
+      this.#identityReadAtMs = Number.NEGATIVE_INFINITY;
+      const { message } = toFleetError(error, this.#clock.now(), null);
+      this.state = { ...this.state, error: message, failureCount: this.state.failureCount + 1 };
+    }
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    this.#client?.dispose();
+  }
+
+  readonly #get: PveGet = async (path, timeoutMs) => {
+    if (this.#isDisposed)
+      throw new HttpFailure(
+        'cancelled',
+        this.access.host,
+        messages.unreachable({ server: this.access.name }),
+      );
+    this.#client ??= this.access.connect();
+    return this.#client.get(path, timeoutMs);
+  };
+
+  async #read(): Promise<ServerState> {
+    const get = this.#get;
+    const previous = this.state;
+    const timeoutMs = previous.failureCount === 0 ? firstRequestTimeoutMs : undefined;
+    const permissions = await pbsApi.permissions.read(get, {}, timeoutMs);
+    const readAtMs = this.#clock.now();
+    const identity = await this.#readIdentity();
+    const missing = missingPbsPrivileges(permissions);
+    const notChecked = missing.map((part) => messages[part]());
+    const attempt = <T>(path: string, read: Promise<T>): Promise<T | null> =>
+      read.catch((error: unknown) => {
+        if (!(error instanceof HttpFailure) || error.httpStatus === null) throw error;
+        notChecked.push(messages.listFailed({ path, reason: error.message }));
+        return null;
+      });
+    const offsetMs = this.#client?.clockOffsetMs ?? 0;
+    const context: JobReadContext = {
+      get,
+      version: identity.version,
+      toLocalMs: (seconds) => seconds * 1000 - offsetMs,
+      previous: previous.jobs,
+    };
+    const jobs: Job[] = [];
+    for (const type of ['sync', 'verify', 'prune', 'gc'] as const) {
+      const listed = await attempt(jobPaths[type], jobReaders[type](context));
+      const unlisted = previous.jobs.filter(
+        (job) => job.type === type && !listed?.some(({ id }) => id === job.id),
+      );
+      jobs.push(
+        ...(listed ?? []),
+        ...unlisted.filter((job) => listed === null || mayStillExist(job, permissions)),
+      );
+    }
+    const remotes = missing.includes('remotes')
+      ? null
+      : await attempt('/config/remote', pbsApi.remotes.readAll(get));
+    const tasks = missing.includes('tasks')
+      ? null
+      : await attempt('/nodes/localhost/tasks', this.#readVerifications());
+    const wasVerified = this.#findVerified(tasks, jobs);
+    const datastores = await readDatastores(
+      { get, permissions, node: identity.node, now: () => this.#clock.now(), wasVerified },
+      previous.datastores,
+    );
+    const recent = (tasks ?? []).map(({ upid, starttime, endtime }) => ({
+      upid,
+      start: starttime,
+      isRunning: endtime === null,
+    }));
+    const recentUpids = new Set(recent.map(({ upid }) => upid));
+    return {
+      ...identity,
+      readAtMs,
+      returnedAtMs: previous.failureCount > 0 ? readAtMs : previous.returnedAtMs,
+      error: null,
+      failureCount: 0,
+      notChecked,
+      datastores,
+      jobs: jobs.filter(({ type, store }) => type !== 'gc' || datastores.some(({ name }) => name === store)),
+      remotes: [...(remotes ?? previous.remotes)],
+      verifications: [
+        ...recent,
+        ...previous.verifications.filter(
+          ({ upid, isRunning }) => !recentUpids.has(upid) && (!isRunning || tasks === null),
+        ),
+      ].slice(0, maxVerifications),
+    };
+  }
+
+  async #readIdentity(): Promise<Pick<ServerState, 'version' | 'node' | 'instanceId' | 'fingerprint'>> {
+    const get = this.#get;
+    const { version, node, instanceId, fingerprint } = this.state;
+    if (this.#clock.monotonicMs() - this.#identityReadAtMs < identityIntervalMs)
+      return { version, node, instanceId, fingerprint };
+    const release = await pbsApi.version.read(get);
+    const identity = {
+      version: [release.version, release.release ?? []].flat().join('.'),
+      node: (await pbsApi.nodes.readAll(get))[0]?.node ?? null,
+      instanceId: (await orNull(pbsApi.identity.read(get)))?.['pbs-instance-id'] ?? instanceId,
+      fingerprint: (await orNull(pbsApi.nodeStatus.read(get)))?.info.fingerprint ?? fingerprint,
+    };
+    this.#identityReadAtMs = this.#clock.monotonicMs();
+    return identity;
+  }
+
+  /** Reads the verification tasks that are new, or were running at the last poll. */
+  #readVerifications(): Promise<readonly PbsTask[]> {
+    const known = this.state.verifications;
+    const running = known.filter(({ isRunning }) => isRunning).map(({ start }) => start);
+    const newest = Math.max(...known.map(({ start }) => start));
+    const since = known.length === 0 ? undefined : Math.min(newest, ...running);
+    return pbsApi.tasks.readAll(this.#get, { typefilter: 'verif', since, limit: maxVerifications });
+  }
+
+  /** A verification does not change the list of groups, so its tasks show which snapshots to list again. */
+  #findVerified(
+    tasks: readonly PbsTask[] | null,
+    jobs: readonly Job[],
+  ): (store: string, path: string) => boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (tasks === null && nowMs - this.#relistedAtMs >= relistIntervalMs) {
+      this.#relistedAtMs = nowMs;
+      return () => true;
+    }
+    const ended = new Set(this.state.verifications.flatMap(({ upid, isRunning }) => (isRunning ? [] : upid)));
+    const fresh = (tasks ?? []).filter(({ upid, endtime }) => endtime !== null && !ended.has(upid));
+    if (fresh.length >= maxVerifications) return () => true;
+    const lastEndOf = (list: readonly Job[], id: string) =>
+      list.find((job) => job.type === 'verify' && job.id === id)?.runs[0]?.endMs;
+    const scopes = new Set([
+      ...fresh.map(({ worker_id: id }) => {
+        const [store = '', rest = ''] = (id ?? '').split(/:(.*)/);
+        const group = /(?:^|\/)((?:vm|ct|host)\/[^/]+)(?:\/[\dA-F]{8})?$/.exec(rest)?.[1];
+        return group === undefined ? store : `${store}:${group}`;
+      }),
+      ...jobs
+        .filter(({ type, id }) => type === 'verify' && lastEndOf(jobs, id) !== lastEndOf(this.state.jobs, id))
+        .map(({ store }) => store),
+    ]);
+    return (store, path) =>
+      scopes.size > 0 && (scopes.has(store) || scopes.has(`${store}:${splitGroupPath(path).group}`));
+  }
+}
+
+/** Missing privileges hide jobs, and an unavailable datastore hides its garbage collection. */
+function mayStillExist({ type, store, ns, sync }: Job, permissions: PbsPermissions): boolean {
+  return (
+    type === 'gc' ||
+    !hasPbsPrivilege(permissions, joinPath(`/datastore/${store}`, ns), 'Datastore.Audit') ||
+    (sync?.remote != null && !hasPbsPrivilege(permissions, `/remote/${sync.remote}`, 'Remote.Audit'))
+  );
+}

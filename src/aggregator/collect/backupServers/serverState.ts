@@ -1,0 +1,165 @@
+import * as z from 'zod';
+import type { BackupServerConfig } from '../../../contract/config/backupServerConfig.ts';
+import type { PbsClient } from '../../../pbs/pbsClient.ts';
+import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
+
+/** What is known about a backup server. It is saved, so its types are schemas. Times in milliseconds are on our clock. */
+
+/** A configured backup server. */
+export interface BackupServerAccess
+  extends Pick<BackupServerConfig, 'name' | 'url' | 'mayBeOff' | 'maxCopyLagDays' | 'storages'> {
+  readonly host: string;
+  readonly port: number;
+  readonly fingerprint: string | null;
+  /** @throws HttpFailure if the CA file cannot be read. */
+  readonly connect: () => Pick<PbsClient, 'get' | 'dispose' | 'clockOffsetMs'>;
+}
+
+const text = z.string().nullable();
+const number = z.number().nullable();
+
+const snapshotSchema = z.object({
+  time: z.number(),
+  size: number,
+  key: text,
+  isEncrypted: z.boolean(),
+  verification: z.object({ state: z.string(), upid: z.string() }).nullable(),
+  /** When it was first listed as finished, in epoch seconds on our clock. */
+  seenAt: z.number(),
+});
+export type Snapshot = z.infer<typeof snapshotSchema>;
+
+const groupSchema = z.object({
+  owner: text,
+  /** What the list of groups said when the snapshots were read. Empty if they must be read again. */
+  signature: z.string(),
+  count: z.number(),
+  /** Newest first. */
+  snapshots: z.array(snapshotSchema),
+});
+export type Group = z.infer<typeof groupSchema>;
+
+const datastoreSchema = z.object({
+  name: z.string(),
+  state: z.enum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed', 'unknown']),
+  reason: text,
+  isRemovable: z.boolean(),
+  usedRatio: number,
+  totalBytes: number,
+  fullAtMs: number,
+  /** When the last complete listing started. */
+  listedAtMs: number,
+  /** The namespaces that the token may audit, or `null` for all. */
+  visibleNamespaces: z.array(z.string()).nullable(),
+  /** By path, such as `site-a/vm/100`. */
+  groups: z.record(z.string(), groupSchema),
+});
+export type DatastoreState = z.infer<typeof datastoreSchema>;
+
+const runSchema = z.object({ startMs: z.number(), endMs: z.number(), result: z.string() });
+export type JobRun = z.infer<typeof runSchema>;
+
+const jobSchema = z.object({
+  type: z.enum(['sync', 'verify', 'prune', 'gc']),
+  id: z.string(),
+  store: z.string(),
+  ns: z.string(),
+  schedule: text,
+  isDisabled: z.boolean(),
+  isRunning: z.boolean(),
+  nextRunMs: number,
+  /** The last two finished runs that were seen, newest first. */
+  runs: z.array(runSchema),
+  sync: z
+    .object({
+      remote: text,
+      remoteStore: z.string(),
+      remoteNs: z.string(),
+      isPush: z.boolean(),
+      maxDepth: number,
+      groupFilters: z.array(z.string()),
+      isVerifiedOnly: z.boolean(),
+      isEncryptedOnly: z.boolean(),
+    })
+    .nullable(),
+});
+export type Job = z.infer<typeof jobSchema>;
+
+export const serverStateSchema = z.object({
+  readAtMs: number,
+  /** Since when it has responded, if it failed before that. */
+  returnedAtMs: number,
+  error: text,
+  failureCount: z.number(),
+  version: text,
+  node: text,
+  instanceId: text,
+  fingerprint: text,
+  notChecked: z.array(z.string()),
+  datastores: z.array(datastoreSchema),
+  jobs: z.array(jobSchema),
+  remotes: z.array(z.object({ name: z.string(), host: z.string(), port: number, fingerprint: text })),
+  /** The recent verification tasks, newest first. */
+  verifications: z.array(z.object({ upid: z.string(), start: z.number(), isRunning: z.boolean() })),
+});
+export type ServerState = z.infer<typeof serverStateSchema>;
+
+/** The state before the first poll. */
+export const unreadServer: ServerState = {
+  readAtMs: null,
+  returnedAtMs: null,
+  error: null,
+  failureCount: 0,
+  version: null,
+  node: null,
+  instanceId: null,
+  fingerprint: null,
+  notChecked: [],
+  datastores: [],
+  jobs: [],
+  remotes: [],
+  verifications: [],
+};
+
+/** Joins a namespace and what is below it. */
+export function joinPath(namespace: string, rest: string): string {
+  return namespace === '' || rest === '' ? namespace + rest : `${namespace}/${rest}`;
+}
+
+/** Splits the path of a group into its namespace and its name, such as `vm/100`. */
+export function splitGroupPath(path: string): { readonly ns: string; readonly group: string } {
+  const parts = path.split('/');
+  return { ns: parts.slice(0, -2).join('/'), group: parts.slice(-2).join('/') };
+}
+
+/** Returns whether a verification names this node and datastore. A sync copies that of the original. */
+export function namesDatastore(
+  { verification }: Pick<Snapshot, 'verification'>,
+  node: string | null,
+  store: string,
+): boolean {
+  const upid = parsePbsUpid(verification?.upid);
+  return upid?.datastore === store && upid.node === node;
+}
+
+/** How many snapshots of a group are saved, apart from damaged ones. */
+const maxSavedSnapshots = 10;
+
+/** Shortens a state for saving. The shortened groups are read again after a restart. */
+export function toSavedState(state: ServerState): ServerState {
+  const shorten = (group: Group): Group => {
+    const snapshots = group.snapshots.filter(
+      ({ verification }, index) => index < maxSavedSnapshots || verification?.state === 'failed',
+    );
+    return snapshots.length === group.snapshots.length ? group : { ...group, signature: '', snapshots };
+  };
+  return {
+    ...state,
+    datastores: state.datastores.map((datastore) => ({
+      ...datastore,
+      groups: Object.fromEntries(
+        Object.entries(datastore.groups).map(([path, group]) => [path, shorten(group)]),
+      ),
+    })),
+  };
+}

@@ -1,0 +1,170 @@
+import { createHash } from 'node:crypto';
+import * as z from 'zod';
+import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
+import { type GuestCoverage, guestCoverageSchema } from '../../../contract/model/storage/backupCoverage.ts';
+import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
+import { backupMessages } from './backupMessages.ts';
+import { type JudgedPlace, judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
+import type { ServerBackups, ServerListing } from './serverBackups.ts';
+import { storageConfigSchema } from './storageSites.ts';
+
+/** Saves the guests of each cluster with their backups, and fills in what cannot be read now. */
+
+const savedSchema = z.object({
+  storages: z.array(storageConfigSchema),
+  /** The addresses of storages and backup servers that belong to a guest or a node of the cluster. */
+  hosts: z.array(z.object({ address: z.string(), vmid: z.number().nullable(), node: z.string().nullable() })),
+  guests: z.array(guestCoverageSchema),
+});
+type SavedBackups = z.infer<typeof savedSchema>;
+type LoadedBackups = SavedBackups & { readonly readAtMs: number };
+
+/** The last known backups of the clusters. It keeps nothing in memory. No method rejects. */
+export class BackupInventory {
+  readonly #repository: BackupInventoryRepository;
+  readonly #clock: Clock;
+  readonly #hashes = new Map<string, string>();
+
+  constructor(repository: BackupInventoryRepository, clock: Clock) {
+    this.#repository = repository;
+    this.#clock = clock;
+  }
+
+  /** Resolves to `null` if nothing is saved, and to `undefined` if the store fails or is too slow. */
+  async load(cluster: string, timeoutMs: number): Promise<LoadedBackups | null | undefined> {
+    let loaded: LoadedBackups | null | undefined;
+    const read = async (): Promise<void> => {
+      const row = await this.#repository.load(`cluster:${cluster}`);
+      const saved = savedSchema.safeParse(row?.value).data;
+      loaded = row === null || saved === undefined ? null : { ...saved, readAtMs: row.readAtMs };
+    };
+    await this.#attempt(read(), timeoutMs);
+    return loaded;
+  }
+
+  save(
+    cluster: string,
+    { guests, ...rest }: SavedBackups,
+    readAtMs: number,
+    timeoutMs: number,
+  ): Promise<void> {
+    const json = JSON.stringify({ ...rest, guests: guests.map(toSavedGuest) });
+    const hash = createHash('sha256').update(json).digest('base64');
+    if (this.#hashes.get(cluster) === hash) return this.confirm(cluster, readAtMs, timeoutMs);
+    const saved = this.#repository.save(`cluster:${cluster}`, readAtMs, json);
+    return this.#attempt(
+      saved.then(() => this.#hashes.set(cluster, hash)),
+      timeoutMs,
+    );
+  }
+
+  /** Records that the saved backups were still current at this time. */
+  confirm(cluster: string, readAtMs: number, timeoutMs: number): Promise<void> {
+    return this.#attempt(this.#repository.confirm(`cluster:${cluster}`, readAtMs), timeoutMs);
+  }
+
+  /** A failed store has its own alarm. */
+  #attempt(work: Promise<unknown>, timeoutMs: number): Promise<void> {
+    return waitWithTimeout(
+      work.catch(() => undefined),
+      this.#clock,
+      timeoutMs,
+    );
+  }
+}
+
+function toSavedGuest(guest: GuestCoverage) {
+  const { cluster, vmid, kind, name, node, isTemplate, state, copies, diskStorages, excludedDisks } = guest;
+  const storages = guest.storages
+    .filter(({ content }) => content !== 'listed')
+    .map(({ storage, content }) => ({ storage, content }));
+  return {
+    cluster,
+    vmid,
+    kind,
+    name,
+    node,
+    isTemplate,
+    state,
+    copies,
+    diskStorages,
+    excludedDisks,
+    storages,
+  };
+}
+
+function isSameLocation(a: BackupCopy, b: BackupCopy): boolean {
+  return a.storage === null || b.storage === null
+    ? a.server === b.server && a.datastore === b.datastore && a.namespace === b.namespace
+    : a.storage === b.storage && a.node === b.node;
+}
+
+/** Adds the saved copies on the storages that cannot be listed now, and keeps verdicts that cannot be repeated. */
+export function withSavedCopies(
+  current: readonly BackupCopy[],
+  storages: GuestCoverage['storages'],
+  saved: readonly BackupCopy[],
+): BackupCopy[] {
+  const unlisted = saved.flatMap((copy) => {
+    const storage = storages.find((candidate) => candidate.storage === copy.storage);
+    if (
+      storage === undefined ||
+      storage.content === 'listed' ||
+      current.some((other) => isSameLocation(other, copy))
+    )
+      return [];
+    return { ...copy, staleReason: storage.reason ?? backupMessages.storageUnavailable(storage) };
+  });
+  const judged = current.map((copy) => {
+    const before = saved.find((other) => isSameLocation(other, copy) && other.newestMs === copy.newestMs);
+    const isUndecided = copy.verdict === 'unknown' && copy.verification !== 'failed';
+    return isUndecided && before?.verdict === 'usable'
+      ? { ...before, staleReason: backupMessages.notCompared() }
+      : copy;
+  });
+  return [...judged, ...unlisted];
+}
+
+/** Lists the backups of a saved guest on the backup servers, which usually outlive its cluster. */
+export function listSavedGuest(
+  { vmid, kind, copies = [] }: GuestCoverage,
+  servers: ServerBackups | null,
+): JudgedPlace[] {
+  // Older backups may be those of an earlier guest with the same VMID.
+  const sinceMs = Math.min(...copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []));
+  if (servers === null || !Number.isFinite(sinceMs) || kind === 'unknown') return [];
+  const evidence = { kind, isPresumedOwn: true };
+  const own = ({ listing }: ServerListing) => ({
+    ...listing,
+    volumes: listing.volumes.filter(({ ctime }) => (ctime ?? 0) * 1000 >= sinceMs),
+  });
+  const synced = servers
+    .copiesOf(vmid)
+    .map((copy) => judgeSyncedPlace({ ...copy, listing: own(copy) }, evidence));
+  const direct = copies.flatMap(({ storage }) => {
+    const found =
+      storage === null || synced.some(({ copy }) => copy.storage === storage)
+        ? null
+        : servers.listingOf(storage, vmid);
+    return found === null ? [] : judgePlace({ ...found, storage }, own(found), evidence);
+  });
+  return [...direct, ...synced];
+}
+
+/** Replaces the saved copies that were listed again, and marks the others as last known. */
+export function withListedCopies(
+  saved: readonly BackupCopy[],
+  listed: readonly BackupCopy[],
+  staleReason: string,
+): BackupCopy[] {
+  // Only the cluster can show that a backup has no disks.
+  const kept = saved.filter(
+    (copy) => copy.verdict === 'noData' || !listed.some((other) => isSameLocation(other, copy)),
+  );
+  return [
+    ...listed.filter((copy) => !kept.some((other) => isSameLocation(other, copy))),
+    ...kept.map((copy) => ({ ...copy, staleReason })),
+  ];
+}

@@ -1,0 +1,91 @@
+import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
+import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import type { BackupListing } from './backupListing.ts';
+import { type BackupEvidence, type JudgedBackup, judgeBackups, verificationTimeOf } from './judgeBackups.ts';
+import type { SyncedListing } from './serverBackups.ts';
+import { shortKey } from './storageSites.ts';
+
+/** Summarizes the judged backups of a guest by place and by day. */
+
+/** A guest's backups in one place. */
+export interface JudgedPlace {
+  readonly copy: BackupCopy;
+  readonly backups: readonly JudgedBackup[];
+}
+
+type Location = Partial<Pick<BackupCopy, 'node' | 'server' | 'datastore' | 'namespace' | 'behindSinceMs'>> &
+  Pick<BackupCopy, 'storage' | 'staleReason'>;
+
+const dayMs = 86_400_000;
+const dayCount = 30;
+
+/** Judges the backups in one place. */
+export function judgePlace(
+  location: Location,
+  listing: BackupListing,
+  evidence: BackupEvidence,
+): JudgedPlace {
+  const { storage, staleReason, node = null, server = null, datastore = null, namespace = null } = location;
+  const backups = judgeBackups(listing, evidence);
+  const usable = backups.filter(({ verdict }) => verdict === 'usable');
+  const newest = backups.find(isOwnBackup);
+  const key = usable[0]?.volume.encrypted ?? null;
+  const verifiedAt = newest === undefined ? null : verificationTimeOf(newest.volume);
+  return {
+    backups,
+    copy: {
+      storage,
+      node,
+      server,
+      datastore,
+      namespace,
+      verdict: (newest ?? backups[0])?.verdict ?? null,
+      newestMs: timeOf(newest),
+      usableMs: timeOf(usable[0]),
+      oldestUsableMs: timeOf(usable.at(-1)),
+      usableCount: usable.length,
+      verification: newest === undefined ? null : verificationOf(newest),
+      verifiedAtMs: verifiedAt === null ? null : verifiedAt * 1000,
+      key: key === null ? null : shortKey(key),
+      behindSinceMs: location.behindSinceMs ?? null,
+      staleReason,
+    },
+  };
+}
+
+/** Judges synced copies. What was read from an original applies to its copy, except for damage. */
+export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence): JudgedPlace {
+  const saved = new Map([...(evidence.saved ?? [])].filter(([, content]) => content !== 'damaged'));
+  return judgePlace(synced, synced.listing, { ...evidence, saved });
+}
+
+function timeOf(backup: JudgedBackup | undefined): number | null {
+  return backup?.volume.ctime == null ? null : backup.volume.ctime * 1000;
+}
+
+function verificationOf({ volume }: JudgedBackup): BackupCopy['verification'] {
+  const { verification, hasInheritedVerification, format } = volume;
+  if (hasInheritedVerification === true) return 'inherited';
+  if (verification === null) return format?.startsWith('pbs-') ? 'notVerified' : null;
+  return verification.state === 'ok' || verification.state === 'failed' ? verification.state : 'unknown';
+}
+
+/** Returns `days` of a guest's coverage. @param isComplete whether a day without a listed backup has none. */
+export function describeDays(
+  places: readonly JudgedPlace[],
+  isComplete: boolean,
+  nowMs: number,
+  utcOffsetMinutes: number,
+): string {
+  const dayOf = (timeMs: number): number => Math.floor((timeMs + utcOffsetMinutes * 60_000) / dayMs);
+  const days = Array.from({ length: dayCount }, () => '-');
+  const ranks = '-x?uv';
+  for (const backup of places.flatMap(({ backups }) => backups.filter(isOwnBackup))) {
+    // A node's clock can be ahead.
+    const index = dayCount - 1 - Math.max(0, dayOf(nowMs) - dayOf(timeOf(backup) ?? 0));
+    const usableMark = verificationOf(backup) === 'ok' ? 'v' : 'u';
+    const mark = backup.verdict === 'usable' ? usableMark : backup.verdict === 'unknown' ? '?' : 'x';
+    if (index >= 0 && ranks.indexOf(mark) > ranks.indexOf(days[index] ?? '-')) days[index] = mark;
+  }
+  return isComplete ? days.join('') : days.join('').replaceAll('-', '?');
+}

@@ -1,0 +1,123 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import { backupHealthOf, explainBackupHealth } from '../../../domain/backups/backupHealth.ts';
+import type { BackupCoverage } from '../backups/backupCoverage.ts';
+import { latest } from '../backups/backupIndex.ts';
+import { listSavedGuest, withListedCopies, withSavedCopies } from '../backups/backupInventory.ts';
+import { backupMessages } from '../backups/backupMessages.ts';
+import { describeDays } from '../backups/backupPlaces.ts';
+import type { BackupSubject } from '../backups/judgeBackups.ts';
+import type { ServerBackups } from '../backups/serverBackups.ts';
+import type { BackupDetails } from './guestBackupDetails.ts';
+
+/** Builds one guest's entry in the report on backups. */
+
+export interface ReportContext {
+  /** Why the cluster's data is not current. */
+  readonly problem: string | null;
+  readonly nowMs: number;
+  readonly utcOffsetMinutes: number;
+}
+
+export interface GuestSources {
+  readonly coverage: BackupCoverage;
+  readonly subject: BackupSubject | undefined;
+  readonly details: BackupDetails | undefined;
+  readonly saved: GuestCoverage | undefined;
+}
+
+/** Describes a guest that the cluster lists, or listed before it became unreachable. */
+export function describeGuest(
+  guest: Guest,
+  { problem, nowMs, utcOffsetMinutes }: ReportContext,
+  { coverage, subject, details, saved: savedWithVmid }: GuestSources,
+): GuestCoverage {
+  const { cluster, vmid, kind, name, node } = guest;
+  const { jobs, storages, backup, state, reason, lastSuccessMs } = coverage.guest(guest);
+  const saved = savedWithVmid?.kind === kind && savedWithVmid.name === name ? savedWithVmid : undefined;
+  const places = coverage.places(vmid, storages);
+  const snapshots = details?.snapshots;
+  const diskStorages =
+    details?.diskStorages ?? subject?.disks.flatMap(({ storage }) => storage ?? []) ?? saved?.diskStorages;
+  const isUnlisted = ({ storage, content }: (typeof storages)[number]): boolean =>
+    content !== 'listed' && (backup.state !== 'usable' || jobs.some((job) => job.storage === storage));
+  const copies = places.map(({ copy }) =>
+    copy.server === null ? { ...copy, staleReason: problem ?? copy.staleReason } : copy,
+  );
+  return withHealth({
+    cluster,
+    vmid,
+    kind,
+    name,
+    node,
+    isTemplate: guest.template,
+    ...downgradeHealthyState({ state, reason }, problem),
+    backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,
+    lastSuccessMs: latest([lastSuccessMs, ...storages.map((storage) => storage.lastSuccessMs)]),
+    jobs: jobs.map(({ missedAtMs: _, presence: _presence, isOverrunning: _isOverrunning, ...job }) =>
+      downgradeHealthyState(job, problem),
+    ),
+    storages,
+    copies: withSavedCopies(copies, storages, saved?.copies ?? []),
+    days: describeDays(places, !storages.some(isUnlisted), nowMs, utcOffsetMinutes),
+    diskStorages: diskStorages == null ? null : [...new Set(diskStorages)],
+    excludedDisks: details === undefined ? (saved?.excludedDisks ?? null) : [...details.excludedDisks],
+    snapshots:
+      typeof snapshots === 'object'
+        ? snapshots.map((snapshot) => ({
+            ...snapshot,
+            ageSeconds:
+              snapshot.takenAtMs === null
+                ? null
+                : Math.max(0, Math.round((nowMs - snapshot.takenAtMs) / 1000)),
+          }))
+        : null,
+    detailsReason:
+      details === undefined
+        ? backupMessages.configNotLoaded()
+        : typeof snapshots === 'string'
+          ? backupMessages.snapshotsUnreadable({ reason: snapshots })
+          : null,
+  });
+}
+
+/** Describes a guest that only the inventory knows, because its cluster is down or no longer shows it. */
+export function describeSavedGuest(
+  saved: GuestCoverage,
+  { problem, nowMs, utcOffsetMinutes }: ReportContext,
+  servers: ServerBackups | null,
+): GuestCoverage {
+  const reason = problem ?? backupMessages.guestsHidden();
+  const places = listSavedGuest(saved, servers);
+  return withHealth({
+    ...saved,
+    state: saved.state === 'noJob' ? 'noJob' : 'unknown',
+    reason,
+    backup: { state: 'unknown', reason },
+    copies: withListedCopies(
+      saved.copies ?? [],
+      places.map(({ copy }) => copy),
+      reason,
+    ),
+    days: describeDays(places, false, nowMs, utcOffsetMinutes),
+    detailsReason: reason,
+  });
+}
+
+function withHealth(guest: GuestCoverage): GuestCoverage {
+  return {
+    ...guest,
+    health: backupHealthOf(guest),
+    problems: explainBackupHealth(guest),
+    usableMs: latest(guest.copies?.map(({ usableMs }) => usableMs) ?? []),
+  };
+}
+
+/** Reports a healthy state as unknown while the data is stale. Other states are left unchanged. */
+export function downgradeHealthyState<T extends { state: string; reason: string | null }>(
+  item: T,
+  problem: string | null,
+): T {
+  const isHealthy = ['ok', 'running', 'notRun'].includes(item.state);
+  return problem !== null && isHealthy ? { ...item, state: 'unknown', reason: problem } : item;
+}

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs';
+import type { Clock } from '../base/clock.ts';
+import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
+import type { Logger } from '../base/logger.ts';
+import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
+import { watchBackupServers } from './alarms/engine/backupServerWatch.ts';
+import { BackupServers } from './collect/backupServers/backupServers.ts';
+import { BackupInventory } from './collect/backups/backupInventory.ts';
+import type { BackupSources } from './collect/details/fleetBackups.ts';
+import { saveBackupInventories } from './collect/details/saveBackupInventories.ts';
+import type { MutableFleetCollector } from './collect/fleetCollector.ts';
+import type { ResolvedConfig } from './config/config.ts';
+import { toBackupServerAccess } from './config/createReaders.ts';
+import { createMemoryBackupInventories } from './store/repositories/backupInventoryRepository.ts';
+import type { Store } from './store/store.ts';
+
+export interface BackupServicesOptions {
+  readonly config: ResolvedConfig;
+  readonly store: Store | null;
+  readonly collector: MutableFleetCollector;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface BackupServices extends Disposable {
+  readonly sources: BackupSources;
+  /** Applies the backup servers of a reloaded configuration. */
+  configure(config: ResolvedConfig): Promise<void>;
+}
+
+/** The inventories are checked for changes once in this many polls: every minute by default. */
+const saveIntervalFactor = 12;
+const loadTimeoutMs = 2_000;
+
+/** Starts reading the backup servers, raising their alarms, and saving the last known backups. */
+export async function openBackupServices(
+  { config, store, collector, clock, logger }: BackupServicesOptions,
+  alarms: AlarmEngine,
+): Promise<BackupServices> {
+  const { pollIntervalMs } = config;
+  let { thresholds } = config;
+  const storageLevels = () => thresholds.global.storage;
+  const disposables = new DisposableStore();
+  const repository = store?.backupInventories ?? createMemoryBackupInventories();
+  const inventory = new BackupInventory(repository, clock);
+  const loadSaved = async (cluster: string) => (await inventory.load(cluster, loadTimeoutMs))?.storages;
+  const servers = disposables.add(
+    new BackupServers({ collector, repository, loadSaved, storageLevels, pollIntervalMs, clock, logger }),
+  );
+  const sources = { servers, inventory, getTracker: (key: string) => collector.backups(key) };
+  disposables.add(watchBackupServers({ servers, alarms, clock }));
+  disposables.add(
+    saveBackupInventories({
+      collector,
+      sources,
+      clock,
+      logger,
+      intervalMs: saveIntervalFactor * pollIntervalMs,
+    }),
+  );
+  const configure = (next: ResolvedConfig): Promise<void> => {
+    thresholds = next.thresholds;
+    return servers.configure(
+      next.backupServers.map((server) => toBackupServerAccess(server, readFileSync, clock)),
+    );
+  };
+  await configure(config);
+  return { sources, configure, dispose: () => disposables.dispose() };
+}

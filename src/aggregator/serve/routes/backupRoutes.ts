@@ -1,0 +1,116 @@
+import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { BackupServer } from '../../../contract/model/storage/backupServer.ts';
+import type { DataLoss, LossTarget } from '../../../contract/model/storage/dataLoss.ts';
+import { routes } from '../../../contract/routes.ts';
+import type { LossCluster } from '../../../domain/backups/lostHardware.ts';
+import { predictDataLoss } from '../../../domain/backups/predictDataLoss.ts';
+import type { BackupServers } from '../../collect/backupServers/backupServers.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
+import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
+import { apiErrorMessages as messages } from '../apiErrorMessages.ts';
+import { ReplyError, unknownCluster } from '../replyError.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
+
+export interface BackupRoutesOptions {
+  readonly collector: FleetCollector;
+  readonly servers: BackupServers | undefined;
+  readonly backups: FleetBackupReader;
+  readonly addressIndex: FleetAddressIndex;
+  readonly clock: Clock;
+  readonly maxAgeMs: number;
+  readonly waitMs: number;
+}
+
+/** Registers the routes for backup servers and for the prediction of data loss. */
+export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupRoutesOptions): void {
+  const { collector, servers, backups, addressIndex, clock, waitMs } = options;
+
+  /** The storages of the clusters show which servers they use. */
+  const loadServers = async (caller: ClusterLimit): Promise<readonly BackupServer[]> => {
+    if (servers === undefined) return [];
+    const readStorages = async (): Promise<void> => {
+      await ensureVisibleClustersFresh(collector, caller, options);
+      const reads = visibleClusters(collector, caller).map((key) => servers.readStorages(key));
+      await waitWithTimeout(Promise.all(reads), clock, waitMs);
+    };
+    await Promise.all([readStorages(), servers.ensureCurrent(waitMs)]);
+    return caller.clusters === null ? servers.all : servers.limitedTo(caller.clusters);
+  };
+
+  registrar.route(routes.backupServers, async (_input, request) => ({
+    servers: servers?.all.length ? [...(await loadServers(identityOf(request)))] : [],
+    serverTimeMs: clock.now(),
+  }));
+
+  const predict = async (
+    target: LossTarget,
+    keys: readonly string[],
+    caller: ClusterLimit,
+    known: readonly BackupServer[],
+  ): Promise<DataLoss> => {
+    const { cluster } = target;
+    const [addresses] = await Promise.all([
+      cluster === undefined ? null : addressIndex.list(cluster, waitMs),
+      backups.load(keys, {}),
+    ]);
+    const clusters: LossCluster[] = [];
+    for (const key of keys) {
+      const report = await backups.report(key, {}, addresses?.guests);
+      if (report === null) continue;
+      const { storages, lastKnownAtMs } = report.cluster;
+      clusters.push({ ...report, key, storages, lastKnownAtMs });
+    }
+    const otherStorages = visibleClusters(collector, caller).flatMap((key) =>
+      key === cluster ? [] : (servers?.storagesOf(key) ?? []),
+    );
+    return predictDataLoss(target, {
+      clusters,
+      servers: known.map(({ name, url }) => ({ name, address: new URL(url).hostname })),
+      otherKeys: new Set(otherStorages.flatMap(({ key }) => key ?? [])),
+      nowMs: clock.now(),
+    });
+  };
+
+  registrar.route(routes.dataLoss, async ({ params: { cluster }, query: { storage, node } }, request) => {
+    if (collector.records(cluster) === null) throw unknownCluster();
+    if (storage === undefined && node !== undefined)
+      throw ReplyError.application(422, messages.lostNodeWithoutStorage(), messages.lostStorageHint());
+    const known = await loadServers(identityOf(request));
+    if (storage !== undefined && servers?.storagesOf(cluster)?.some(({ name }) => name === storage) === false)
+      throw ReplyError.application(
+        404,
+        messages.lostStorageNotFound({ cluster, storage }),
+        messages.lostStorageHint(),
+      );
+    const nodes = collector.records(cluster)?.nodes ?? [];
+    if (node !== undefined && nodes.length > 0 && !nodes.some(({ name }) => name === node))
+      throw ReplyError.application(
+        404,
+        messages.nodeNotFound({ cluster, node }),
+        messages.nodeNotFoundHint(),
+      );
+    return predict({ cluster, storage, node }, [cluster], identityOf(request), known);
+  });
+
+  registrar.route(routes.backupServerLoss, async ({ params: { server } }, request) => {
+    const caller = identityOf(request);
+    const known = await loadServers(caller);
+    const users = known.find(({ name }) => name === server)?.clusters;
+    if (users === undefined)
+      throw ReplyError.application(
+        404,
+        messages.backupServerNotFound({ server }),
+        messages.backupServerHint(),
+      );
+    // A cluster whose storages are not known may use the server too.
+    const keys = visibleClusters(collector, caller).filter(
+      (key) => users.includes(key) || !servers?.storagesOf(key),
+    );
+    return predict({ server }, keys, caller, known);
+  });
+}

@@ -1,0 +1,170 @@
+import { systemClock } from '../../base/clock.ts';
+import { formatAge, formatCoarseDuration } from '../../base/format.ts';
+import { utcOffsetMinutes } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { routes } from '../../contract/routes.ts';
+import {
+  backupHealthState,
+  backupTotals,
+  isTemplateWithoutJob,
+  placeLabel,
+  summarizeBackups,
+} from '../../domain/backups/backupHealth.ts';
+import {
+  backupServerState,
+  datastoreState,
+  serverJobLabel,
+  serverJobState,
+} from '../../domain/backups/backupServerStates.ts';
+import { lossState, lossVerdict } from '../../domain/backups/predictDataLoss.ts';
+import { describeCopies, toBackupCsv, toBackupReport } from '../../ui/backups/backupExport.ts';
+import { usageText } from '../../ui/backups/backupServerBlocks.ts';
+import { printNotes, UsageError } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
+import { tableLines } from './table.ts';
+import { resolveGuest } from './targets.ts';
+
+/** The commands that report on backups and predict the loss of data. */
+
+export const backupsCommand = defineCommand<{ readonly csv?: true; readonly html?: true }>(
+  messages.backups(),
+  (command) =>
+    withCluster(command)
+      .argument('[GUEST]', messages.guestArgument())
+      .option('--csv', messages.csvOption())
+      .option('--html', messages.htmlOption()),
+  async (server, [given], options) => {
+    if ([options.csv, options.html, options.json].filter(Boolean).length > 1)
+      throw new UsageError(messages.oneFormat());
+    const selected = given === undefined ? undefined : await resolveGuest(server, given, options.cluster);
+    const query = {
+      cluster: selected?.cluster ?? options.cluster,
+      vmid: selected?.vmid,
+      order: 'problems',
+    } as const;
+    const result = await server.call(routes.fleetBackups, {
+      query: { ...query, utcOffsetMinutes: utcOffsetMinutes(systemClock.now()) },
+      timeoutMs: longTimeoutMs,
+    });
+    const guests = result.guests.filter(
+      (guest) => selected !== undefined || !isTemplateWithoutJob(guest) || guest.usableMs != null,
+    );
+    const rows = guests.map((guest) => ({ clusterName: guest.cluster, guest }));
+    const gaps = result.clusters.flatMap(({ cluster, unknown }) =>
+      unknown.map((reason) => `${cluster}: ${reason}`),
+    );
+    const totals = backupTotals(guests);
+    if (options.csv) process.stdout.write(toBackupCsv(rows));
+    else if (options.html) process.stdout.write(toBackupReport(rows, gaps, result.serverTimeMs));
+    else
+      printResult(options, result, () => [
+        summarizeBackups(totals),
+        ...tableLines(
+          messages.backupColumns(),
+          guests.map((guest) => [
+            guest.cluster,
+            guest.vmid,
+            guest.name,
+            backupHealthState(guest).label,
+            guest.usableMs == null ? null : formatAge(result.serverTimeMs - guest.usableMs),
+            describeCopies(guest).join(', '),
+            guest.excludedDisks?.map(({ key }) => key).join(' ') ?? '?',
+            joinSentences(...(guest.problems ?? [])),
+          ]),
+        ),
+      ]);
+    printNotes(...gaps);
+    if (totals.missing + totals.atRisk > 0) return exitCodes.blocked;
+    return totals.unknown + gaps.length > 0 ? exitCodes.unknown : exitCodes.ok;
+  },
+);
+
+export const backupServersCommand = defineCommand(
+  messages.backupServers(),
+  (command) => command,
+  async ({ call }, _args, options) => {
+    const result = await call(routes.backupServers, { timeoutMs: longTimeoutMs });
+    const rows = result.servers.flatMap((server) =>
+      [
+        { datastore: null, job: null, usage: null, state: backupServerState(server) },
+        ...server.datastores.flatMap((datastore) => [
+          {
+            datastore: datastore.name,
+            job: null,
+            usage: usageText(datastore),
+            state: datastoreState(server, datastore),
+          },
+          ...server.jobs
+            .filter((job) => job.datastore === datastore.name)
+            .map((job) => ({
+              datastore: datastore.name,
+              job: serverJobLabel(job),
+              usage: null,
+              state: serverJobState(server, job),
+            })),
+        ]),
+      ].map(({ datastore, job, usage, state }) => [
+        server.name,
+        datastore,
+        job,
+        usage,
+        state.label,
+        state.explanation,
+      ]),
+    );
+    printResult(options, result, () => tableLines(messages.backupServerColumns(), rows));
+    if (rows.length === 0) printNotes(messages.noMatches());
+    const tones = result.servers.map((server) => backupServerState(server).tone);
+    if (tones.includes('warn')) return exitCodes.blocked;
+    return tones.includes('unknown') ? exitCodes.unknown : exitCodes.ok;
+  },
+);
+
+export const whatIfLostCommand = defineCommand<{
+  readonly storage?: string;
+  readonly node?: string;
+  readonly backupServer?: string;
+}>(
+  messages.whatIfLost(),
+  (command) =>
+    withCluster(command)
+      .option('--storage <NAME>', messages.lostStorageOption())
+      .option('--node <NODE>', messages.lostNodeOption())
+      .option('--backup-server <NAME>', messages.lostServerOption()),
+  async ({ call }, _args, options) => {
+    const { cluster, storage, node, backupServer: server } = options;
+    if (server === undefined ? cluster === undefined : (cluster ?? storage ?? node) !== undefined)
+      throw new UsageError(messages.oneLossTarget());
+    const result = await (server === undefined
+      ? call(routes.dataLoss, {
+          params: { cluster: cluster ?? '' },
+          query: { storage, node },
+          timeoutMs: longTimeoutMs,
+        })
+      : call(routes.backupServerLoss, { params: { server }, timeoutMs: longTimeoutMs }));
+    const { tone, sentences } = lossVerdict(result);
+    printResult(options, result, () => [
+      ...sentences,
+      ...result.warnings,
+      ...tableLines(
+        messages.lossColumns(),
+        result.guests.map((guest) => [
+          guest.cluster,
+          guest.vmid,
+          guest.name,
+          lossState(guest).label,
+          guest.source && placeLabel(guest.source),
+          guest.lostMs === null ? null : formatCoarseDuration(guest.lostMs),
+          guest.notes.join(' '),
+        ]),
+      ),
+      ...result.unknown,
+    ]);
+    if (tone === 'unknown') return exitCodes.unknown;
+    return tone === 'ok' ? exitCodes.ok : exitCodes.blocked;
+  },
+);

@@ -1,0 +1,64 @@
+import * as z from 'zod';
+import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { backupVerdictSchema } from './backupAvailability.ts';
+
+/** Where backups are kept, and in what condition. Times are epoch milliseconds. */
+
+/** The backups of one guest in one place: on a storage of its cluster, or where a sync job copies them. */
+export const backupCopySchema = z.object({
+  storage: lenientText.describe('The storage of the cluster. `null` for a synced copy that none points to.'),
+  node: lenientText.describe('The node, if the storage is local.'),
+  server: lenientText.describe('The backup server, if it is monitored.'),
+  datastore: lenientText.describe('The datastore on that server.'),
+  namespace: lenientText.describe('The namespace in that datastore. The root is empty.'),
+  verdict: backupVerdictSchema
+    .nullable()
+    .default(null)
+    .describe(
+      'The verdict on the newest finished backup, or else on the newest entry. `null` if there is none.',
+    ),
+  newestMs: lenientNumber.describe('The time of the newest finished backup.'),
+  usableMs: lenientNumber.describe('The time of the newest usable backup.'),
+  oldestUsableMs: lenientNumber.describe('The time of the oldest usable backup.'),
+  usableCount: z.number().catch(0).describe('The number of usable backups.'),
+  verification: openEnum(['ok', 'failed', 'inherited', 'notVerified'])
+    .nullable()
+    .default(null)
+    .describe(
+      'The verification of the newest finished backup. `inherited`: only its original was verified. `null` unless it is on a backup server.',
+    ),
+  verifiedAtMs: lenientNumber.describe('When that verification started.'),
+  key: lenientText.describe(
+    'The start of the fingerprint of the key that the newest usable backup needs, or `1` if that is unknown.',
+  ),
+  behindSinceMs: lenientNumber.describe('The time of the oldest backup that a sync should have copied here.'),
+  staleReason: lenientText.describe('Why this is the last known state, and not the current one.'),
+});
+export type BackupCopy = z.infer<typeof backupCopySchema>;
+
+/** The results of a guest's backups, worst first. */
+export const backupHealths = ['missing', 'unknown', 'atRisk', 'awaitingFirst', 'ok'] as const;
+export type BackupHealth = (typeof backupHealths)[number];
+
+export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst', 'ok']).describe(
+  '`missing`: no usable backup. `atRisk`: there is one, but a job or a copy has a problem. `awaitingFirst`: its job has not run yet.',
+);
+
+/** A storage of a cluster, with the hardware behind it. */
+export const storageSiteSchema = z.object({
+  name: z.string(),
+  type: lenientText,
+  isShared: z.boolean().catch(false).describe('Whether all nodes see the same content.'),
+  holdsBackups: z.boolean().catch(false),
+  hardware: openEnum(['node', 'cluster', 'remote']).describe(
+    "Where its data is: on each node, on the cluster's own Ceph, or on the host in `address`.",
+  ),
+  address: lenientText.describe('The host that serves it.'),
+  port: lenientNumber,
+  datastore: lenientText,
+  namespace: lenientText,
+  fingerprint: lenientText.describe("The fingerprint of a backup server's certificate."),
+  key: lenientText.describe('The start of the fingerprint of its encryption key, or `1` if that is unknown.'),
+  server: lenientText.describe('The backup server, if it is monitored.'),
+});
+export type StorageSite = z.infer<typeof storageSiteSchema>;

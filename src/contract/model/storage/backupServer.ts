@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+
+/** A Proxmox Backup Server with its datastores and jobs. Times are epoch milliseconds. */
+
+export const backupServerJobSchema = z.object({
+  id: z.string().describe('The ID of the job, or the datastore for a garbage collection.'),
+  type: openEnum(['sync', 'verify', 'prune', 'gc']),
+  datastore: z.string(),
+  schedule: lenientText,
+  state: openEnum([
+    'failed',
+    'behind',
+    'overdue',
+    'warnings',
+    'waiting',
+    'running',
+    'notRun',
+    'ok',
+    'disabled',
+  ]).describe(
+    '`behind`: backups lack their copy, whatever the job reports. `waiting`: a datastore or server that it needs is off.',
+  ),
+  result: lenientText.describe('The result of the last run, as the server reports it.'),
+  lastRunMs: lenientNumber.describe('When the last run ended.'),
+  nextRunMs: lenientNumber,
+  route: lenientText.describe('For a sync, its source and target.'),
+  behindGroups: z
+    .array(z.string())
+    .catch([])
+    .describe('The groups, such as `site-a/vm/100`, whose backups a sync has not copied.'),
+});
+export type BackupServerJob = z.infer<typeof backupServerJobSchema>;
+
+export const datastoreSchema = z.object({
+  name: z.string(),
+  state: openEnum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed']),
+  reason: lenientText.describe('Why it cannot be read.'),
+  usedRatio: lenientNumber.describe('The usage of its file system from 0 to 1. `null` for S3.'),
+  usageLevel: z
+    .enum(['warning', 'critical'])
+    .nullable()
+    .catch(null)
+    .describe('The threshold that it has reached.'),
+  totalBytes: lenientNumber,
+  fullAtMs: lenientNumber.describe("The server's own estimate of when it will be full."),
+  listedAtMs: lenientNumber.describe('When its backups were last listed.'),
+  snapshotCount: lenientNumber,
+  damagedGroups: z.array(z.string()).catch([]).describe('The groups with a backup that failed verification.'),
+});
+export type Datastore = z.infer<typeof datastoreSchema>;
+
+export const backupServerSchema = z.object({
+  name: z.string(),
+  url: z.string(),
+  version: lenientText,
+  state: openEnum(['ok', 'pending', 'off', 'unreachable']).describe(
+    '`off`: it does not respond, which its configuration allows.',
+  ),
+  error: lenientText,
+  readAtMs: lenientNumber.describe('When it last responded. The rest is the state at that time.'),
+  notChecked: z.array(z.string()).catch([]).describe('What could not be read, as one sentence each.'),
+  clusters: z.array(z.string()).catch([]).describe('The clusters whose backups it keeps.'),
+  datastores: lenientRows(datastoreSchema),
+  jobs: lenientRows(backupServerJobSchema).describe('Empty for a caller that is limited to clusters.'),
+});
+export type BackupServer = z.infer<typeof backupServerSchema>;
+
+/** Body of `GET /fleet/backup-servers`. */
+export const backupServersSchema = z.object({
+  serverTimeMs: z.number(),
+  servers: lenientRows(backupServerSchema),
+});
+export type BackupServers = z.infer<typeof backupServersSchema>;

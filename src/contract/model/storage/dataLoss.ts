@@ -1,0 +1,51 @@
+import * as z from 'zod';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { backupCopySchema } from './backupCopy.ts';
+
+/** The prediction for a lost storage, backup server or cluster. */
+
+/** The outcomes for a guest, worst first. */
+export const lossOutcomes = [
+  'lost',
+  'needsKey',
+  'unknown',
+  'unprotected',
+  'restorable',
+  'protected',
+] as const;
+export type LossOutcome = (typeof lossOutcomes)[number];
+
+export const guestLossSchema = z.object({
+  cluster: z.string(),
+  vmid: z.number(),
+  kind: openEnum(['qemu', 'lxc']),
+  name: lenientText,
+  outcome: openEnum(['lost', 'needsKey', 'unprotected', 'restorable', 'protected']).describe(
+    '`needsKey`: only with a key that no other cluster has. `unprotected` and `protected`: the guest is intact, without or with a remaining backup.',
+  ),
+  source: backupCopySchema
+    .nullable()
+    .catch(null)
+    .describe('The remaining place with the newest usable backup.'),
+  lostMs: lenientNumber.describe('The period of changes that a restore loses, in milliseconds.'),
+  notes: z.array(z.string()).catch([]).describe('Whole sentences.'),
+});
+export type GuestLoss = z.infer<typeof guestLossSchema>;
+
+/** A prediction for all affected guests. */
+export const dataLossSchema = z.object({
+  serverTimeMs: z.number(),
+  guests: lenientRows(guestLossSchema).describe('The affected guests, worst first.'),
+  isComplete: z.boolean().catch(false).describe('Whether every guest that could be affected is known.'),
+  warnings: z.array(z.string()).catch([]).describe('What else is lost with it, as one sentence each.'),
+  unknown: z.array(z.string()).catch([]).describe('What the prediction cannot know, as one sentence each.'),
+});
+export type DataLoss = z.infer<typeof dataLossSchema>;
+
+/** What is lost: a backup server, a storage of a cluster, or else the whole cluster. */
+export interface LossTarget {
+  readonly cluster?: string | undefined;
+  readonly storage?: string | undefined;
+  readonly node?: string | undefined;
+  readonly server?: string | undefined;
+}

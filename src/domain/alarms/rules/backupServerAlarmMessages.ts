@@ -1,0 +1,52 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts of the alarms about backup servers. */
+export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
+  unreachable: 'Backup server {server} is unreachable',
+  usedBy: 'It keeps the backups of {clusters}.',
+  unreachableNextStep:
+    'Check the server, the network and the API token. If it is off on a schedule, set mayBeOff for it.',
+  notChecked: 'Backup server {server} is not fully checked',
+  notCheckedNextStep: 'Until this is corrected, the alarms of the hidden parts do not change.',
+  pending: 'Backup server {server} has not been read yet',
+  pendingExplanation: 'Its alarms may be missing from this response.',
+  pendingNextStep: 'Try again in a few seconds.',
+
+  full: 'Datastore {datastore} on {server} is {percent} full',
+  fullExplanation: 'Backups and syncs to it will fail when it is full.',
+  fullEstimate: 'The server estimates that this will happen on {date}.',
+  fullNextStep: 'Prune old backups and run a garbage collection, or add space.',
+  failed: 'Datastore {datastore} on {server} cannot be read',
+  failedNextStep: 'Check the disks and mounts of the backup server.',
+  maintenance: 'Datastore {datastore} on {server} is in maintenance mode',
+  readOnlyExplanation: 'It refuses new backups, although Proxmox VE shows its storage as active.',
+  offlineExplanation: 'It refuses backups and restores.',
+  maintenanceNextStep: 'Turn off its maintenance mode when the work is done.',
+
+  damaged: 'Datastore {datastore} on {server} has damaged backups',
+  damagedExplanation:
+    'Backups of {groups} failed verification. Backups that share their data are damaged too, even if they passed an earlier verification. A later run of the verify job skips them and reports OK.',
+  damagedNextStep:
+    'Check the disks. Run a new backup, or a sync with resync-corrupt for a copy. Then verify the datastore without skipping verified snapshots, and remove those that still fail.',
+
+  sync: 'Sync job {job} on {server}',
+  verify: 'Verify job {job} on {server}',
+  prune: 'Prune job {job} on {server}',
+  gc: 'Garbage collection of {job} on {server}',
+  jobFailed: '{job} failed',
+  jobWarnings: '{job} ended with warnings',
+  jobResult: 'The last run ended at {time} with "{result}".',
+  unfinishedHint:
+    'No backup is marked as damaged. The remains of an interrupted backup also fail a verification.',
+  gcWarningsHint: 'A warning can mean that a backup refers to a missing chunk. Verify the datastore.',
+  jobFailedNextStep:
+    'Read the log of the task on the backup server, correct the cause, and run the job again.',
+  overdue: '{job} is overdue',
+  overdueExplanation: 'The run that was due at {time} has not started.',
+  overdueNextStep: 'Run "systemctl status proxmox-backup-proxy" on the backup server, then run the job now.',
+  behind: '{job} has not copied {count} {count:guest|guests}',
+  behindExplanation: 'The sync from {route} lacks newer backups of {groups}.',
+  behindDespiteOk: 'The job reports OK.',
+  behindNextStep:
+    "Check that the job's credential may read these groups; the role DatastoreBackup shows only its own. If the target is off or unplugged, connect it and run the job.",
+});

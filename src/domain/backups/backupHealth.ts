@@ -1,0 +1,189 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
+import {
+  type BackupCopy,
+  type BackupHealth,
+  backupHealths,
+} from '../../contract/model/storage/backupCopy.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import {
+  backupJobState,
+  backupVerdictState,
+  guestBackupState,
+  hasUsableBackup,
+} from '../states/backupStates.ts';
+import { stateView, withLabel } from '../states/states.ts';
+import { backupHealthMessages as messages } from './backupHealthMessages.ts';
+
+/** Combines the verdict on a guest's backups with its jobs and copies into one result. */
+
+type HealthInput = Pick<GuestCoverage, 'backup' | 'state' | 'reason' | 'isTemplate'> & {
+  readonly copies?: readonly BackupCopy[] | undefined;
+};
+
+/** Names the place of a copy, such as `nas`, `local@pve1` or `offsite:main`. */
+export function placeLabel({ storage, node, server, datastore }: BackupCopy): string {
+  return plainText(
+    storage === null ? `${server}:${datastore}` : node === null ? storage : `${storage}@${node}`,
+    130,
+  );
+}
+
+/** Extends the result for a cluster's storages by the synced copies that can be restored now. */
+export function withSyncedCopies(
+  result: BackupAvailability,
+  copies: readonly BackupCopy[],
+): BackupAvailability {
+  const copy = copies.find(({ usableCount, staleReason }) => usableCount > 0 && staleReason === null);
+  if (copy === undefined || hasUsableBackup({ backup: result }) === true) return result;
+  return {
+    state: result.state === 'corrupt' ? 'newestCorrupt' : 'usable',
+    reason: joinSentences(result.reason, messages.onlyCopy({ place: placeLabel(copy) })),
+  };
+}
+
+/** Returns the overall result of a guest's backups. */
+export function backupHealthOf(guest: HealthInput): BackupHealth {
+  const { backup, state } = guest;
+  const isUsable = hasUsableBackup(guest);
+  if (isUsable === null) return 'unknown';
+  if (!isUsable)
+    return backup?.state === 'none' && (state === 'notRun' || state === 'running')
+      ? 'awaitingFirst'
+      : 'missing';
+  const isJobHealthy =
+    state === 'unknown' || ['running', 'notRun', 'ok'].includes(state) || isTemplateWithoutJob(guest);
+  if (!isJobHealthy || backup?.state === 'newestCorrupt' || copyProblems(guest).length > 0) return 'atRisk';
+  return state === 'unknown' || backup?.reason != null ? 'unknown' : 'ok';
+}
+
+/** Returns what keeps a guest's result from being `ok`, as whole sentences. */
+export function explainBackupHealth(guest: HealthInput): string[] {
+  const { backup, state, reason } = guest;
+  if (backupHealthOf(guest) === 'awaitingFirst') return [messages.awaitingFirstExplanation()];
+  const stored = backup?.state === 'usable' ? backup.reason : guestBackupState(guest).explanation;
+  const jobs = {
+    noJob: () => (isTemplateWithoutJob(guest) ? null : messages.noJob()),
+    tooOld: messages.tooOld,
+    ok: () => null,
+    running: () => null,
+    notRun: () => null,
+    corrupt: () => null,
+    unusable: () => null,
+  };
+  const job =
+    state === 'failed' ||
+    state === 'stalled' ||
+    state === 'missed' ||
+    state === 'missing' ||
+    state === 'unknown'
+      ? backupJobState({ state, reason }).explanation
+      : jobs[state]();
+  return [...new Set([stored, job, ...copyProblems(guest)].filter((problem) => problem !== null))];
+}
+
+/** Whether a guest is a template that no job backs up, which is normal. */
+export function isTemplateWithoutJob({
+  isTemplate,
+  state,
+}: Pick<GuestCoverage, 'isTemplate' | 'state'>): boolean {
+  return isTemplate === true && state === 'noJob';
+}
+
+/** The verdict on a cluster's own storages already covers their damage. */
+function copyProblems({ copies = [] }: HealthInput): string[] {
+  return copies.flatMap((copy) => [
+    ...(copy.storage === null && (copy.verdict === 'damaged' || copy.verdict === 'doubtful')
+      ? [messages.copyDamaged({ place: placeLabel(copy) })]
+      : []),
+    ...(copy.behindSinceMs === null ? [] : [messages.copyBehind({ place: placeLabel(copy) })]),
+  ]);
+}
+
+/** Returns a guest's result as its server reports it. An older server reports only the inputs. */
+export function reportedHealth(guest: GuestCoverage): BackupHealth {
+  return guest.health ?? backupHealthOf(guest);
+}
+
+/** Counts each result. */
+export function countHealths(healths: readonly BackupHealth[]): Record<string, number> {
+  return Object.fromEntries(
+    backupHealths.map((health) => [health, healths.filter((other) => other === health).length]),
+  );
+}
+
+/** Returns the state that shows a guest's result. */
+export function backupHealthState(guest: GuestCoverage): StateView {
+  const health = reportedHealth(guest);
+  const explanation =
+    joinSentences(...(guest.problems ?? explainBackupHealth(guest))) || messages.okExplanation();
+  const looks = {
+    missing: ['fail', 'error'],
+    unknown: ['unknown', 'question'],
+    atRisk: ['warn', 'warning'],
+    awaitingFirst: ['notice', 'history'],
+    ok: ['ok', 'pass'],
+  } as const;
+  const [tone, icon] = looks[health];
+  return stateView(messages[health], tone, icon, explanation);
+}
+
+/** Returns the state of the newest backup in one place. */
+export function copyState(copy: BackupCopy): StateView {
+  const state = currentCopyState(copy);
+  if (copy.staleReason === null) return state;
+  return {
+    ...withLabel(state, messages.lastKnown({ state: state.label })),
+    ...(state.tone !== 'warn' && { tone: 'off', icon: 'history' }),
+    explanation: joinSentences(copy.staleReason, state.explanation),
+  };
+}
+
+function currentCopyState(copy: BackupCopy): StateView {
+  const place = placeLabel(copy);
+  const problem = backupVerdictState({ storage: place, verdict: copy.verdict ?? undefined });
+  if (problem !== null && copy.verdict !== 'unfinished') return problem;
+  if (copy.behindSinceMs !== null)
+    return stateView(messages.behind, 'warn', 'warning', messages.copyBehind({ place }));
+  if (problem !== null) return problem;
+  if (copy.verification === null)
+    return stateView(messages.listed, 'neutral', 'archive', messages.listedExplanation());
+  if (copy.verification === 'ok')
+    return stateView(messages.verified, 'ok', 'verified', messages.verifiedExplanation());
+  const explanation =
+    copy.verification === 'inherited' ? messages.inheritedExplanation : messages.notVerifiedExplanation;
+  return stateView(messages.notVerified, 'neutral', 'unverified', explanation());
+}
+
+/** The numbers of guests by result, without templates. */
+export interface BackupTotals extends Readonly<Record<BackupHealth, number>> {
+  readonly total: number;
+  readonly excluded: number;
+}
+
+/** Counts guests by result. */
+export function backupTotals(all: readonly GuestCoverage[]): BackupTotals {
+  const guests = all.filter(({ isTemplate }) => isTemplate !== true);
+  const count = (health: BackupHealth): number =>
+    guests.filter((guest) => reportedHealth(guest) === health).length;
+  return {
+    total: guests.length,
+    missing: count('missing'),
+    unknown: count('unknown'),
+    atRisk: count('atRisk'),
+    awaitingFirst: count('awaitingFirst'),
+    ok: count('ok'),
+    excluded: guests.filter(({ excludedDisks }) => (excludedDisks?.length ?? 0) > 0).length,
+  };
+}
+
+/** Summarizes the totals: "26 of 27 backed up, 1 awaits its first backup, 1 has an excluded disk". */
+export function summarizeBackups(totals: BackupTotals): string {
+  return [
+    messages.backedUpCount({ count: totals.ok, total: totals.total }),
+    ...(['missing', 'atRisk', 'unknown', 'awaitingFirst', 'excluded'] as const)
+      .filter((name) => totals[name] > 0)
+      .map((name) => messages[`${name}Count`]({ count: totals[name] })),
+  ].join(', ');
+}

@@ -1,0 +1,35 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The overall result of a guest's backups, and the state of each copy. */
+export const backupHealthMessages = defineMessages('backupHealth', {
+  ok: 'Backed up',
+  okExplanation: 'The guest has a usable backup, and its jobs and copies have no problem.',
+  atRisk: 'At risk',
+  missing: 'No usable backup',
+  awaitingFirst: 'Awaits first backup',
+  awaitingFirstExplanation: 'The guest is in a backup job that has not backed it up yet.',
+  unknown: 'Not checked',
+  onlyCopy: 'A usable copy is on {place}.',
+  noJob: 'The guest is not in an enabled backup job.',
+  tooOld: 'The last backup is older than the configured limit.',
+  copyDamaged: 'The newest copy on {place} failed verification, or may share damaged data.',
+  copyBehind: 'The copy on {place} lacks backups that its sync job should have copied.',
+
+  backedUpCount: '{count} of {total} backed up',
+  missingCount: '{count} {count:has|have} no usable backup',
+  unknownCount: '{count} {count:was|were} not checked',
+  atRiskCount: '{count} {count:is|are} at risk',
+  awaitingFirstCount: '{count} {count:awaits its|await their} first backup',
+  excludedCount: '{count} {count:has an excluded disk|have excluded disks}',
+
+  verified: 'Verified',
+  verifiedExplanation: 'The newest backup passed a verification in this place.',
+  notVerified: 'Not verified',
+  notVerifiedExplanation: 'The newest backup has not been verified.',
+  inheritedExplanation:
+    'Only the original was verified. The server shows that result for the copy too, and its verify job skips the copy until the result is outdated.',
+  listed: 'Usable',
+  listedExplanation: 'This type of storage does not verify backups.',
+  behind: 'Behind',
+  lastKnown: '{state} (last known)',
+});

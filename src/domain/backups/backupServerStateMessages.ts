@@ -1,0 +1,38 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The states of a backup server, its datastores and its jobs. */
+export const backupServerStateMessages = defineMessages('backupServerState', {
+  responding: 'Online',
+  pending: 'Loading',
+  off: 'Off',
+  offExplanation: 'The server is not responding, which its configuration allows.',
+  unreachable: 'Unreachable',
+  notChecked: 'Not checked',
+  problems: '{count} {count:problem|problems}',
+
+  available: 'Available',
+  readOnly: 'Read-only',
+  maintenance: 'Maintenance',
+  unplugged: 'Unplugged',
+  unreadable: 'Unreadable',
+  damaged: 'Damaged backups',
+  damagedExplanation: 'Backups of {groups} failed verification.',
+  full: '{percent} full',
+
+  ok: 'OK',
+  failed: 'Failed',
+  behind: 'Behind',
+  behindExplanation: 'The copy lacks newer backups of {groups}.',
+  overdue: 'Overdue',
+  warnings: 'Warnings',
+  waiting: 'Waiting',
+  waitingExplanation: 'A datastore or a server that the job needs was not available.',
+  running: 'Running',
+  notRun: 'Not run yet',
+  disabled: 'Disabled',
+
+  sync: 'Sync {id}',
+  verify: 'Verify {id}',
+  prune: 'Prune {id}',
+  gc: 'Garbage collection',
+});

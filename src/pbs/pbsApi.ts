@@ -1,0 +1,143 @@
+import * as z from 'zod';
+import { internText } from '../base/interner.ts';
+import { defineListReader, defineReader } from '../pve/api/reader.ts';
+import { pveFlag, pveNumber, pveText, type RawRow, readNumber, readObject, readText } from '../pve/values.ts';
+
+/** One reader per endpoint of Proxmox Backup Server. Times are epoch seconds on the server's clock. */
+
+const name = z.string().min(1);
+/** The root namespace is omitted or empty. */
+const namespace = z
+  .string()
+  .nullish()
+  .transform((text) => text ?? '');
+
+const jobSchema = z.object({
+  id: name,
+  store: name,
+  ns: namespace,
+  schedule: pveText,
+  disable: pveFlag,
+  'next-run': pveNumber,
+  /** A running job has a UPID, but no state. */
+  'last-run-upid': pveText,
+  'last-run-state': pveText,
+  'last-run-endtime': pveNumber,
+});
+export type PbsJob = z.infer<typeof jobSchema>;
+
+const syncJobSchema = jobSchema.extend({
+  /** Absent if both datastores are on this server. */
+  remote: pveText,
+  'remote-store': name,
+  'remote-ns': namespace,
+  'sync-direction': pveText,
+  /** Absent for all levels. */
+  'max-depth': pveNumber,
+  'group-filter': z.array(z.string()).default([]),
+  'verified-only': pveFlag,
+  'encrypted-only': pveFlag,
+  'remove-vanished': pveFlag,
+});
+export type PbsSyncJob = z.infer<typeof syncJobSchema>;
+
+const groupSchema = z.object({
+  'backup-type': name,
+  'backup-id': name,
+  /** An unfinished snapshot sets it if there is no other. */
+  'last-backup': z.number(),
+  'backup-count': z.number(),
+  owner: pveText,
+  files: z.array(z.string()).catch([]),
+});
+export type PbsGroup = z.infer<typeof groupSchema>;
+
+/** One backup of a guest. */
+export interface PbsSnapshot {
+  readonly time: number;
+  /** The logical size in bytes; `null` until the backup is finished. */
+  readonly size: number | null;
+  /** The fingerprint of the key that encrypts or signs it, `1` if that is unknown, or `null` without a key. */
+  readonly key: string | null;
+  /** Whether all of its data is encrypted, and not only signed. */
+  readonly isEncrypted: boolean;
+  readonly verification: { readonly state: string; readonly upid: string } | null;
+}
+
+function readSnapshot(row: RawRow): PbsSnapshot | null {
+  const time = readNumber(row['backup-time']);
+  if (time === null) return null;
+  const modes = (Array.isArray(row.files) ? row.files : [])
+    .map(readObject)
+    .filter((file) => file?.filename !== 'index.json.blob' && file?.filename !== 'client.log.blob')
+    .map((file) => file?.['crypt-mode']);
+  const key = readText(row.fingerprint) ?? (modes.includes('encrypt') ? '1' : null);
+  const verification = readObject(row.verification);
+  return {
+    time,
+    size: readNumber(row.size),
+    key: key === null ? null : internText(key),
+    isEncrypted: modes.length > 0 && modes.every((mode) => mode === 'encrypt'),
+    verification: verification && {
+      state: internText(readText(verification.state) ?? 'unknown'),
+      upid: internText(readText(verification.upid) ?? ''),
+    },
+  };
+}
+
+const taskSchema = z.object({
+  upid: name,
+  worker_type: name,
+  worker_id: pveText,
+  starttime: z.number(),
+  endtime: pveNumber,
+  status: pveText,
+});
+export type PbsTask = z.infer<typeof taskSchema>;
+
+/** The readers. A list silently omits the rows that the token may not see. */
+export const pbsApi = {
+  version: defineReader('/version', z.object({ version: z.string(), release: pveText })),
+  nodes: defineListReader('/nodes', z.object({ node: name })),
+  /** Since version 4.1.10. */
+  identity: defineReader('/nodes/localhost/identity', z.object({ 'pbs-instance-id': name })),
+  /** Needs Sys.Audit on /system/status. */
+  nodeStatus: defineReader('/nodes/localhost/status', z.object({ info: z.object({ fingerprint: name }) })),
+  /** Maps paths to privileges, and those to whether they propagate. Paths without any privilege are omitted. */
+  permissions: defineReader('/access/permissions', z.record(z.string(), z.record(z.string(), z.boolean()))),
+  datastores: defineListReader(
+    '/admin/datastore',
+    z.object({ store: name, maintenance: pveText, 'mount-status': pveText, 'backend-type': pveText }),
+  ),
+  usage: defineListReader(
+    '/status/datastore-usage',
+    z.object({
+      store: name,
+      used: pveNumber,
+      avail: pveNumber,
+      'estimated-full-date': pveNumber,
+      error: pveText,
+    }),
+  ),
+  /** Includes all levels. */
+  namespaces: defineListReader('/admin/datastore/{store}/namespace', z.object({ ns: z.string() })),
+  groups: defineListReader('/admin/datastore/{store}/groups', groupSchema, ['ns']),
+  /** The server reads one manifest per snapshot, and has no paging. */
+  snapshots: defineListReader('/admin/datastore/{store}/snapshots', readSnapshot, [
+    'ns',
+    'backup-type',
+    'backup-id',
+  ]),
+  /** Omits push jobs unless the direction is `all`. Versions before 3.3 refuse that parameter. */
+  syncJobs: defineListReader('/admin/sync', syncJobSchema, ['sync-direction']),
+  verifyJobs: defineListReader('/admin/verify', jobSchema),
+  pruneJobs: defineListReader('/admin/prune', jobSchema),
+  /** Since version 3.2. `upid` is that of the last success, and without one the result is omitted too. */
+  garbageCollections: defineListReader('/admin/gc', jobSchema.omit({ id: true }).extend({ upid: pveText })),
+  /** Newest first, including running tasks. `typefilter` matches a substring, and `since` the start time. */
+  tasks: defineListReader('/nodes/localhost/tasks', taskSchema, ['typefilter', 'store', 'since', 'limit']),
+  remotes: defineListReader(
+    '/config/remote',
+    z.object({ name, host: name, port: pveNumber, fingerprint: pveText }),
+  ),
+};

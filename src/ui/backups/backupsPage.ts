@@ -1,0 +1,214 @@
+import { formatNameList } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
+import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { type BackupTotals, backupTotals, summarizeBackups } from '../../domain/backups/backupHealth.ts';
+import { backupServerState } from '../../domain/backups/backupServerStates.ts';
+import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
+import type { Host } from '../host/host.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { pageButton, tabInput, tabs, text, tiles } from '../pages/blocks.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import { tableNotice, warningNotice } from '../pages/dataNotices.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import {
+  BackupData,
+  BackupServerData,
+  type BackupsView,
+  type GuestBackupRow,
+  type ServerRow,
+} from './backupData.ts';
+import { formatDate, toBackupCsv, toBackupReport } from './backupExport.ts';
+import { backupPageMessages as messages } from './backupPageMessages.ts';
+import { backupServerBlocks } from './backupServerBlocks.ts';
+import { guestBackupBlocks, moreInput, pageSize, searchTextOf } from './guestBackupList.ts';
+
+/** The Backups page, which shows for every guest whether it can be restored, and from where. */
+
+type ExportHost = Pick<Host, 'saveFile' | 'notify' | 'progress'>;
+
+/** Opens the Backups page for one cluster or for {@link allClusters}. */
+export function openBackupsPage(pageKey: string, services: PageServices, host: ExportHost): PageController {
+  return new BackupsPage(pageKey === '' ? allClusters : pageKey, services, host);
+}
+
+class BackupsPage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  readonly #host: ExportHost;
+  readonly #data: BackupData;
+  readonly #servers: BackupServerData;
+  #selected: string;
+  #tab: 'guests' | 'servers' = 'guests';
+  #filter = '';
+  #limit = pageSize;
+  #isVisible = false;
+  #polledIds = '';
+
+  constructor(selected: string, services: PageServices, host: ExportHost) {
+    super();
+    const { model } = services;
+    const fire = (): void => this.changed.fire();
+    this.#services = services;
+    this.#host = host;
+    this.#selected = selected;
+    this.#data = this.disposables.add(new BackupData(services, fire));
+    this.#servers = this.disposables.add(new BackupServerData(services, fire));
+    this.disposables.add(watchBanners(model, () => headerBanners(model, this.#selected), fire));
+    this.disposables.add(model.onDidChange(() => this.#poll()));
+  }
+
+  get pageKey(): string {
+    return this.#selected;
+  }
+
+  navigateTo(pageKey: string): void {
+    this.#selected = pageKey === '' ? allClusters : pageKey;
+    this.#limit = pageSize;
+    this.#poll();
+    this.changed.fire();
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    this.#poll();
+  }
+
+  build(): PageContent {
+    const { model } = this.#services;
+    const view = this.#data.view(this.#entries());
+    const totals = backupTotals(view.rows.map(({ guest }) => guest));
+    const servers = this.#serverRows();
+    const tab = servers.length === 0 ? 'guests' : this.#tab;
+    const hasServerProblem = servers.some(({ server }) => isProblemTone(backupServerState(server).tone));
+    return {
+      tab: messages.title(),
+      title: messages.title(),
+      subtitle: '',
+      state: '',
+      choices: [clusterDropdown(model, this.#selected)],
+      ...(tab === 'guests' && { filter: { name: 'filter', label: messages.filter(), value: this.#filter } }),
+      buttons: [pageButton('whatIf', messages.whatIf()), pageButton('refresh', commonMessages.refresh())],
+      menus: [
+        {
+          label: messages.export(),
+          groups: [[pageButton('csv', messages.exportCsv()), pageButton('html', messages.saveReport())]],
+        },
+      ],
+      banners: headerBanners(model, this.#selected),
+      summary: backupSummary(view),
+      ...(servers.length > 0 && {
+        tabs: tabs(
+          tab,
+          { guests: commonMessages.guests(), servers: messages.servers() },
+          hasServerProblem ? { servers: 'warn' } : {},
+        ),
+      }),
+      blocks: tab === 'servers' ? backupServerBlocks(servers) : this.#guestBlocks(view, totals),
+    };
+  }
+
+  handle({ name, value }: PageInput): void | Promise<void> {
+    if (name === 'whatIf') return this.#services.run('proxbox.cluster.whatIfLost', this.#selected);
+    if (name === 'csv' || name === 'html') return this.#export(name);
+    if (name === 'cluster') return this.navigateTo(value);
+    if (name === 'refresh') for (const data of [this.#data, this.#servers]) data.refresh();
+    if (name === tabInput) this.#tab = value === 'servers' ? value : 'guests';
+    if (name === 'filter') this.#filter = value;
+    if (name === moreInput) this.#limit += pageSize;
+    this.changed.fire();
+  }
+
+  #entries(): readonly ClusterEntry[] {
+    return selectedClusters(this.#services.model, this.#selected);
+  }
+
+  #poll(): void {
+    const entries = this.#entries();
+    this.#data.setClusters(this.#isVisible ? entries : []);
+    this.#servers.setClusters(entries, this.#isVisible);
+    const ids = entries.map(({ id }) => id).join();
+    if (ids === this.#polledIds) return;
+    this.#polledIds = ids;
+    this.changed.fire();
+  }
+
+  #serverRows(): ServerRow[] {
+    const key = this.#services.model.cluster(this.#selected)?.key;
+    return this.#servers.rows.filter(({ server }) => key === undefined || server.clusters.includes(key));
+  }
+
+  #matching(rows: readonly GuestBackupRow[]): readonly GuestBackupRow[] {
+    const filter = this.#filter.trim().toLowerCase();
+    return filter === '' ? rows : rows.filter((row) => searchTextOf(row).includes(filter));
+  }
+
+  #guestBlocks(view: BackupsView, totals: BackupTotals): PageBlock[] {
+    const { rows, unmonitored, isLoading } = view;
+    if (rows.length === 0 && isLoading) return [{ id: 'loading', ...text([{ muted: messages.loading() }]) }];
+    const notice = tableNotice(view.notices);
+    const addresses = formatNameList(unmonitored, 3);
+    return [
+      ...(notice === null ? [] : [{ id: 'notice', ...warningNotice(notice) }]),
+      ...(rows.length === 0 ? [] : [tiles('totals', ...totalTiles(totals))]),
+      ...guestBackupBlocks(this.#services.model, this.#matching(rows), {
+        limit: this.#limit,
+        showsCluster: this.#entries().length > 1,
+      }),
+      ...(addresses === ''
+        ? []
+        : [{ id: 'unmonitored', ...text([{ muted: messages.unmonitored({ addresses }) }]) }]),
+    ];
+  }
+
+  /** Exports all guests of the selected clusters, because a filtered report would look complete. */
+  async #export(format: 'csv' | 'html'): Promise<void> {
+    const { clock } = this.#services;
+    const title = messages.exportTitle();
+    const file = await this.#host.saveFile({
+      title,
+      fileName: `backups-${formatDate(clock.now())}.${format}`,
+      formats: [format],
+      read: async () => {
+        await this.#host.progress(messages.loading(), () => this.#data.load(this.#entries()));
+        const { rows, notices } = this.#data.view(this.#entries());
+        return format === 'csv' ? toBackupCsv(rows) : toBackupReport(rows, notices, clock.now());
+      },
+    });
+    if (file === undefined) return;
+    const notice = tableNotice(this.#data.view(this.#entries()).notices);
+    const saved = (format === 'csv' ? messages.csvSaved : messages.reportSaved)({ file: file.name });
+    void this.#host.notify(notice === null ? 'info' : 'warning', joinSentences(saved, notice));
+  }
+}
+
+/** Summarizes the backups of the selected clusters in one line. */
+export function backupSummary({ rows, notices, isLoading }: BackupsView): string {
+  if (rows.length === 0 && isLoading) return messages.loading();
+  const summary = summarizeBackups(backupTotals(rows.map(({ guest }) => guest)));
+  return isLoading || notices.length > 0 ? messages.incomplete({ summary }) : summary;
+}
+
+function totalTiles({
+  ok,
+  total,
+  missing,
+  atRisk,
+  unknown,
+  awaitingFirst,
+  excluded,
+}: BackupTotals): (Tile | null)[] {
+  const count = (value: number, tone: Tone): Line =>
+    value === 0 ? '0' : [{ coloredText: String(value), tone }];
+  return [
+    { label: messages.backedUp(), value: commonMessages.usedOfTotal({ used: ok, total }) },
+    { label: messages.missing(), value: count(missing, 'fail') },
+    { label: messages.atRisk(), value: count(atRisk, 'warn') },
+    unknown === 0 ? null : { label: messages.notChecked(), value: count(unknown, 'unknown') },
+    awaitingFirst === 0 ? null : { label: messages.awaitingFirst(), value: String(awaitingFirst) },
+    excluded === 0 ? null : { label: messages.withExcluded(), value: count(excluded, 'warn') },
+  ];
+}

@@ -1,0 +1,163 @@
+import { formatAge, formatNameList } from '../../base/format.ts';
+import { formatDay } from '../../base/formatTime.ts';
+import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { Line, ListColumn, ListRow, PageBlock, Span, StatusMarker } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import {
+  backupHealthState,
+  copyState,
+  placeLabel,
+  reportedHealth,
+} from '../../domain/backups/backupHealth.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { buttons, linkTo, pageButton, problemRowTone, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import type { GuestBackupRow } from './backupData.ts';
+import { backupPageMessages as messages } from './backupPageMessages.ts';
+
+/** The table of guests with their backups, for the Backups page and the cluster's Backups tab. */
+
+/** The name of the input that shows more rows. */
+export const moreInput = 'moreBackups';
+/** How many rows are shown at first, and are added by {@link moreInput}. */
+export const pageSize = 100;
+
+interface Column extends ListColumn {
+  readonly cell: (row: GuestBackupRow, model: FleetModel) => Line;
+}
+
+const columns: readonly Column[] = [
+  { title: commonMessages.guest(), cell: guestCell },
+  { title: messages.result(), cell: resultCell },
+  { title: messages.newest(), isTitleRequired: true, cell: newestCell },
+  { title: messages.days(), cell: daysCell },
+  { title: messages.copies(), cell: copiesCell },
+];
+
+/** Builds the table with its first `limit` rows, and the button for more. */
+export function guestBackupBlocks(
+  model: FleetModel,
+  rows: readonly GuestBackupRow[],
+  { limit, showsCluster }: { readonly limit: number; readonly showsCluster: boolean },
+): PageBlock[] {
+  if (rows.length === 0) return [{ id: 'guestBackups', ...text([{ muted: messages.noGuests() }]) }];
+  const cluster: Column = {
+    title: commonMessages.cluster(),
+    cell: ({ entry, clusterName }) => [linkTo(entry.id, clusterName)],
+  };
+  const shown = showsCluster ? columns.toSpliced(1, 0, cluster) : columns;
+  const count = Math.min(pageSize, rows.length - limit);
+  return [
+    {
+      id: 'guestBackups',
+      kind: 'list',
+      caption: messages.title(),
+      columns: shown.map(({ cell: _, ...column }) => column),
+      rows: rows.slice(0, limit).map((row) => toListRow(model, row, shown)),
+    },
+    ...(count > 0
+      ? [{ id: 'moreBackups', ...buttons(pageButton(moreInput, messages.showMore({ count }))) }]
+      : []),
+    { id: 'backupLegend', ...text([{ muted: messages.legend() }]) },
+  ];
+}
+
+/** Names a guest, such as "VM 101 (web-1)". */
+export function coveredGuestLabel({
+  kind = 'unknown',
+  vmid,
+  name,
+}: Pick<GuestCoverage, 'kind' | 'vmid' | 'name'>): string {
+  return guestLabel({ kind, vmid, name });
+}
+
+/** Returns the lowercase text that the filter searches. */
+export function searchTextOf({ clusterName, guest }: GuestBackupRow): string {
+  const copies = guest.copies?.flatMap((copy) => [placeLabel(copy), copyState(copy).label]) ?? [];
+  return [
+    coveredGuestLabel(guest),
+    clusterName,
+    backupHealthState(guest).label,
+    excludedText(guest),
+    ...copies,
+  ]
+    .join('\n')
+    .toLowerCase();
+}
+
+function excludedText({ excludedDisks }: GuestCoverage): string {
+  const keys = excludedDisks?.map(({ key }) => plainText(key, 20)) ?? [];
+  return keys.length === 0 ? '' : messages.excludes({ disks: formatNameList(keys, 3) });
+}
+
+function toListRow(model: FleetModel, row: GuestBackupRow, shown: readonly Column[]): ListRow {
+  const id = model.guestId(row.entry.id, row.guest.vmid);
+  return {
+    id,
+    ...(model.guest(id) !== undefined && { record: id, menuTags: menuTags(model, id) }),
+    ...(excludedText(row.guest) !== '' && { tone: 'warn' }),
+    ...problemRowTone(backupHealthState(row.guest)),
+    cells: shown.map(({ cell }) => cell(row, model)),
+  };
+}
+
+function guestCell({ entry, guest }: GuestBackupRow, model: FleetModel): Line {
+  const id = model.guestId(entry.id, guest.vmid);
+  const label = coveredGuestLabel(guest);
+  return model.guest(id) === undefined
+    ? label
+    : [{ link: label, action: { kind: 'open', id, tab: 'backups' } }];
+}
+
+function resultCell({ guest }: GuestBackupRow): Line {
+  const state = backupHealthState(guest);
+  const excluded = excludedText(guest);
+  const health = reportedHealth(guest);
+  return [
+    { state },
+    ...(excluded === ''
+      ? []
+      : [' ', { badge: excluded, tone: 'warn', hint: messages.excludesExplanation() } as const]),
+    ...(health === 'ok' || health === 'awaitingFirst' ? [] : [{ note: plainText(state.explanation, 400) }]),
+  ];
+}
+
+function newestCell({ guest, serverTimeMs }: GuestBackupRow): Line {
+  if (guest.usableMs != null) return commonMessages.ago({ age: formatAge(serverTimeMs - guest.usableMs) });
+  const isKnown = guest.usableMs === null && reportedHealth(guest) !== 'unknown';
+  return [{ muted: isKnown ? commonMessages.none() : commonMessages.unknown() }];
+}
+
+const dayLooks: Readonly<Record<string, readonly [Tone, (params: { day: string }) => string]>> = {
+  v: ['ok', messages.dayVerified],
+  u: ['neutral', messages.dayUsable],
+  x: ['fail', messages.dayUnusable],
+  '-': ['off', messages.dayEmpty],
+};
+
+function daysCell({ guest: { days }, serverTimeMs }: GuestBackupRow): Line {
+  if (days === undefined) return [{ muted: commonMessages.unknown() }];
+  const marks = [...days.slice(-30)];
+  const strip = marks.map((mark, index): StatusMarker => {
+    const [tone, describe] = dayLooks[mark] ?? ['unknown', messages.dayUnknown];
+    return {
+      tone,
+      hint: describe({ day: formatDay(serverTimeMs - (marks.length - 1 - index) * 86_400_000) }),
+    };
+  });
+  const count = marks.filter((mark) => mark === 'v' || mark === 'u').length;
+  return [{ statusMarkers: strip, isStrip: true, label: messages.daysLabel({ count, total: marks.length }) }];
+}
+
+function copiesCell({ guest: { copies = [] } }: GuestBackupRow): Line {
+  return copies.map((copy): Span => {
+    const state = copyState(copy);
+    return {
+      state: { ...state, label: messages.copyLine({ place: placeLabel(copy), state: state.label }) },
+      isOwnLine: true,
+    };
+  });
+}

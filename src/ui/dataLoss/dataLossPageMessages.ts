@@ -1,0 +1,25 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the What If page for lost data. */
+export const dataLossPageMessages = defineMessages('dataLossPage', {
+  tab: 'What If: Data Loss',
+  title: 'What if {subject} is lost?',
+  selectCluster: 'Select the cluster that loses data',
+  clusterMissing: 'This cluster is not connected.',
+  lost: 'Lost',
+  wholeCluster: 'Whole cluster',
+  storage: 'Storage {storage}',
+  server: 'Backup server {server}',
+  clusterSubject: 'cluster {cluster}',
+  storageSubject: 'storage {storage}',
+  serverSubject: 'backup server {server}',
+  loading: 'Reading disks and backups…',
+  failed: 'The prediction could not be loaded.',
+  alsoLost: 'Lost with it',
+  affected: 'Affected guests',
+  outcome: 'Outcome',
+  source: 'Restore from',
+  changesLost: 'Changes lost',
+  backupTime: 'Backup of {time}',
+  limits: 'Limits of this prediction',
+});
