@@ -13,13 +13,17 @@ export function actionLink(
   return html`<a href=${(isLocal ? null : addressOf(target)) ?? '#'} tabindex=${isTabStop ? nothing : -1} @click=${onClick}>${content}</a>`;
 }
 
-/** Returns the click handler of a link. With a modifier key, the browser opens a real URL in a new tab or window. */
+/** Returns the click handler of a link. */
 export function followLink(action: PageAction): (event: MouseEvent) => void {
   return (event) => {
-    const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey;
-    if (hasModifier && addressOf(action) !== null) event.stopPropagation();
+    if (opensElsewhere(event, action)) event.stopPropagation();
     else handleClick(event, () => sendAction(action));
   };
+}
+
+/** Whether the browser handles a click itself, by opening the link's URL in a new tab or window. */
+export function opensElsewhere({ ctrlKey, metaKey, shiftKey }: MouseEvent, action: PageAction): boolean {
+  return (ctrlKey || metaKey || shiftKey) && addressOf(action) !== null;
 }
 
 /**

@@ -44,8 +44,8 @@ export function mountPage(root: HTMLElement, bridge: PageBridge): (message: Host
   areBannersExpanded = false;
   blocks = [];
   render(
-    html`${skipLink('blocks', webviewMessages.skipToContent())}
-    <main>
+    html`<main>
+      ${skipLink('blocks', webviewMessages.skipToContent())}
       <div id="head"></div>
       <div id="alert" class="sr" role="alert"></div>
       <div id="status" class="sr" role="status"></div>

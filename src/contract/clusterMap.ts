@@ -11,6 +11,11 @@ export interface MapBlock {
   readonly nodes: readonly MapNode[];
 }
 
+/** Whether a map has so many nodes that their cards are compact, and name only the affected guests. */
+export function isCrowded(nodeCount: number): boolean {
+  return nodeCount > 10;
+}
+
 export interface MapNode {
   /** The node's record. */
   readonly id: string;

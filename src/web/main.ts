@@ -1,6 +1,8 @@
 // Entry point of the browser console, which the aggregator serves at /ui/.
+
 import { RequestNotifier } from '../ui/approvals/requestNotifier.ts';
 import { notifyOfRequest } from '../ui/flows/approvals/notifyOfRequest.ts';
+import { mountNavigation } from './sidebar.ts';
 import './disableCodeGeneration.ts';
 import '@vscode/codicons/dist/codicon.css';
 import { notifyOfRollingEvent } from '../ui/flows/rolling/rollingNotifications.ts';
@@ -15,20 +17,28 @@ import { followTheme } from './theme.ts';
 import { mountTopBar } from './topBar.ts';
 import './styles/colors.css';
 import './styles/frame.css';
+import './styles/sidebar.css';
 import './styles/dialogs.css';
 import './styles/phone.css';
 
+function createElement(tag: string, className: string): HTMLElement {
+  return Object.assign(document.createElement(tag), { className });
+}
+
 function startConsole(): void {
-  const [header, pageRoot] = [document.createElement('header'), document.createElement('div')];
-  header.className = 'top-bar';
+  const sidebar = createElement('nav', 'sidebar');
+  const header = createElement('header', 'top-bar');
+  const pageRoot = createElement('div', '');
+  const tabBar = createElement('nav', 'tab-bar');
   pageRoot.id = 'page';
   pageRoot.tabIndex = -1;
-  document.body.replaceChildren(header, pageRoot);
+  document.body.replaceChildren(sidebar, header, pageRoot, tabBar);
   mountToasts();
   const log = createMemoryLog();
   const connection = connect(log, leaveIfSignedOut);
   const { context, router } = createBrowserHost(pageRoot, connection, log);
   mountTopBar(header, context, connection.catchUp);
+  mountNavigation(sidebar, tabBar, context, router);
   connection.catchUp.onDidChange(() => router.redraw());
   pageRoot.addEventListener('contextmenu', (event) => showRowMenu(context, event));
   const rollingEvents = new RollingEventDetector();

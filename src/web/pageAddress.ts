@@ -5,11 +5,13 @@ import { type PageType, pageTypes } from '../ui/host/pageTypes.ts';
 import { parseRollingPageKey, runPageKey } from '../ui/rolling/rollingPageKey.ts';
 import { connectionId } from './connection/connect.ts';
 
-/** Converts between pages and their URLs, which have the form `/ui/NAME?id=ID`. */
+/** Converts between pages and their URLs, which have the form `/ui/NAME?id=ID&tab=TAB`. */
 
 export interface PageAddress {
   readonly type: PageType;
   readonly pageKey: string;
+  /** The selected tab, unless it is the first or part of the key. */
+  readonly tab?: string | undefined;
 }
 
 /** By default, the ID is the page's key. */
@@ -71,12 +73,21 @@ export function parseAddress({ pathname, searchParams }: URL): PageAddress | nul
     return { type: 'proxbox.timeline', pageKey: id?.slice(0, maxIdLength) ?? formerKey };
   if (type === undefined || (id?.length ?? 0) > maxIdLength) return null;
   const { toKey = String, defaultKey = '' } = routes[type];
-  return { type, pageKey: id === null ? defaultKey : toKey(id) };
+  return { type, pageKey: id === null ? defaultKey : toKey(id), tab: searchParams.get('tab')?.slice(0, 40) };
 }
 
 /** Returns the URL of a page, relative to any other page. */
-export function formatAddress({ type, pageKey }: PageAddress): string {
+export function formatAddress({ type, pageKey, tab }: PageAddress): string {
   const { name, toId = String, defaultKey = '' } = routes[type];
   const id = encodeURIComponent(toId(pageKey)).replace(/%2F|%3A|%2C/g, decodeURIComponent);
-  return pageKey === defaultKey ? `./${name}` : `./${name}?id=${id}`;
+  const query = [
+    pageKey !== defaultKey && `id=${id}`,
+    tab !== undefined && `tab=${encodeURIComponent(tab)}`,
+  ].filter(Boolean);
+  return query.length === 0 ? `./${name}` : `./${name}?${query.join('&')}`;
+}
+
+/** Returns the address of a page that is opened without parameters. */
+export function defaultAddress(type: PageType): PageAddress {
+  return { type, pageKey: routes[type].defaultKey ?? '' };
 }

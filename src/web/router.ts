@@ -1,10 +1,14 @@
 import { mountPage } from '../../webview/pageView.ts';
+import { Emitter } from '../base/event.ts';
+import type { PageHead } from '../contract/page.ts';
 import type { PageAction } from '../contract/pageElements.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import { createPage } from '../ui/flows/pageKinds.ts';
 import { PageSession } from '../ui/flows/pageSession.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
+import { tabInput } from '../ui/pages/blocks.ts';
 import type { PageController } from '../ui/pages/pageController.ts';
+import { addressOfAction } from './actionAddress.ts';
 import { formatAddress, type PageAddress, parseAddress } from './pageAddress.ts';
 import { loadPreference, savePreference } from './preferences.ts';
 import { webMessages } from './webMessages.ts';
@@ -13,6 +17,9 @@ import { webMessages } from './webMessages.ts';
 export class Router {
   readonly #root: HTMLElement;
   readonly #context: FlowContext;
+  readonly #changed = new Emitter<void>();
+  /** Fires when the address has changed. */
+  readonly onDidChange = this.#changed.event;
   #current: { type: PageAddress['type']; page: PageController; session: PageSession } | null = null;
 
   constructor(root: HTMLElement, context: FlowContext) {
@@ -54,12 +61,13 @@ export class Router {
     this.#current?.session.receive({ type: 'ready' });
   }
 
-  #show({ type, pageKey }: PageAddress, method: 'pushState' | 'replaceState'): PageController | null {
+  #show({ type, pageKey, tab }: PageAddress, method: 'pushState' | 'replaceState'): PageController | null {
     const page = createPage(this.#context, type, pageKey);
     if (page === null) return null;
     this.#current?.session.dispose();
-    history[method](null, '', formatAddress({ type, pageKey }));
-    let shownKey = page.pageKey;
+    history[method](null, '', formatAddress({ type, pageKey, tab }));
+    if (tab !== undefined) void page.handle({ kind: 'input', name: tabInput, value: tab });
+    let shown: PageAddress = { type, pageKey: page.pageKey, tab };
     const container = document.createElement('div');
     this.#root.replaceChildren(container);
     const show = mountPage(container, {
@@ -71,24 +79,42 @@ export class Router {
       loadLayout: (id) => loadPreference(`layout.${type}.${id}`),
       saveLayout: (id, layout) => savePreference(`layout.${type}.${id}`, layout),
       supports: isSupported,
+      addressOf: (action) => {
+        const address = addressOfAction(this.#context.model, action);
+        return address && formatAddress(address);
+      },
     });
     const session = new PageSession(this.#context, page, {
       type,
       isVisible: () => !document.hidden,
       setTitle: () => undefined,
-      post(message) {
-        if (message.pageKey !== shownKey)
-          history.replaceState(null, '', formatAddress({ type, pageKey: message.pageKey }));
-        shownKey = message.pageKey;
+      hasOwnNavigation: true,
+      post: (message) => {
+        const next = {
+          type,
+          pageKey: message.pageKey,
+          tab: message.head === null ? shown.tab : tabOf(type, message.head),
+        };
+        if (next.pageKey !== shown.pageKey || next.tab !== shown.tab) {
+          history.replaceState(null, '', formatAddress(next));
+          this.#changed.fire();
+        }
+        shown = next;
         show(message);
       },
     });
     this.#current = { type, page, session };
     session.receive({ type: 'ready' });
-    const link = container.querySelector<HTMLElement>('.page-nav [aria-current=page]');
-    link?.parentElement?.scrollTo({ left: link.offsetLeft - innerWidth / 2 });
+    this.#changed.fire();
     return page;
   }
+}
+
+/** The cluster page has its tab in its key. */
+function tabOf(type: PageAddress['type'], { tabs }: PageHead): string | undefined {
+  return type === 'proxbox.haStatus'
+    ? undefined
+    : tabs?.options.slice(1).find(({ isSelected }) => isSelected)?.value;
 }
 
 /** The console has no tree, and its connection has no settings. */

@@ -8,13 +8,13 @@ import { summarizeQuorum } from '../ui/quorum/quorumSummary.ts';
 import { escapeIcons } from '../ui/text/markdown.ts';
 import { showCommands } from './commandMenus.ts';
 import type { CatchUpMonitor } from './connection/catchUpMonitor.ts';
-import { iconButton } from './dialogs/dialog.ts';
+import { button, iconButton } from './dialogs/dialog.ts';
 import { icon, iconText } from './dialogs/iconText.ts';
 import { signOut } from './signIn.ts';
 import { chooseTheme, chosenTheme, themes } from './theme.ts';
 import { webMessages } from './webMessages.ts';
 
-/** Draws the bar above every page: the worst problem of the fleet, search, commands and the account. */
+/** Draws the bar above every page: search, the worst problem of the fleet, Create and the account. */
 export function mountTopBar(root: HTMLElement, context: FlowContext, catchUp: CatchUpMonitor): void {
   const { host, model, clock } = context;
   const search = () => host.runCommand('proxbox.view.search');
@@ -26,16 +26,17 @@ export function mountTopBar(root: HTMLElement, context: FlowContext, catchUp: Ca
     if (nextTickMs !== null) timer = setTimeout(draw, nextTickMs);
     document.documentElement.classList.toggle('stale', staleSinceMs !== null);
     render(
-      html`<div class="top-row"><strong class="product">${webMessages.product()}</strong>
+      html`<div class="top-row">
+        <button type="button" class="search-field" aria-keyshortcuts="Control+K Meta+K" @click=${search}>${icon('search')}<span class="hint">${webMessages.searchHint()}</span><kbd aria-hidden="true">${webMessages.searchKey()}</kbd></button>
         <button type="button" class="fleet-status ${background}" @click=${() => host.runCommand(target.command, target.argument)}>${iconText(text)}</button>
-        ${iconButton('search', webMessages.search(), search)}
-        ${iconButton('menu', webMessages.commands(), () => showCommands(context))}
+        ${canCreate(context) ? button(webMessages.create(), () => showCreateMenu(context), true) : nothing}
         ${iconButton('account', webMessages.account(), () => showAccountMenu(context))}</div>
       <div role="status">${staleSinceMs === null ? nothing : html`<p class="stale-notice">${icon('history')} ${webMessages.catchingUp({ time: formatTime(staleSinceMs) })}</p>`}</div>`,
       root,
     );
   };
   model.onDidChange(draw);
+  context.poller.onDidChange(draw);
   catchUp.onDidChange(draw);
   draw();
   document.addEventListener('keydown', (event) => {
@@ -49,6 +50,25 @@ export function mountTopBar(root: HTMLElement, context: FlowContext, catchUp: Ca
     event.preventDefault();
     void (isSearch ? search() : showCommands(context));
   });
+}
+
+function canCreate({ poller }: FlowContext): boolean {
+  const me = poller.snapshots[0]?.me;
+  return (
+    me?.intent_available === true &&
+    (['intent_create_vm', 'intent_create_lxc'] as const).some((permission) =>
+      hasPermissionAnywhere(me, permission),
+    )
+  );
+}
+
+async function showCreateMenu({ host }: FlowContext): Promise<void> {
+  const items = [
+    { label: `$(vm) ${webMessages.createVm()}`, command: 'proxbox.guest.createVm' },
+    { label: `$(package) ${webMessages.createContainer()}`, command: 'proxbox.guest.createContainer' },
+  ] as const;
+  const choice = await host.pick(items, { title: webMessages.create() });
+  if (choice !== undefined) await host.runCommand(choice.command);
 }
 
 async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {

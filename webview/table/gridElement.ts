@@ -10,7 +10,7 @@ import { gridTemplate } from './gridTemplate.ts';
 const overscanRows = 12;
 const headerRows = 1;
 const minHeightPx = 240;
-const bottomMarginPx = 34;
+const maxBottomPx = 130;
 
 /**
  * The `<windowed-grid>` element. It fills the rest of the page, and requests the rows that are in view. The table
@@ -106,7 +106,10 @@ export class GridElement extends HTMLElement {
     if (scroller === null || this.#grid?.rowCount === 0) return;
     const topPx = this.getBoundingClientRect().top + window.scrollY;
     const notesPx = this.querySelector<HTMLElement>('.grid-notes')?.offsetHeight ?? 0;
-    const heightPx = Math.max(minHeightPx, Math.floor(window.innerHeight - topPx - notesPx - bottomMarginPx));
+    // The body's padding includes the room for a phone's bottom tabs.
+    const bottomPx =
+      Math.min(Number.parseFloat(getComputedStyle(document.body).paddingBottom), maxBottomPx) + 2;
+    const heightPx = Math.max(minHeightPx, Math.floor(window.innerHeight - topPx - notesPx - bottomPx));
     scroller.style.maxHeight = `${heightPx}px`;
     const rowPx = this.querySelector('tr[data-id]')?.getBoundingClientRect().height ?? 0;
     if (heightPx !== this.#heightPx || (rowPx > 0 && rowPx !== this.#rowPx)) {

@@ -81,7 +81,7 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
     ${row.cells.map(({ line, hint }, column) =>
       column === 0
         ? html`<th scope="row" aria-description=${hint}>${rowMenuButton(row.id, row.label)}${renderLine(line)}</th>`
-        : html`<td class=${cellClassOf(columns[column])} aria-description=${hint}>${renderLine(line)}</td>`,
+        : html`<td class=${cellClassOf(columns[column])} data-column=${columns[column]?.id ?? nothing} aria-description=${hint}>${renderLine(line)}</td>`,
     )}
   </tr>`;
 }

@@ -1,7 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/pageElements.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
-import { actionLink } from '../links.ts';
+import { addressOf } from '../host.ts';
+import { actionLink, opensElsewhere } from '../links.ts';
 import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { age, deadlineTimer, withAge } from '../timers.ts';
@@ -88,7 +89,7 @@ export function tableRow(
           }${
             row.open === undefined
               ? renderCell(cell)
-              : html`<a href="#" tabindex="-1" class=${cell.text.length <= maxOneLineNameLength ? 'name' : nothing} @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
+              : html`<a href=${addressOf(row.open) ?? '#'} tabindex="-1" class=${cell.text.length <= maxOneLineNameLength ? 'name' : nothing} @click=${(event: MouseEvent) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
           }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${position.isWide ? nothing : secondLine(columns, row)}</th>`
         : html`<td class=${classNames}>${withLink(cell, renderCell(cell, row.cells[columns[0]?.id ?? '']?.text))}</td>`;
     })}
@@ -122,9 +123,10 @@ function twistie({ id }: TableRow, isOpen: boolean, actions: RowActions): Templa
   return html`<span class="twistie" aria-hidden="true" @click=${toggle} @dblclick=${(event: Event) => event.stopPropagation()}>${arrow(isOpen)}</span>`;
 }
 
-function onLinkClick(event: Event, row: TableRow, actions: RowActions): void {
-  event.preventDefault();
+function onLinkClick(event: MouseEvent, row: TableRow, actions: RowActions): void {
   event.stopPropagation();
+  if (row.open !== undefined && opensElsewhere(event, row.open)) return;
+  event.preventDefault();
   actions.open(row);
 }
 

@@ -1,4 +1,4 @@
-import { formatNameList } from '../../base/format.ts';
+import { formatCount, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
@@ -19,7 +19,8 @@ export function checkBackups(allGuests: readonly Guest[]): CheckResult {
     items: guestItem(
       guests.filter((guest) => hasUsableBackup(guest) === false),
       { kind: 'noBackup', severity: 'warning', query: 'is:no-backup' },
-      (guest, total) => (total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: total })),
+      (guest, total) =>
+        total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: formatCount(total) }),
     ),
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
   };
@@ -56,7 +57,9 @@ export function checkGuestDetails(
         ),
         { kind: 'excludedDisks', severity: 'info' },
         (guest, total) =>
-          total === 1 ? messages.excludedDisk({ guest }) : messages.excludedDisks({ count: total }),
+          total === 1
+            ? messages.excludedDisk({ guest })
+            : messages.excludedDisks({ count: formatCount(total) }),
       ),
       ...[...expired].flatMap(([name, owners]) =>
         guestItem(
@@ -67,14 +70,17 @@ export function checkGuestDetails(
             severity: 'info',
             query: `snapshot:${name}`,
           },
-          (_guest, total) => messages.expiredSnapshots({ count: total, name: plainText(name, 60) }),
+          (_guest, total) =>
+            messages.expiredSnapshots({ count: formatCount(total), name: plainText(name, 60) }),
         ),
       ),
       ...guestItem(
         where((details) => hasOldSnapshot(toProtection(details), nowMs)),
         { kind: 'oldSnapshots', severity: 'info', query: 'is:old-snapshot' },
         (guest, total) =>
-          total === 1 ? messages.oldSnapshot({ guest, days }) : messages.oldSnapshots({ count: total, days }),
+          total === 1
+            ? messages.oldSnapshot({ guest, days })
+            : messages.oldSnapshots({ count: formatCount(total), days }),
       ),
     ],
     notChecked: count === 0 ? [] : [messages.guestsNotChecked({ count })],

@@ -119,7 +119,16 @@ class AlarmPage extends BasePage implements PageController {
       subtitle: alarmSourceName(model, alarm),
       state: [
         severitySpan(severityOf(alarm)),
-        ...(alarm.acknowledged === null ? [] : [{ strong: messages.acknowledged() }]),
+        ...(alarm.acknowledged === null
+          ? []
+          : [
+              {
+                strong:
+                  alarm.acknowledged.silenceId === undefined
+                    ? messages.isAcknowledged()
+                    : messages.isSilenced(),
+              },
+            ]),
       ],
       buttons: alarm.acknowledged === null ? [acknowledge] : [],
       blocks: alarmDetails(model, alarm).map((block): PageBlock => ({ ...block, id: `alarm-${block.kind}` })),

@@ -12,6 +12,8 @@ export const alarmViewMessages = defineMessages('alarmView', {
   all: 'All',
   unacknowledged: 'Not acknowledged',
   acknowledged: 'Acknowledged or silenced',
+  isAcknowledged: 'Acknowledged',
+  isSilenced: 'Silenced',
   clearFilters: 'Clear Filters',
   showMore: 'Show More',
   shownOfTotal: 'Showing {shown} of {total} alarms.',

@@ -50,7 +50,7 @@ export const changeTextMessages = defineMessages('changeText', {
 
   enableWritesTitle: 'Enable Write Access for {cluster}',
   enableWritesPrompt:
-    'All users of {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
+    'All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
   turnOnWrites: 'Enable Write Access…',
   enableOwnWritesPrompt: 'Proxbox will be able to change {cluster}. Type {expected} to continue.',
 });

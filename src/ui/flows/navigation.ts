@@ -21,11 +21,15 @@ const destinations: readonly (readonly [type: PageType, label: string, command?:
   ['proxbox.timeline', messages.historyLink(), 'proxbox.cluster.timeline'],
 ];
 
-/** Returns the navigation row for a page of this type. */
-export function navigationRow(
-  { model, poller }: FlowContext,
-  current: string,
-): NonNullable<PageHead['navigation']> {
+/** A page about the whole fleet. `count` is the number of things on it that wait for the user. */
+export interface Destination {
+  readonly type: PageType;
+  readonly label: string;
+  readonly count: number;
+}
+
+/** Lists the pages that every page links to. */
+export function navigationDestinations({ model, poller }: FlowContext): Destination[] {
   if (model.connections.length === 0) return [];
   const count = pendingDecisionCount(poller.snapshots);
   const hasChanges = model.connections.some(
@@ -34,11 +38,16 @@ export function navigationRow(
   );
   return destinations
     .filter(([, , command]) => command !== undefined || hasChanges)
-    .map(([type, label]) => ({
-      label: type === 'proxbox.approvalList' && count > 0 ? `${label} (${count})` : label,
-      isCurrent: type === current,
-      action: { kind: 'input', name: navigationInput, value: type },
-    }));
+    .map(([type, label]) => ({ type, label, count: type === 'proxbox.approvalList' ? count : 0 }));
+}
+
+/** Returns the navigation row for a page of this type. */
+export function navigationRow(context: FlowContext, current: string): NonNullable<PageHead['navigation']> {
+  return navigationDestinations(context).map(({ type, label, count }) => ({
+    label: count > 0 ? `${label} (${count})` : label,
+    isCurrent: type === current,
+    action: { kind: 'input', name: navigationInput, value: type },
+  }));
 }
 
 /** Opens a page of the navigation row. */

@@ -16,6 +16,8 @@ import { runPageAction } from './pageAction.ts';
 export interface PageSurface {
   /** Identifies the page in the log. */
   readonly type: string;
+  /** Whether the host shows the links to the main pages, so that the page needs no navigation row. */
+  readonly hasOwnNavigation?: boolean;
   isVisible(): boolean;
   setTitle(title: string): void;
   post(message: NonNullable<ReturnType<PageDiffer['computeUpdate']>>): void;
@@ -102,7 +104,7 @@ export class PageSession implements Disposable {
   #send(): void {
     if (!this.#surface.isVisible()) return;
     const nowMs = this.#context.clock.now();
-    const navigation = navigationRow(this.#context, this.#surface.type);
+    const navigation = this.#surface.hasOwnNavigation ? [] : navigationRow(this.#context, this.#surface.type);
     const content = { ...this.#page.build(nowMs), navigation };
     this.#surface.setTitle(content.tab);
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);

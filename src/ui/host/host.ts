@@ -34,11 +34,16 @@ export interface Host {
   confirm(confirmation: Confirmation): Promise<boolean>;
   /** Shows a modal dialog, and resolves to the ID of the selected button. */
   ask<Id extends string>(question: string, detail: string, buttons: Buttons<Id>): Promise<Id | undefined>;
-  /** Shows a notification. It resolves only when the notification is closed, which may never happen. */
+  /**
+   * Shows a notification. It resolves only when the notification is closed, which may never happen.
+   *
+   * @param outdated resolves when the text is no longer true. A host that can withdraw the notification does so.
+   */
   notify<Id extends string = never>(
     severity: 'info' | 'warning' | 'error',
     text: string,
     buttons?: Buttons<Id>,
+    outdated?: Promise<void>,
   ): Promise<Id | undefined>;
   /** Shows progress while a task runs. `increment` is in percentage points. */
   progress<T>(

@@ -1,10 +1,11 @@
 import { compareNatural } from '../../base/text.ts';
-import type { MapBlock, MapNode } from '../../contract/clusterMap.ts';
+import { isCrowded, type MapBlock, type MapNode } from '../../contract/clusterMap.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { notReportedState } from '../../domain/states/states.ts';
+import { nodeRowLabel } from '../../domain/states/nodeStates.ts';
+import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -22,11 +23,12 @@ export function clusterMap(model: FleetModel, entry: ClusterEntry, changes: MapC
   const toMapNode = (node: ClusterNode): MapNode => {
     const id = model.nodeId(entry.id, node.name);
     const change = changes.nodes?.get(node.name);
+    const state = displayedState(model, id) ?? notReportedState();
     return {
       id,
       name: nameText(node.name),
       menuTags: menuTags(model, id),
-      state: change?.state ?? withHealthyTone(displayedState(model, id) ?? notReportedState('')),
+      state: change?.state ?? withHealthyTone(withLabel(state, nodeRowLabel(node, state))),
       isPredicted: change?.state !== undefined,
       memory: nodeMemory(model, entry, node, change),
       button: changes.button?.(node.name) ?? null,
@@ -39,4 +41,9 @@ export function clusterMap(model: FleetModel, entry: ClusterEntry, changes: MapC
     predictionLabel: changes.isPrediction ? mapMessages.prediction() : null,
     nodes: nodes.map(toMapNode),
   };
+}
+
+/** Returns the label of the button that assumes a node's failure. It must fit next to the node's name. */
+export function whatIfLabel(model: FleetModel, clusterId: string): string {
+  return isCrowded(model.index(clusterId).ids.node.size) ? mapMessages.whatIf() : mapMessages.whatIfItFails();
 }

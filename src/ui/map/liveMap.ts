@@ -6,7 +6,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
-import { clusterMap } from './clusterMap.ts';
+import { clusterMap, whatIfLabel } from './clusterMap.ts';
 import type { GuestChange } from './mapChanges.ts';
 import { mapMessages as messages } from './mapMessages.ts';
 
@@ -29,7 +29,10 @@ export function liveMap(model: FleetModel, entry: ClusterEntry): MapBlock {
     button: (node) =>
       entry.record.mode === 'standalone' || model.isOffline(entry.id, node)
         ? null
-        : { label: messages.whatIfItFails(), action: { kind: 'whatIf', id: model.nodeId(entry.id, node) } },
+        : {
+            label: whatIfLabel(model, entry.id),
+            action: { kind: 'whatIf', id: model.nodeId(entry.id, node) },
+          },
   });
 }
 

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { MapGuest, MapNode } from '../../contract/clusterMap.ts';
+import { isCrowded, type MapGuest, type MapNode } from '../../contract/clusterMap.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -15,8 +15,8 @@ import { mapMessages as messages } from './mapMessages.ts';
 
 /** Selects and describes the guests that the map draws on a node. */
 
-/** Affected guests are drawn by name up to this number, however many nodes there are. */
-const maxAffected = 10;
+/** Affected guests are drawn by name up to this number. */
+const maxAffected = { normal: 10, crowded: 4 };
 const maxMarkers = 120;
 
 /** A guest on one node of the map. A guest that moves has two. */
@@ -32,7 +32,7 @@ export interface Placement {
 function namedGuestLimit(nodeCount: number): number {
   if (nodeCount <= 2) return 24 / nodeCount;
   if (nodeCount <= 5) return 6;
-  return nodeCount <= 10 ? 3 : 0;
+  return isCrowded(nodeCount) ? 0 : 3;
 }
 
 /** Groups the guests that move by their target node. */
@@ -72,7 +72,10 @@ export function nodeGuests(
       a.guest.vmid - b.guest.vmid,
   );
   const affectedCount = placements.filter((placement) => rank(placement) < ranks.running).length;
-  const limit = Math.max(namedGuestLimit(nodeCount), Math.min(affectedCount, maxAffected));
+  const limit = Math.max(
+    namedGuestLimit(nodeCount),
+    Math.min(affectedCount, maxAffected[isCrowded(nodeCount) ? 'crowded' : 'normal']),
+  );
   const named = placements.slice(0, limit).map((placement) => toMapGuest(model, placement));
   const others = placements.slice(limit);
   const added = changes.nodes?.get(node)?.added;
@@ -134,6 +137,7 @@ function toMapGuest(model: FleetModel, placement: Placement): MapGuest {
 function noteOf({ guest, role, state, change }: Placement): string {
   if (role === 'arriving') {
     const bytes = expectedMemoryBytes(guest);
+    if (state.tone === 'neutral') return messages.notStarted();
     return bytes === null || state.tone !== 'busy'
       ? state.shortLabel
       : messages.addedMemory({ size: formatBytes(bytes) });

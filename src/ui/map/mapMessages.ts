@@ -5,6 +5,8 @@ export const mapMessages = defineMessages('map', {
   caption: 'Nodes and guests of {cluster}',
   prediction: 'Prediction. Nothing has been changed.',
   whatIfItFails: 'What if it fails?',
+  whatIf: 'What if?',
+  notStarted: 'Stopped',
   memory: 'Memory {percent}',
   memoryChange: 'Memory {before} → {after}',
   memoryUnknown: 'Memory unknown',

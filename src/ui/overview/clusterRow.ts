@@ -29,6 +29,7 @@ import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdic
 
 /** A cluster's statistics and the cells that show them. The cells are built when they are first read. */
 export interface ClusterRow extends ClusterStats, ClusterTableRow {
+  /** The state of its backup jobs. Guests without a backup or a job are counted separately. */
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
   readonly isFullyChecked: boolean;
@@ -55,7 +56,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     ...stats,
     id,
     tone: healthTone(stats),
-    backupTone: verdicts.backups.tone,
+    backupTone: verdicts.backups.query === undefined ? verdicts.backups.tone : 'notice',
     isFullyChecked: !tones.includes('unknown') && uncheckedCount === 0,
     isAtRisk,
     get menuTags() {
@@ -121,7 +122,7 @@ function clusterCells(
 }
 
 /** Returns the tone of a cluster's health. A healthy standalone node is green, although quorum does not apply to it. */
-export function healthTone({ state, context }: ClusterStats): Tone {
+export function healthTone({ state, context }: Pick<ClusterStats, 'state' | 'context'>): Tone {
   if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
   return context.staleReason === null ? 'ok' : 'unknown';
 }

@@ -1,4 +1,4 @@
-import { formatAge } from '../../base/format.ts';
+import { formatAge, formatCount } from '../../base/format.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
@@ -134,8 +134,8 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
   // The totals above the table count these guests, so their row names them first.
   if (withoutBackupCount > 0)
     return {
-      label: messages.withoutBackupCount({ count: withoutBackupCount }),
-      tone: 'notice',
+      label: messages.withoutBackupCount({ count: formatCount(withoutBackupCount) }),
+      tone: 'warn',
       hint: messages.backupsNotFound({ count: withoutBackupCount }),
       query: 'is:no-backup',
     };

@@ -83,7 +83,7 @@ export function failureVerdict(
           : [shownCause.reason]),
         ...(isOnlyUnmanaged ? [messages.onlyUnmanagedDown()] : []),
         ...details,
-        isExact ? messages.exact() : messages.approximate(),
+        ...(isExact ? [] : [messages.approximate()]),
       ],
       ...(nextStepText === '' ? {} : { nextStep: nextStepText }),
     },

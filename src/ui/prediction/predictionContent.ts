@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { MapBlock } from '../../contract/clusterMap.ts';
+import { isCrowded, type MapBlock } from '../../contract/clusterMap.ts';
 import type { Block, Line, PageBlock, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -84,6 +84,10 @@ export function predictionContent(
   const result = mode === 'failure' ? withCondition(headline, scenario.nodes, offlineNodes) : headline;
   const isUnanswered =
     mode === 'failure' && scenario.nodes.length + offlineNodes.length === 0 && tone === 'ok';
+  const map: PageBlock = { id: 'map', ...context.map };
+  const answers = [...fixSection(context.fixes), ...context.extraBlocks];
+  // The fixes replace the general advice, but none of them brings an offline node back.
+  const advice = context.fixes.length > 0 && offlineNodes.length === 0 ? null : nextStep;
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
   return {
@@ -99,15 +103,14 @@ export function predictionContent(
       bannerBlock({
         ...(isUnanswered
           ? verdictBanner('verdict', { tone: 'busy', icon: 'info' }, messages.selectNode())
-          : verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep)),
+          : verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), advice)),
         isPrediction: true,
       }),
       ...(isUnanswered
         ? []
         : [tiles('figures', ...(isCurrent(context) ? summaryTiles : summaryTiles.map(withoutOkTone)))]),
-      { id: 'map', ...context.map },
-      ...fixSection(context.fixes),
-      ...context.extraBlocks,
+      // A large map would push the answers off the screen.
+      ...(isCrowded(columns.length) ? [...answers, map] : [map, ...answers]),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
       ...list('timeline', messages.timeline(), timeline, true),

@@ -1,9 +1,8 @@
 import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { clusterMap } from '../map/clusterMap.ts';
+import { clusterMap, whatIfLabel } from '../map/clusterMap.ts';
 import type { NodeChange } from '../map/mapChanges.ts';
-import { mapMessages } from '../map/mapMessages.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { PredictionMode, PredictionReport } from './predictionReport.ts';
 
@@ -27,7 +26,7 @@ export function predictionMap(
     if (mode === 'maintenance') return selected.includes(node) ? null : messages.checkThisNode();
     // An offline node is part of every prediction.
     if (offlineNodes.includes(node)) return null;
-    return selected.includes(node) ? messages.undo() : mapMessages.whatIfItFails();
+    return selected.includes(node) ? messages.undo() : whatIfLabel(model, entry.id);
   };
   return clusterMap(model, entry, {
     isPrediction: true,

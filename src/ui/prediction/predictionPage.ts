@@ -8,7 +8,7 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
 import { withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { type AddedGuests, fitAddedGuests } from '../../domain/prediction/addedGuests.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { downVmids } from '../../domain/prediction/predictFailure.ts';
@@ -56,6 +56,21 @@ const paramsSchema = z.union([
 /** Returns the key that identifies the page for a scenario. */
 export function predictionPageKey({ clusterId, nodes, mode }: PredictionParams): string {
   return JSON.stringify([clusterId, nodes, mode]);
+}
+
+/**
+ * Returns the key of What If for the nodes among some records. Without a node, it shows the failure that the cluster
+ * tolerates least, if there is one. Returns `null` if the first record belongs to no cluster.
+ */
+export function whatIfPageKey(model: FleetModel, recordIds: readonly string[]): string | null {
+  const clusterId = model.clusterIdOf(recordIds[0] ?? '');
+  if (clusterId === undefined) return null;
+  const selected = [...new Set(recordIds)]
+    .filter((id) => model.clusterIdOf(id) === clusterId)
+    .flatMap((id) => model.node(id)?.name ?? []);
+  const worstNode = model.failureTolerance(clusterId)?.worstNode;
+  const nodes = selected.length > 0 || worstNode === undefined ? selected : [worstNode];
+  return predictionPageKey({ clusterId, nodes, mode: 'failure' });
 }
 
 /** Opens the What If or Maintenance page. It recalculates its prediction whenever the cluster changes. */

@@ -22,7 +22,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   outcome: 'Outcome',
   timeline: 'Timeline',
   timelineStep: 'After {duration}: {event}',
-  selectNode: 'Select "What if it fails?" on a node to see what would happen.',
+  selectNode: 'Select a node on the map to see what would happen if it failed.',
   undo: 'Undo',
   checkThisNode: 'Check this node',
   whatToFix: 'What to fix',
@@ -83,7 +83,6 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestMovesAndFreezesExplanation:
     'The guest will hang on its new node because I/O on storage {storage} will be blocked.',
   unmanagedDown: '{count} {count:guest|guests} not managed by HA will stay down.',
-  exact: 'This prediction is based on the current cluster state.',
   approximate: 'This prediction is approximate. See the caveats below.',
 
   ready: '{node} can be taken out of service.',

@@ -98,6 +98,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
       messages.commandForNode({ node: nameText(step.node) }),
       text(messageText(step.instruction)),
       text([{ code: command }]),
+      text(messages.keepShellOpen()),
       buttons(
         scope.hasSsh ? { ...pageButton('ssh', messages.openTerminal()), isPrimary: true } : null,
         { ...pageButton('console', messages.openNodeShell()), isPrimary: !scope.hasSsh },

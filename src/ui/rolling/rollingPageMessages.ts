@@ -88,6 +88,8 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   openNodeShell: 'Open Node Shell',
   copyCommand: 'Copy Command',
   confirm: 'Verify and Continue',
+  keepShellOpen:
+    'Keep the shell and its window open until the command has finished. Closing or reloading them interrupts it.',
   confirmHint:
     'Open a terminal, check the prefilled command, and press Enter to run it. After it has finished, select Verify and Continue.',
   detectHint:

@@ -2,6 +2,7 @@ import { html, render } from 'lit';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { iconButton } from '../dialogs/dialog.ts';
 import { webMessages } from '../webMessages.ts';
+import { createSash } from './dockSash.ts';
 
 interface ConsoleTab {
   readonly title: string;
@@ -19,6 +20,11 @@ export class ConsoleDock {
     this.#element.className = 'dock';
     this.#element.ariaLabel = webMessages.consoles();
     this.#bar.className = 'dock-bar';
+    this.#element.prepend(createSash());
+    // Leaving the page would end every console, and with it any command that is running there.
+    window.addEventListener('beforeunload', (event) => {
+      if (this.#tabs.size > 0) event.preventDefault();
+    });
   }
 
   /** Adds a tab. The result of `mount` is disposed when the user closes it. */
@@ -42,6 +48,15 @@ export class ConsoleDock {
   #select(selected: ConsoleTab | undefined): void {
     const tabs = [...this.#tabs];
     for (const tab of tabs) tab.element.hidden = tab !== selected;
+    const { classList } = this.#element;
+    classList.toggle('collapsed', selected === undefined);
+    const toggleMaximized = (): void => {
+      classList.toggle('maximized');
+      this.#select(selected ?? tabs.at(-1));
+    };
+    const sizeButton = classList.contains('maximized')
+      ? iconButton('screen-normal', webMessages.restoreConsoles(), toggleMaximized)
+      : iconButton('screen-full', webMessages.maximizeConsoles(), toggleMaximized);
     render(
       html`${tabs.map(
         (
@@ -49,6 +64,7 @@ export class ConsoleDock {
         ) => html`<button type="button" class="control" aria-pressed=${tab === selected} @click=${() => this.#select(tab)}>${tab.title}</button>
         ${iconButton('close', webMessages.closeConsole({ title: tab.title }), () => this.#close(tab))}`,
       )}
+      ${sizeButton}
       ${iconButton(selected ? 'chevron-down' : 'chevron-up', webMessages.toggleConsoles(), () => this.#select(selected ? undefined : tabs.at(-1)))}`,
       this.#bar,
     );

@@ -33,7 +33,7 @@ function addToast(kind: string): HTMLElement {
 
 /** The notifications and progress reports of {@link Host}. */
 export const toasts: Pick<Host, 'notify' | 'progress'> = {
-  notify: (severity, text, buttons) =>
+  notify: (severity, text, buttons, outdated) =>
     new Promise((resolve) => {
       const toast = addToast(severity);
       const close: typeof resolve = (id) => {
@@ -46,6 +46,7 @@ export const toasts: Pick<Host, 'notify' | 'progress'> = {
         html`${icon(severity)}<p>${text}</p>${iconButton('close', webMessages.close(), () => close(undefined))}<div class="dialog-buttons">${actions}</div>`,
         toast,
       );
+      void outdated?.then(() => close(undefined));
       if (severity === 'info') setTimeout(() => close(undefined), infoLifetimeMs);
     }),
   async progress(title, task, options) {

@@ -4,7 +4,7 @@ import { rollingTitle } from '../../../domain/text/rollingLabels.ts';
 import type { RollingEvent } from '../../rolling/rollingEvents.ts';
 import { runPageKey } from '../../rolling/rollingPageKey.ts';
 import { rollingPageMessages } from '../../rolling/rollingPageMessages.ts';
-import { rollingUpdateState } from '../../rolling/rollingStates.ts';
+import { rollingUpdateState, stepKey } from '../../rolling/rollingStates.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { openNodeShell } from './nodeShell.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
@@ -26,13 +26,19 @@ export async function notifyOfRollingEvent(
           count === 0 ? null : rollingPageMessages.unrevertedChangeCount({ count }),
         )
       : messages.manualStep({ title, node: nameText(step.node) });
-  const choice = context.host.notify(state.tone === 'warn' ? 'warning' : 'info', text, {
-    show: rollingPageMessages.showProgress(),
-  });
+  const choice = context.host.notify(
+    state.tone === 'warn' ? 'warning' : 'info',
+    text,
+    { show: rollingPageMessages.showProgress() },
+    step === null ? undefined : stepEnded(context, connectionId, run.run_uuid, stepKey(step)),
+  );
   const entry = context.model
     .clusters()
     .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
-  if (step !== null && entry !== undefined && context.startedRollingUpdates.has(run.run_uuid)) {
+  // Without a terminal, the command would appear in a dialog that interrupts the user. The run's page shows it.
+  const shouldOpenShell =
+    context.host.terminal !== undefined && context.startedRollingUpdates.has(run.run_uuid);
+  if (step !== null && entry !== undefined && shouldOpenShell) {
     const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
     // A failure is only logged. The page shows the error if the user retries from there.
     void openNodeShell(
@@ -48,4 +54,21 @@ export async function notifyOfRollingEvent(
       'proxbox.rollingUpdate.open',
       runPageKey({ connectionId, runUuid: run.run_uuid }),
     );
+}
+
+/** Resolves when a run no longer waits at a manual step. */
+function stepEnded(
+  { poller }: FlowContext,
+  connectionId: string,
+  runUuid: string,
+  key: string,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const subscription = poller.onDidChange(() => {
+      const run = poller.snapshot(connectionId)?.rollingUpdates?.find(({ run_uuid }) => run_uuid === runUuid);
+      if (run?.ended_at === null && run.manual_step !== null && stepKey(run.manual_step) === key) return;
+      subscription.dispose();
+      resolve();
+    });
+  });
 }

@@ -1,4 +1,4 @@
-import { predictionPageKey } from '../../prediction/predictionPage.ts';
+import { predictionPageKey, whatIfPageKey } from '../../prediction/predictionPage.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import { commandMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -13,14 +13,9 @@ export async function openWhatIf(context: FlowContext, argument: unknown, select
   const target =
     knownRecordId(model, argument) ??
     (await pickBySearch(context, 'is:node', commandMessages.selectFailingNode()))?.id;
-  const clusterId = model.clusterIdOf(target ?? '');
-  if (target === undefined || clusterId === undefined) return;
-  const selected = [...new Set([...rowIdsOf(argument, selection), target])]
-    .filter((id) => model.clusterIdOf(id) === clusterId)
-    .flatMap((id) => model.node(id)?.name ?? []);
-  const worstNode = model.failureTolerance(clusterId)?.worstNode;
-  const nodes = selected.length > 0 || worstNode === undefined ? selected : [worstNode];
-  await context.host.openPage('proxbox.whatIf', predictionPageKey({ clusterId, nodes, mode: 'failure' }));
+  const pageKey =
+    target === undefined ? null : whatIfPageKey(model, [target, ...rowIdsOf(argument, selection)]);
+  if (pageKey !== null) await context.host.openPage('proxbox.whatIf', pageKey);
 }
 
 /** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */

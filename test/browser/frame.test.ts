@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { webMessages } from '../../src/web/webMessages.ts';
+import { devices, type Site, startSite } from './consoleHarness.ts';
+
+describe("the browser console's frame", () => {
+  let site: Site;
+  before(async () => {
+    site = await startSite();
+  });
+  afterEach(() => site.closePages());
+  after(() => site.stop());
+
+  it('opens a link in a new tab with Ctrl, and returns to the tab that was selected', async () => {
+    const page = await site.visitAs('administrator', 'guests');
+    const link = page.getByRole('link', { name: 'VM 101 (web-1)' });
+    const [opened] = await Promise.all([
+      page.context().waitForEvent('page'),
+      link.click({ modifiers: ['Control'] }),
+    ]);
+    await opened.waitForURL(site.url('guest?id=lab/101'));
+    await opened.close();
+    assert.equal(new URL(page.url()).pathname, '/ui/guests');
+
+    await link.click();
+    await page.getByRole('tab').nth(3).click();
+    await page.waitForURL(site.url('guest?id=lab/101&tab=backups'));
+    const sidebar = page.getByRole('navigation', { name: webMessages.pagesAndClusters() });
+    await sidebar.getByRole('link', { name: 'prod' }).click();
+    await page.locator('.map-node').first().waitFor();
+    assert.match(await sidebar.locator('[aria-current]').innerText(), /prod/);
+    await page.goBack();
+    await page.locator('[role="tab"][aria-selected="true"]:nth-child(4)').waitFor();
+  });
+
+  it('shows the state of guests on a phone, with problems first', async () => {
+    const page = await site.visitAs('administrator', '', devices.phone);
+    const tabs = page.getByRole('navigation', { name: webMessages.mainPages() });
+    await tabs.getByRole('link').nth(2).tap();
+    const status = page.locator('tr[data-id].edge-warn[data-index="0"] [data-column="status"]');
+    const { x, width } = (await status.boundingBox()) ?? assert.fail();
+    assert.ok(x + width <= devices.phone.viewport.width);
+    await tabs.getByRole('button', { name: webMessages.more() }).tap();
+    await page
+      .getByRole('navigation', { name: webMessages.pagesAndClusters() })
+      .getByRole('link', { name: 'lab' })
+      .tap();
+    await page.locator('.map-node').first().waitFor();
+  });
+
+  it('resizes a console, and asks before a reload closes it', async () => {
+    const page = await site.visitAs('administrator', 'guest?id=lab/101');
+    await page
+      .locator('.head-actions')
+      .getByRole('button', { name: /Console/ })
+      .click();
+    const height = async () => ((await page.locator('.dock').boundingBox()) ?? assert.fail()).height;
+    const initial = await height();
+    await page.getByRole('separator', { name: webMessages.resizeConsoles() }).press('ArrowUp');
+    assert.ok((await height()) > initial);
+    await page.getByRole('button', { name: webMessages.maximizeConsoles() }).click();
+    assert.equal(await height(), devices.desktop.viewport.height);
+
+    const asked = page.waitForEvent('dialog').then(async (dialog) => {
+      await dialog.dismiss();
+      return dialog.type();
+    });
+    await page.evaluate('setTimeout(() => location.reload())');
+    assert.equal(await asked, 'beforeunload');
+    assert.equal(await page.locator('.dock').count(), 1);
+  });
+});
