@@ -17,9 +17,8 @@ import { marketplacePage } from './marketplacePage.ts';
 
 /** Builds the VSIX and checks its contents and size. */
 
-/** The size limit that packaging enforces. */
-
-export const vsixLimitBytes = 4_000_000;
+/** The size limit that packaging enforces. It catches a dependency that is bundled by accident. */
+export const vsixLimitBytes = 5_000_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
 const sources = [

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { ensureVsix, vsixLimitBytes } from '../../scripts/lib/vsix.ts';
+import { ensureVsix } from '../../scripts/lib/vsix.ts';
 import type { Figure } from './figure.ts';
 
 /** Measures the sizes of the shipped files. */
@@ -15,6 +15,6 @@ export async function measureSizes(): Promise<Figure[]> {
   const activation = Number(/([\d.]+) kB\s+loaded at activation/.exec(report)?.[1]);
   return [
     { name: 'code loaded at activation', value: activation, unit: 'kB' },
-    { name: 'VSIX', value: statSync(vsix).size / 1e6, unit: 'MB', goal: vsixLimitBytes / 1e6 },
+    { name: 'VSIX', value: statSync(vsix).size / 1e6, unit: 'MB', goal: 4 },
   ];
 }
