@@ -15,6 +15,7 @@ import {
   hasSettings,
   installVsix,
   quietSettings,
+  readSettingsText,
   startEditorServer,
   writeSettings,
 } from './lib/editorServer.ts';
@@ -152,18 +153,22 @@ async function startDemo(programFolder: string) {
 }
 
 /** Prints where the demo is running, and opens `url`. */
-function reportReady(url: string, { consoleUrl, demoKeys }: Awaited<ReturnType<typeof startDemo>>): void {
+function reportReady(url: string, demo: Awaited<ReturnType<typeof startDemo>> | null): void {
+  const { consoleUrl = null, demoKeys = [] } = demo ?? {};
   if (options.json) {
     process.stdout.write(`${JSON.stringify({ ready: true, url, consoleUrl, demoKeys })}\n`);
     return;
   }
-  const paragraphs = [
-    'Proxbox is running at',
-    `  ${url}`,
+  const keyParagraphs = [
     url === consoleUrl
       ? 'Sign in with one of these keys:'
       : `The demo's browser console is at ${consoleUrl} and accepts these keys:`,
     demoKeys.map(({ actor, apiKey }) => `  ${actor.padEnd(5)} ${apiKey}`).join('\n'),
+  ];
+  const paragraphs = [
+    'Proxbox is running at',
+    `  ${url}`,
+    ...(demo === null ? [] : keyParagraphs),
     'Press Ctrl+C to stop it.',
   ];
   process.stdout.write(`\n${paragraphs.join('\n\n')}\n`);
@@ -205,7 +210,10 @@ async function runWorkbench(): Promise<void> {
   announce('start: starting the workbench …');
   // The workbench joins this demo, so that the browser console shows the same clusters.
   const { publisher, name, version } = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
-  const demo = await startDemo(path.join(serverDir, 'extensions', `${publisher}.${name}-${version}`, 'dist'));
+  const programFolder = path.join(serverDir, 'extensions', `${publisher}.${name}-${version}`, 'dist');
+  // Remove Demo deletes the connection from the settings.
+  const hasDemo = /"kind"\s*:\s*"demo"/.test(readSettingsText(serverDir, 'Machine'));
+  const demo = hasDemo ? await startDemo(programFolder) : null;
   server = await startEditorServer({
     dataDir: serverDir,
     port: Number(options.port ?? (await freePort(lastPort()))),

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type EditorHostName, editorHost, rootDir, testV8Options } from './base.mjs';
 import { findNode } from './node.mjs';
@@ -39,6 +39,11 @@ function settingsFile(dataDir: string, scope: SettingsScope): string {
 /** Whether a server data folder already has user or machine settings. */
 export function hasSettings(dataDir: string, scope: SettingsScope): boolean {
   return existsSync(settingsFile(dataDir, scope));
+}
+
+/** Returns the text of the user or machine settings, which may contain comments. */
+export function readSettingsText(dataDir: string, scope: SettingsScope): string {
+  return readFileSync(settingsFile(dataDir, scope), 'utf8');
 }
 
 /**

@@ -43,6 +43,9 @@ export type ProbeResult =
 /** Default timeout for the whole test. */
 const probeTimeoutMs = 20_000;
 
+/** How long the built-in aggregator may take to start. On a busy machine, that says nothing about the address. */
+const startupTimeoutMs = 60_000;
+
 /** Extends the timeout for slow clusters, to allow for startup and two consecutive API calls. */
 function probeTimeoutFor(setting: ConnectionSetting): number {
   const callTimeoutSeconds = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
@@ -65,11 +68,19 @@ export async function probeConnection(
     const result = await new Promise<ProbeResult>((resolve) => {
       /** The partial result to return on timeout, if some addresses have not responded. */
       let partialResult: ProbeResult | null = null;
+      const timeOutAfter = (delayMs: number) =>
+        disposables.add(
+          systemClock.setTimeout(() => resolve(partialResult ?? { state: 'timedOut' }), delayMs),
+        );
+      let isStarting = setting.kind === 'proxmox';
+      timeOutAfter(probeTimeoutFor(setting) + (isStarting ? startupTimeoutMs : 0));
       const check = (): void => {
         const { state } = connection;
         if (state.kind === 'halted' || state.kind === 'waiting')
           resolve({ state: 'failed', error: state.error });
         if (state.kind !== 'live') return;
+        if (isStarting) timeOutAfter(probeTimeoutFor(setting));
+        isStarting = false;
         const clusters = [...connection.store.list('clusters').values()];
         if (clusters.some((cluster) => cluster.freshness.lastAttemptMs === null)) return;
         if (connection.store.position === null) return;
@@ -99,12 +110,6 @@ export async function probeConnection(
       };
       disposables.add(connection.onDidChangeState(check));
       disposables.add(connection.store.onDidChange(check));
-      disposables.add(
-        systemClock.setTimeout(
-          () => resolve(partialResult ?? { state: 'timedOut' }),
-          probeTimeoutFor(setting),
-        ),
-      );
       signal.addEventListener('abort', () => resolve({ state: 'canceled' }), { once: true });
       disposables.add(connection.watch());
       check();
