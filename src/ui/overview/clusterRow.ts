@@ -89,13 +89,9 @@ function clusterCells(
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' });
   };
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
-  const riskBadge: Span[] =
-    isAtRisk && healthTone(stats) === 'ok'
-      ? [' ', { badge: messages.atRisk(), tone: 'warn', hint: messages.atRiskHint() }]
-      : [];
   const runningAction: PageAction = { kind: 'guests', id, query: 'is:running' };
   return {
-    cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name), ...riskBadge], key: 0 },
+    cluster: { line: [healthIcon(model, stats, isAtRisk), ' ', linkTo(id, stats.name)], key: 0 },
     nodes: nodesCell(model, stats),
     votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
@@ -127,8 +123,9 @@ export function healthTone({ state, context }: Pick<ClusterStats, 'state' | 'con
   return context.staleReason === null ? 'ok' : 'unknown';
 }
 
-function healthIcon(model: FleetModel, stats: ClusterStats): Span {
+function healthIcon(model: FleetModel, stats: ClusterStats, isAtRisk: boolean): Span {
   const tone = healthTone(stats);
+  if (tone === 'ok' && isAtRisk) return { icon: 'shield', tone: 'warn', label: messages.atRisk() };
   const allClear = tone === 'ok' ? allClearState(model, stats.entry.id, []) : null;
   if (allClear?.tone === 'unknown')
     return { icon: toneIcons.unknown, tone: 'unknown', label: allClear.label };

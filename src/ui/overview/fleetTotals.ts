@@ -137,7 +137,7 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     problems.length > 0
       ? problems
       : counts(
-          [atRisk, messages.atRiskCount, clusters('is:at-risk')],
+          [atRisk, messages.atRiskCount, clusters('is:at-risk'), 'warn'],
           [unchecked, messages.uncheckedCount, clusters('is:unchecked')],
         );
   return {

@@ -65,8 +65,7 @@ export const overviewMessages = defineMessages('overview', {
   noMatch: 'No clusters match the filter.',
 
   healthy: 'Healthy',
-  atRisk: 'At risk',
-  atRiskHint: 'Nothing is down, but a check in this row found a risk.',
+  atRisk: 'At risk: nothing is down, but a check in this row found a problem.',
   nodeState: '{node}: {state}',
   nodesSummary: '{online} of {total} nodes online',
   dataAge: '{age} old',
