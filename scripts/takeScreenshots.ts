@@ -1,4 +1,4 @@
-// Takes the screenshots of the README and the Marketplace page from the demo in a real workbench.
+// Takes the screenshots of the README, the guide and the Marketplace page from the demo in a real workbench.
 
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,17 +7,23 @@ import { fileURLToPath } from 'node:url';
 import type { Frame } from 'playwright-core';
 import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
+import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
+import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { guestTableMessages } from '../src/ui/guestTable/guestTableMessages.ts';
+import { attentionListMessages } from '../src/ui/overview/attentionListMessages.ts';
 import { overviewMessages } from '../src/ui/overview/overviewMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
+import { predictionPageMessages } from '../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../src/ui/text/commonMessages.ts';
 import { waitForText } from '../test/e2e/support/pages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';
+import { type AnimationFrame, animatedPng } from './lib/animatedPng.ts';
+import { phonePicture } from './lib/phonePicture.ts';
 
 const folder = fileURLToPath(new URL('../docs/images/', import.meta.url));
 mkdirSync(folder, { recursive: true });
@@ -50,7 +56,8 @@ try {
   await tree.expand('prod');
   await tree.expand('px-04');
   const overview = await showOverview();
-  await overview.getByText(overviewMessages.atRiskCount({ count: 1 }), { exact: true }).waitFor();
+  await overview.locator('#attention tbody tr').first().waitFor();
+  await overview.getByText(attentionListMessages.checking()).waitFor({ state: 'detached' });
   // Backups, Ceph and the predictions arrive later than the clusters.
   await overview.locator('#clusters .codicon-question').first().waitFor({ state: 'detached' });
   await save('console');
@@ -58,12 +65,14 @@ try {
   await save('guests');
   await requestDeletion();
   await save('deletion-request');
-  await failNode();
-  await save('node-lost');
+  await previewRollingUpdate();
+  await save('rolling-update');
+  await recordFailure();
 } finally {
   await workbench.close();
   rmSync(tempDir, { recursive: true });
 }
+writeFileSync(`${folder}phone.png`, await phonePicture());
 
 async function save(name: string): Promise<void> {
   // Move the pointer away, so that no tooltip covers the page.
@@ -85,13 +94,67 @@ async function showTopCpu(): Promise<void> {
   await frame.getByText(guestTableMessages.pending()).first().waitFor({ state: 'detached' });
 }
 
-/** Powers off a node and expands its alarm on the Overview. */
-async function failNode(): Promise<void> {
+async function previewRollingUpdate(): Promise<void> {
+  await workbench.runCommand('View: Close All Editors');
+  await workbench.runCommand('Proxbox: Start Rolling Update…');
+  await workbench.choose(/lab/);
+  await workbench.choose(/Update, and reboot if needed/);
+  await (await workbench.webviewFrame(rollingTitle('update', 'lab'))).locator('tbody tr').first().waitFor();
+}
+
+/** Predicts the failure of a node, and then powers it off. It takes as long as a real failover, about two minutes. */
+async function recordFailure(): Promise<void> {
+  const tree = workbench.tree('Clusters');
+  const frames: AnimationFrame[] = [];
+  const record = async (caption: string, seconds: number): Promise<void> => {
+    await workbench.runCommand('Notifications: Clear All Notifications');
+    frames.push({ png: await captionedScreenshot(caption), seconds });
+  };
+  const showMap = async (): Promise<Frame> => {
+    const tab = clusterPageMessages.tab({ cluster: 'prod' });
+    await workbench.runCommand('View: Close All Editors');
+    await tree.open('prod', tab);
+    return workbench.webviewFrame(tab);
+  };
+  const button = (await showMap()).getByRole('button', { name: /\(px-04\)/ });
+  await button.hover();
+  await record('What if px-04 fails?', 3);
+  await button.click();
+  const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'px-04', count: 1, cluster: 'prod' });
+  await (await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`))
+    .locator('#fixes')
+    .waitFor();
+  await save('what-if');
+  await record('The prediction: three guests restart elsewhere, and one stays down.', 5);
+
   const alarms = (await showOverview()).locator('#alarms');
-  await workbench.tree('Clusters').chooseInContextMenu('px-04', 'Demo > Pull the Plug…');
+  await tree.chooseInContextMenu('px-04', 'Demo > Pull the Plug…');
   await alarms.locator('[aria-expanded="false"]').first().click();
   await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
   await workbench.waitForNotification(/px-04/);
+  await save('node-lost');
+  const map = (await showMap()).locator('.map');
+  await map.locator('.arriving').first().waitFor();
+  await record('px-04 loses power.', 4);
+  await map.locator('.arriving').first().waitFor({ state: 'detached', timeout: 240_000 });
+  await map
+    .locator('.map-node:not(.edge-fail) .edge-ok', { hasText: 'shop-app' })
+    .waitFor({ timeout: 60_000 });
+  await record('Two minutes later, HA has restarted them as predicted.', 5);
+  writeFileSync(`${folder}what-if-then-failure.png`, animatedPng(frames));
+}
+
+async function captionedScreenshot(caption: string): Promise<Buffer> {
+  const { page } = workbench;
+  const style =
+    'position:fixed;inset:0 0 auto;z-index:9999;height:35px;font:600 20px/35px sans-serif;text-align:center;color:#fff;background:#0b5cbd';
+  await page.mouse.move(2, 400);
+  await page.evaluate(
+    `document.body.append(Object.assign(document.createElement('div'), ${JSON.stringify({ id: 'caption', textContent: caption, style })}))`,
+  );
+  const png = await page.screenshot();
+  await page.evaluate("document.getElementById('caption').remove()");
+  return png;
 }
 
 /** Requests a deletion as one user and opens the request as the other. */
