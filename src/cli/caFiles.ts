@@ -5,13 +5,14 @@ import { configFileMessages } from '../contract/config/configFileMessages.ts';
 import { parseCaCertificates } from '../http/caCertificates.ts';
 
 /**
- * Verifies the CA files that the clusters, channels, heartbeat and provider use. Startup does not require them, because a running
+ * Verifies the CA files that the clusters, backup servers, channels, heartbeat and provider use. Startup does not require them, because a running
  * aggregator can report the failing connections as alarms.
  *
  * @throws ConfigError that lists every file that cannot be read or contains no certificate.
  */
 export function requireCaFiles({
   clusters,
+  backupServers,
   oidc,
   notifications: { channels, heartbeat },
 }: ResolvedConfig): void {
@@ -22,6 +23,9 @@ export function requireCaFiles({
           ? checkCaFile(`clusters[${clusterIndex}].endpoints[${index}]`, endpoint)
           : [],
       ),
+    ),
+    ...backupServers.flatMap(({ fingerprint, verifyTls = true, caFile = null }, index) =>
+      fingerprint === undefined ? checkCaFile(`backupServers[${index}]`, { verifyTls, caFile }) : [],
     ),
     ...channels.flatMap(({ type, target }, index) =>
       checkCaFile(`notifications.channels[${index}]${type === 'email' ? '.smtp' : ''}`, target),

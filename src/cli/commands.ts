@@ -3,7 +3,7 @@ import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { backupMessages, peopleMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
-import { addChannel, addCluster } from './init/addCommands.ts';
+import { addBackupServer, addChannel, addCluster } from './init/addCommands.ts';
 import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
 import { setupCommand } from './init/setupCommand.ts';
@@ -33,6 +33,10 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['init', { summary: initMessages.summary, run: setupCommand('init', initialize) }],
   ['add-cluster', { summary: initMessages.addClusterSummary, run: setupCommand('add-cluster', addCluster) }],
   ['add-channel', { summary: initMessages.addChannelSummary, run: setupCommand('add-channel', addChannel) }],
+  [
+    'add-backup-server',
+    { summary: initMessages.addBackupServerSummary, run: setupCommand('add-backup-server', addBackupServer) },
+  ],
   ['wait', { summary: serviceMessages.summary, run: runWaitCommand }],
   ['check', { summary: checkMessages.summary, run: runCheckCommand }],
   ['status', { summary: statusMessages.summary, run: runStatusCommand }],

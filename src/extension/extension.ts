@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
+import { BackupServerFeature } from './backups/backupServerFeature.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
 import { trackPaletteContext } from './commands/paletteContextKeys.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
@@ -31,6 +32,7 @@ export interface TestApi {
   readonly intent: IntentFeature;
   readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
+  readonly backupServers: BackupServerFeature;
   readonly host: HostFeature;
   readonly secretStorage: vscode.SecretStorage;
   readonly logUri: vscode.Uri;
@@ -60,6 +62,7 @@ export function activate(context: vscode.ExtensionContext): TestApi | undefined 
     new ChangesFeature(services, async (event) => (await host.load()).notifyOfRollingEvent(event)),
   );
   const netbox = disposables.add(new NetBoxFeature(services));
+  const backupServers = disposables.add(new BackupServerFeature(services));
   disposables.add(new FailureToleranceFeature(services));
   disposables.add(new NotificationFeature(services));
   disposables.add(new FindingsFeature(services));
@@ -88,6 +91,7 @@ export function activate(context: vscode.ExtensionContext): TestApi | undefined 
         intent,
         changes,
         netbox,
+        backupServers,
         host,
         secretStorage: context.secrets,
         logUri: context.logUri,

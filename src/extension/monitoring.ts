@@ -3,6 +3,7 @@ export { NotificationMonitor } from '../domain/notifications/notificationMonitor
 export { scheduleStartupSummary } from '../domain/notifications/startupSummary.ts';
 export { PredictionMonitor } from '../domain/prediction/predictionMonitor.ts';
 export { paletteContext } from '../ui/palette/paletteContext.ts';
+export { BackupServerView } from './backups/backupServerView.ts';
 export { ChangeViews } from './changes/changeViews.ts';
 export { FindingDiagnostics } from './findings/findingDiagnostics.ts';
 export { NetBoxViews } from './netbox/netboxViews.ts';

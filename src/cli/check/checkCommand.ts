@@ -15,6 +15,7 @@ import { loadConfig, readConfigFile, readSecretsText } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
 import { findTrailingComments } from '../secretsFile.ts';
 import { checkApproverKeys } from './checkApproverKeys.ts';
+import { checkBackupServer } from './checkBackupServer.ts';
 import { checkCluster } from './checkCluster.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
@@ -91,6 +92,7 @@ async function checkConnections(config: ResolvedConfig): Promise<CheckResult[]> 
     byCluster.set(cluster.name, await checkCluster(cluster, config.callDeadlineMs, isWritable));
   });
   const results = [result, ...config.clusters.flatMap(({ name }) => byCluster.get(name) ?? [])];
+  results.push(...(await Promise.all(config.backupServers.map(checkBackupServer))).flat());
   if (config.netbox !== null) results.push(await checkNetBox(config.netbox));
   if (config.oidc !== null) {
     const { checkProvider } = await import('./checkProvider.ts');

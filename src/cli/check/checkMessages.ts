@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const checkMessages = defineMessages('cliCheck', {
   summary: 'validate a configuration and test its connections and privileges',
   description:
-    'Validates a configuration and tests the store, each Proxmox endpoint and its privileges, NetBox, and the identity provider. Does not change anything or send notifications.',
+    'Validates a configuration and tests the store, each Proxmox endpoint and its privileges, the backup servers, NetBox, and the identity provider. Does not change anything or send notifications.',
   offlineOption: 'validate the configuration and its secrets without testing any connection',
   exitCodes:
     'Exit codes:\n  0  all checks passed, possibly with warnings\n  1  a check failed\n  2  invalid arguments or configuration',
@@ -61,6 +61,10 @@ export const checkMessages = defineMessages('cliCheck', {
   noChannel:
     'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
   channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',
+  backupServerConnected: 'Connected to Proxmox Backup Server {version}.',
+  backupServerFailed: 'Cannot read the backup server ({reason}). Check its URL and token.',
+  backupServerUntrusted:
+    "The certificate is not trusted ({reason}). Its fingerprint is {fingerprint}. Compare it with the one on the backup server's dashboard, and then set fingerprint or caFile.",
   netboxConnected: 'Connected to NetBox {version}.',
   netboxFailed: 'Cannot use NetBox ({reason}). Check its URL and token.',
 });

@@ -1,18 +1,19 @@
 import path from 'node:path';
 import { canCreate } from '../check/checkStore.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
-import { readConfigFile } from '../configFile.ts';
+import { loadConfig, readConfigFile } from '../configFile.ts';
 import { extendConfig } from './extendConfig.ts';
 import { defaultConfigFile, type InitOptions, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
+import { printBackupServerHints, setUpBackupServer } from './setUpBackupServer.ts';
 import { chooseChannelType, setUpChannel } from './setUpChannel.ts';
 import { setUpCluster, toClusterEntry } from './setUpCluster.ts';
 import { nextCommand } from './setupCommand.ts';
 
 /** Tests a cluster and adds it to an existing configuration. */
 export async function addCluster(options: InitOptions, prompter: Prompter | null): Promise<void> {
-  const { file, clusters } = openConfig(options);
+  const { file, clusters, backupServers = [] } = openConfig(options);
   requireUnused(options.name, clusters);
   const cluster = await setUpCluster(options, prompter);
   const urls = cluster.endpoints.map(({ url }) => url);
@@ -27,6 +28,18 @@ export async function addCluster(options: InitOptions, prompter: Prompter | null
   prompter?.signal?.throwIfAborted();
   extendConfig(file, ['clusters'], toClusterEntry(cluster));
   reportAdded(cluster.name, file);
+  printBackupServerHints(options, cluster, backupServers);
+  printInfo(initMessages.nextCheck({ command: nextCommand(options, 'check') }));
+}
+
+/** Tests a backup server and adds it to an existing configuration. */
+export async function addBackupServer(options: InitOptions, prompter: Prompter | null): Promise<void> {
+  const { file, backupServers = [] } = openConfig(options);
+  requireUnused(options.name, backupServers);
+  const entry = await setUpBackupServer(options, loadConfig(file), prompter);
+  prompter?.signal?.throwIfAborted();
+  extendConfig(file, ['backupServers'], entry);
+  reportAdded(entry.config.name, file);
   printInfo(initMessages.nextCheck({ command: nextCommand(options, 'check') }));
 }
 

@@ -6,7 +6,7 @@ import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
 
-/** Parses the arguments of `init`, `add-cluster` and `add-channel`. */
+/** Parses the arguments of `init` and the `add-…` commands. */
 
 /** The options of `aggregator init`. Secrets are never options, because other users can see a process's arguments. */
 export interface InitOptions {
@@ -18,6 +18,7 @@ export interface InitOptions {
   readonly caFile?: string;
   /** False with `--no-discover`. */
   readonly discover: boolean;
+  readonly mayBeOff?: true;
   readonly store?: string;
   readonly actor?: string;
   /** The address for other machines, or `none`. */
@@ -32,6 +33,7 @@ export interface InitOptions {
 /** The environment variables from which `init` takes secrets. */
 export const initVariables = {
   token: 'PROXBOX_PVE_TOKEN',
+  backupServerToken: 'PROXBOX_PBS_TOKEN',
   channelUrl: 'PROXBOX_CHANNEL_URL',
   channelToken: 'PROXBOX_CHANNEL_TOKEN',
   channelRecipient: 'PROXBOX_CHANNEL_RECIPIENT',
@@ -45,21 +47,33 @@ export function serviceDirectory(): string | null {
   return process.env.PROXBOX_SERVICE_DIR || null;
 }
 
-export type SetupCommand = 'init' | 'add-cluster' | 'add-channel';
+export type SetupCommand = 'init' | 'add-cluster' | 'add-channel' | 'add-backup-server';
 
 function createSetupCommand(name: SetupCommand) {
   const help = initMessages;
-  const description = {
-    init: help.description,
-    'add-cluster': help.addClusterDescription,
-    'add-channel': help.addChannelDescription,
-  }[name];
+  const [description, nameHelp] = (
+    {
+      init: [help.description, help.nameOption],
+      'add-cluster': [help.addClusterDescription, help.nameOption],
+      'add-channel': [help.addChannelDescription, help.channelNameOption],
+      'add-backup-server': [help.addBackupServerDescription, help.backupServerNameOption],
+    } as const
+  )[name];
   const configHelp = name === 'init' ? help.configOption : help.existingConfigOption;
   const command = createCommand(`proxbox-aggregator ${name}`, description())
     .option('--config <FILE>', configHelp({ file: defaultConfigFile }))
-    .option('--name <NAME>', name === 'add-channel' ? help.channelNameOption() : help.nameOption());
+    .option('--name <NAME>', nameHelp());
   const variables: Record<string, string> = {};
-  if (name !== 'add-channel') {
+  if (name === 'add-backup-server') {
+    command
+      .option('--url <URL>', help.backupServerUrlOption(), collect)
+      .option('--token-file <FILE>', help.tokenFileOption())
+      .option('--fingerprint <SHA256>', help.backupServerFingerprintOption())
+      .option('--ca-file <FILE>', help.caFileOption())
+      .option('--may-be-off', help.mayBeOffOption());
+    variables[initVariables.backupServerToken] = help.backupServerTokenVariable();
+  }
+  if (name === 'init' || name === 'add-cluster') {
     command
       .option('--url <URL>', help.urlOption(), collect)
       .option('--token-file <FILE>', help.tokenFileOption())
@@ -68,7 +82,7 @@ function createSetupCommand(name: SetupCommand) {
       .option('--no-discover', help.noDiscoverOption());
     variables[initVariables.token] = help.tokenVariable();
   }
-  if (name !== 'add-cluster') {
+  if (name === 'init' || name === 'add-channel') {
     command
       .option('--channel <TYPE>', help.channelOption({ types: channelTypes.join(', ') }))
       .option('--mail-from <ADDRESS>', help.mailFromOption())

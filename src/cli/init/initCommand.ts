@@ -16,6 +16,7 @@ import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
 import { defaultConfigFile, type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
+import { printBackupServerHints } from './setUpBackupServer.ts';
 import { chooseChannelType, setUpChannel } from './setUpChannel.ts';
 import { type NewCluster, setUpCluster, toClusterEntry } from './setUpCluster.ts';
 import { type HttpsAccess, offerHttps, setUpHttps } from './setUpHttps.ts';
@@ -100,6 +101,7 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
       ? initMessages.nextChannel({ command: nextCommand(options, 'add-channel') })
       : initMessages.nextTest({ command: nextCommand(options, 'test-notification') }),
   );
+  printBackupServerHints(options, cluster, []);
 }
 
 /** Prints nothing if the Debian package's launcher will start the service, because `wait` then reports on it. */

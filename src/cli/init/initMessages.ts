@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Help, questions and output of `init`, `add-cluster` and `add-channel`. */
+/** Help, questions and output of `init` and the `add-…` commands. */
 export const initMessages = defineMessages('cliInit', {
   summary: 'set up the first cluster and create the first API key',
   description:
@@ -11,6 +11,15 @@ export const initMessages = defineMessages('cliInit', {
   addChannelSummary: 'add a notification channel to the configuration',
   addChannelDescription:
     'Adds a notification channel to the configuration, and its secrets to the secrets file. When run in a terminal, it prompts for missing values.',
+  addBackupServerSummary: 'add a Proxmox Backup Server to the configuration',
+  addBackupServerDescription:
+    'Connects to a Proxmox Backup Server, and adds it to the configuration and its token to the secrets file. When run in a terminal, it suggests the servers that the clusters use, and prompts for missing values.',
+  backupServerNameOption: 'name of the server in alarms (default: its host name)',
+  backupServerUrlOption: 'address of the server, such as pbs.example.net',
+  backupServerFingerprintOption:
+    "SHA-256 fingerprint of its certificate (default: the one in a cluster's storage)",
+  mayBeOffOption: 'raise no alarm while the server is unreachable',
+  backupServerTokenVariable: 'API token of the backup server, as user@realm!tokenid:secret',
   existingConfigOption: 'configuration file to change (default: {file})',
   channelNameOption: 'name of the channel (default: its type)',
   configOption: 'configuration file to create (default: {file})',
@@ -41,6 +50,15 @@ export const initMessages = defineMessages('cliInit', {
   askTokenSecret: 'API token secret (hidden):',
   certificate:
     "This system does not trust the certificate of {subject}, which was issued by {issuer}.\nIts SHA-256 fingerprint is {fingerprint}\nCompare it with the fingerprint shown in Proxmox under the node's System > Certificates.",
+  backupServerInUse: '{url} keeps the backups of {clusters}.',
+  askBackupServer: 'Address of the backup server:',
+  askSuggestedBackupServer: 'Address of the backup server [{url}]:',
+  createPbsToken:
+    'If you have no API token, create a read-only one as root on the backup server:\n\n{commands}',
+  askPbsToken: 'The value that was printed, or another token as user@realm!tokenid:secret (hidden):',
+  backupServerCertificate:
+    "The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one on the backup server's dashboard.",
+  passFingerprint: 'Then pass it as --fingerprint, or use --ca-file.',
   askTrust: 'Do the fingerprints match? [y/N]',
   askChannel: 'Notification channel ({types}) [none]:',
   askChannelUrl: 'Channel URL (hidden):',
@@ -67,6 +85,7 @@ export const initMessages = defineMessages('cliInit', {
   nextStart: 'Start the aggregator: {command}',
   nextTest: 'Send a test notification: {command}',
   nextChannel: 'Add a notification channel: {command}',
+  nextBackupServer: 'Monitor the backup server that this cluster uses: {command}',
   nextCheck: 'Check the configuration: {command}',
   nextReload: 'To apply the change, send the aggregator SIGHUP, or run: systemctl reload proxbox-aggregator',
 
@@ -78,6 +97,11 @@ export const initMessages = defineMessages('cliInit', {
   nameTaken: 'The name {name} is already in use, so nothing was changed. Choose another one with --name.',
   clusterConfigured:
     'This cluster is already configured as {name}, which has the same address or CA. To add another node or a cloned cluster, edit the configuration.',
+  backupServerConfigured: 'This backup server is already configured as {name}.',
+  oneBackupServer: 'Use --url only once. Run the command again for each backup server.',
+  invalidBackupServerUrl: 'The address must be a host name or a URL such as https://pbs.example.net:8007.',
+  invalidPbsToken:
+    'The token must have the format user@realm!tokenid:secret, or be the output of generate-token.',
   channelTypeRequired: 'No channel was added, because no type was chosen. Use --channel.',
   secretsUnused:
     '{file} exists, but the configuration does not use it. Set secretsFile to that file, or move it away.',

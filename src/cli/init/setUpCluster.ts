@@ -8,6 +8,7 @@ import { systemClock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
 import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
 import { type EndpointConfig, endpointConfigSchema } from '../../contract/config/aggregatorConfig.ts';
+import type { SuggestedServer } from '../../contract/config/backupServerSetup.ts';
 import { findPveToken, formatPveToken, parsePastedToken } from '../../contract/config/pveToken.ts';
 import { createTokenCommands } from '../../contract/config/pveumCommands.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
@@ -21,6 +22,7 @@ import {
 } from '../check/probeEndpoint.ts';
 import { CommandError, UsageError, warn } from '../commandLine.ts';
 import { readSecretFile } from '../readSecretFile.ts';
+import { findBackupServers } from './findBackupServers.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
@@ -34,6 +36,7 @@ export interface NewCluster {
   readonly endpoints: readonly Pick<EndpointConfig, 'url' | 'fingerprint' | 'caFile'>[];
   /** The cluster's CA, if an endpoint relies on it. */
   readonly ca: string | null;
+  readonly backupServers: readonly SuggestedServer[];
 }
 
 interface Connection {
@@ -104,8 +107,9 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   if (endpoints.length > 1)
     printInfo(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
   else if (addresses.nodes.length > 1) warn(initMessages.oneEndpoint());
+  const name = options.name ?? clusterNameSchema.safeParse(probe.clusterName).data ?? 'proxmox';
   return {
-    name: options.name ?? clusterNameSchema.safeParse(probe.clusterName).data ?? 'proxmox',
+    name,
     token,
     endpoints: endpoints.map(({ url: address, fingerprint, caFile }) => ({
       url: address,
@@ -113,6 +117,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
       ...(caFile === null ? {} : { caFile }),
     })),
     ca: endpoints.find(({ clusterCa }) => clusterCa !== null)?.clusterCa ?? null,
+    backupServers: await findBackupServers([{ name, endpoints: [trustedEndpoint] }]),
   };
 }
 

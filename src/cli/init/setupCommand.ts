@@ -25,6 +25,6 @@ export function setupCommand(
 /** Returns the command line of a next step, for the user to copy. */
 export function nextCommand({ config = defaultConfigFile }: InitOptions, ...args: string[]): string {
   return ['proxbox-aggregator', ...args, ...(serviceDirectory() === null ? ['--config', config] : [])]
-    .map((word) => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .map((word) => (/^[\w.:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
     .join(' ');
 }

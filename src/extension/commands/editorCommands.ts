@@ -18,6 +18,7 @@ import type { Services } from '../services.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { CommandHandler } from './commandRegistry.ts';
 import { addConnection } from './connection/addConnection.ts';
+import { editBackupServers } from './connection/editBackupServers.ts';
 import { editChannels } from './connection/editChannels.ts';
 import { editConnection, removeConnection, selectConnections } from './connection/manageConnections.ts';
 import { reviewCertificate } from './connection/reviewCertificate.ts';
@@ -85,6 +86,7 @@ export function editorCommands(
     'proxbox.connection.updateKey': (argument) => updateKey(services, argument),
     'proxbox.connection.reviewCertificate': (argument) => reviewCertificate(services, argument),
     'proxbox.connection.select': () => selectConnections(services),
+    'proxbox.backupServer.add': (argument) => editBackupServers(services, context.host, argument),
     'proxbox.notifications.setUp': (argument) => editChannels(services, context.host, argument),
     'proxbox.netbox.connect': () => connectNetBox(services),
     'proxbox.netbox.disconnect': () => disconnectNetBox(services),

@@ -8,7 +8,7 @@ import type { NetBoxClient } from '../../client/netboxClient.ts';
 import type { ConnectionSetting, ParsedConnections, SettingProblem } from '../settings/connectionSettings.ts';
 import { getUserSetting, setUserSetting } from '../settings/userSettings.ts';
 import type { ConnectionSecret, ConnectionSecrets } from '../storage/connectionSecrets.ts';
-import { channelsSecretId } from '../storage/connectionSecrets.ts';
+import { backupServersSecretId, channelsSecretId } from '../storage/connectionSecrets.ts';
 import type { OpenedConnection } from './openConnection.ts';
 
 /** Keeps the open connections in sync with the `proxbox.connections` setting. */
@@ -159,6 +159,7 @@ export class ConnectionRegistry implements Disposable {
   async #forget(connectionId: string): Promise<void> {
     await this.ready;
     await this.#secrets.delete(channelsSecretId(connectionId));
+    await this.#secrets.delete(backupServersSecretId(connectionId));
     await this.#secrets.delete(connectionId);
     this.#backend?.retireStore(connectionId);
   }

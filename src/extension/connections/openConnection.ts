@@ -14,10 +14,13 @@ import { createHttpTransport } from '../../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../../client/intentClient.ts';
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
 import type { AggregatorConfigInput } from '../../contract/config/aggregatorConfig.ts';
+import type { BackupServerConfig } from '../../contract/config/backupServerConfig.ts';
 import { type NewChannel, withInlineSecrets } from '../../contract/config/channelSetup.ts';
 import type { ThresholdsConfig } from '../../contract/config/thresholdsConfig.ts';
 import { toActorName } from '../../contract/intent/actorName.ts';
+import type { BackupServer } from '../../contract/model/storage/backupServer.ts';
 import type { ChannelTestResult } from '../../contract/notificationRoutes.ts';
+import { routes } from '../../contract/routes.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
 import { startEmbeddedAggregator } from '../aggregatorHost.ts';
@@ -26,7 +29,7 @@ import { joinDemo, stopDemo } from '../demo/sharedDemo.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReadResult } from '../storage/connectionSecrets.ts';
-import { channelsSecretId } from '../storage/connectionSecrets.ts';
+import { backupServersSecretId, channelsSecretId } from '../storage/connectionSecrets.ts';
 import { connectionStoreFile } from '../storage/connectionStores.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 import type { RemoteWindow } from './networkHints.ts';
@@ -182,6 +185,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         ...(await proxmoxConfig(setting, options.secrets)),
         ...storeConfigSection(setting, options),
         ...(await netboxConfigSection(setting, options)),
+        backupServers: await savedBackupServers(setting, options),
         notifications: {
           channels: (await savedChannels(setting, options)).map((channel) => ({
             ...withInlineSecrets(channel),
@@ -252,12 +256,42 @@ export async function savedChannels(
   return result?.state === 'found' && result.secret.kind === 'channels' ? result.secret.channels : [];
 }
 
+/** Returns the backup servers of a direct connection with their tokens. One that is only being tested has none. */
+export async function savedBackupServers(
+  { id }: ProxmoxSetting,
+  { storeFolder, secrets }: OpenConnectionOptions,
+): Promise<BackupServerConfig[]> {
+  const result = storeFolder === null ? null : await secrets.read(backupServersSecretId(id));
+  if (result?.state === 'unreadable') throw secretError(result.reason);
+  return result?.state === 'found' && result.secret.kind === 'backupServers' ? result.secret.servers : [];
+}
+
 /** Sends a test message through a temporary aggregator, which has no clusters and therefore no alarms to send. */
-export async function testChannel(
+export function testChannel(
   channel: NewChannel,
-  { programFolder, logger, proxy }: OpenConnectionOptions,
+  options: OpenConnectionOptions,
 ): Promise<ChannelTestResult[]> {
   const config = { clusters: [], notifications: { channels: [withInlineSecrets(channel)] } };
+  return withTemporaryAggregator(config, options, (client) => client.testChannels());
+}
+
+/** Reads a backup server through a temporary aggregator. */
+export async function testBackupServer(
+  server: BackupServerConfig,
+  options: OpenConnectionOptions,
+): Promise<BackupServer | undefined> {
+  const config = { clusters: [], backupServers: [server] };
+  const { servers } = await withTemporaryAggregator(config, options, ({ call }) =>
+    call(routes.backupServers),
+  );
+  return servers[0];
+}
+
+function withTemporaryAggregator<T>(
+  config: AggregatorConfigInput,
+  { programFolder, logger, proxy }: OpenConnectionOptions,
+  use: (client: IntentClient) => Promise<T>,
+): Promise<T> {
   const client = new EmbeddedClient(
     () =>
       startEmbeddedAggregator(config, ['test'], {
@@ -268,9 +302,7 @@ export async function testChannel(
       }),
     ({ url, identities }) => connectEmbedded(url, () => identities[0].apiKey, logger),
   );
-  return createIntentClient(async () => client)
-    .testChannels()
-    .finally(() => client.dispose());
+  return use(createIntentClient(async () => client)).finally(() => client.dispose());
 }
 
 /** A connection that is only being tested has no store. */

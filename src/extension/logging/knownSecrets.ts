@@ -36,6 +36,8 @@ function valuesOf(secret: ConnectionSecret): string[] {
       return [secret.token, secret.token.slice(secret.token.indexOf('.') + 1)];
     case 'channels':
       return secret.channels.flatMap(({ secrets }) => Object.values(secrets));
+    case 'backupServers':
+      return secret.servers.map(({ token = '' }) => token.slice(token.lastIndexOf(':') + 1));
     case 'proxmox':
       return Object.values(secret.tokens).flatMap((token) => [token, parsePveToken(token)?.secret ?? token]);
   }

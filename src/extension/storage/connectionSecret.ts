@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { backupServerListSchema } from '../../contract/config/backupServerConfig.ts';
 import { channelSchema } from '../../contract/config/notificationConfig.ts';
 
-/** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, the NetBox token, or channels. */
+/** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, the NetBox token, channels or backup servers. */
 const connectionSecretSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('aggregator'), apiKey: z.string().min(1) }),
   z.strictObject({ kind: z.literal('netbox'), token: z.string().min(1) }),
@@ -10,6 +11,7 @@ const connectionSecretSchema = z.discriminatedUnion('kind', [
     kind: z.literal('channels'),
     channels: z.array(z.strictObject({ config: channelSchema, secrets: z.record(z.string(), z.string()) })),
   }),
+  z.strictObject({ kind: z.literal('backupServers'), servers: backupServerListSchema }),
 ]);
 export type ConnectionSecret = z.input<typeof connectionSecretSchema>;
 

@@ -81,7 +81,7 @@ export class ConnectionSecrets {
   /** Calls the listener with a connection's ID when its secret changes in any window. */
   onDidChange(listener: (connectionId: string) => void): vscode.Disposable {
     return this.#storage.onDidChange(({ key }) => {
-      if (key.startsWith(keyPrefix)) listener(key.slice(keyPrefix.length).replace(channelsSuffix, ''));
+      if (key.startsWith(keyPrefix)) listener(key.slice(keyPrefix.length).replace(/\/.*/, ''));
     });
   }
 }
@@ -92,9 +92,12 @@ function storageKey(connectionId: string): string {
   return `${keyPrefix}${connectionId}`;
 }
 
-const channelsSuffix = '/channels';
-
 /** Returns the ID under which a connection's notification channels are stored. Replacing its token leaves them alone. */
 export function channelsSecretId(connectionId: string): string {
-  return `${connectionId}${channelsSuffix}`;
+  return `${connectionId}/channels`;
+}
+
+/** Returns the ID under which a connection's backup servers are stored with their tokens. */
+export function backupServersSecretId(connectionId: string): string {
+  return `${connectionId}/backupServers`;
 }

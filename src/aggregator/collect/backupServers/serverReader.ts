@@ -54,8 +54,9 @@ export class ServerReader implements Disposable {
       this.state = await this.#read();
     } catch (error) {
       this.#identityReadAtMs = Number.NEGATIVE_INFINITY;
-      const { message } = toFleetError(error, this.#clock.now(), null);
-      this.state = { ...this.state, error: message, failureCount: this.state.failureCount + 1 };
+      const { message, certificate } = toFleetError(error, this.#clock.now(), null);
+      const failureCount = this.state.failureCount + 1;
+      this.state = { ...this.state, error: message, certificate: certificate ?? undefined, failureCount };
     }
   }
 

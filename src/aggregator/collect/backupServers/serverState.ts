@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { BackupServerConfig } from '../../../contract/config/backupServerConfig.ts';
+import { certificateSchema } from '../../../contract/model/fleetError.ts';
 import type { PbsClient } from '../../../pbs/pbsClient.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 
@@ -90,6 +91,8 @@ export const serverStateSchema = z.object({
   /** Since when it has responded, if it failed before that. */
   returnedAtMs: number,
   error: text,
+  /** The certificate that was refused. */
+  certificate: certificateSchema.optional(),
   failureCount: z.number(),
   version: text,
   node: text,

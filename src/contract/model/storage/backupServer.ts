@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { certificateSchema } from '../fleetError.ts';
 
 /** A Proxmox Backup Server with its datastores and jobs. Times are epoch milliseconds. */
 
@@ -58,6 +59,10 @@ export const backupServerSchema = z.object({
     '`off`: it does not respond, which its configuration allows.',
   ),
   error: lenientText,
+  certificate: certificateSchema
+    .optional()
+    .catch(undefined)
+    .describe('Its certificate, if that was refused.'),
   readAtMs: lenientNumber.describe('When it last responded. The rest is the state at that time.'),
   notChecked: z.array(z.string()).catch([]).describe('What could not be read, as one sentence each.'),
   clusters: z.array(z.string()).catch([]).describe('The clusters whose backups it keeps.'),

@@ -2,7 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { channelMessages } from '../../../ui/flows/notifications/channelMessages.ts';
 import { setUpNotifications } from '../../../ui/flows/notifications/setUpNotifications.ts';
 import type { Host } from '../../../ui/host/host.ts';
-import { proxmoxConfig, savedChannels, testChannel } from '../../connections/openConnection.ts';
+import {
+  proxmoxConfig,
+  savedBackupServers,
+  savedChannels,
+  testChannel,
+} from '../../connections/openConnection.ts';
 import type { Services } from '../../services.ts';
 import { channelsSecretId } from '../../storage/connectionSecrets.ts';
 import { pickConnection } from './pickConnection.ts';
@@ -42,6 +47,7 @@ export async function editChannels(
           registry.save({ ...setting, notifyWhenUnreachable }),
         readConfig: async () => ({
           ...(await proxmoxConfig(setting, secrets)),
+          backupServers: await savedBackupServers(setting, options),
           thresholds: options.thresholds?.() ?? {},
         }),
       },

@@ -23,9 +23,15 @@ export async function exportServerConfig(
       return { ...endpoint, tokenEnv };
     }),
   }));
+  const backupServers = config.backupServers?.map(({ token, ...server }, index) => {
+    const tokenEnv = `PBS_TOKEN_${index + 1}`;
+    secrets[tokenEnv] = token ?? '';
+    return { ...server, tokenEnv };
+  });
   const exported: AggregatorConfigInput = {
     ...config,
     clusters,
+    backupServers: backupServers?.length ? backupServers : undefined,
     secretsFile,
     store: { sqlite: 'aggregator.db' },
     enforceNodeSafety: true,
