@@ -98,7 +98,6 @@ export type PbsTask = z.infer<typeof taskSchema>;
 /** The readers. A list silently omits the rows that the token may not see. */
 export const pbsApi = {
   version: defineReader('/version', z.object({ version: z.string(), release: pveText })),
-  nodes: defineListReader('/nodes', z.object({ node: name })),
   /** Since version 4.1.10. */
   identity: defineReader('/nodes/localhost/identity', z.object({ 'pbs-instance-id': name })),
   /** Needs Sys.Audit on /system/status. */

@@ -9,7 +9,6 @@ const auditPrivileges = { 'Datastore.Audit': true, 'Sys.Audit': true };
 
 const routes: Readonly<Record<string, readonly [parameters: readonly string[], handle: Handler]>> = {
   '/version': [[], ({ version }) => ({ version, release: '3', repoid: 'bc863d45e' })],
-  '/nodes': [[], ({ node }) => [{ node }]],
   '/nodes/localhost/identity': [[], (server) => since(server, 4.2, { 'pbs-instance-id': server.instanceId })],
   '/nodes/localhost/status': [[], (server) => audited(server, { info: { fingerprint: server.fingerprint } })],
   '/access/permissions': [

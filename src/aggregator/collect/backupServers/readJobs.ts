@@ -12,6 +12,8 @@ export interface JobReadContext {
   /** Converts epoch seconds on the server's clock to milliseconds on ours. */
   readonly toLocalMs: (seconds: number) => number;
   readonly previous: readonly Job[];
+  /** Receives the node names in the task IDs of the last runs. */
+  readonly nodes: string[];
 }
 
 /** The readers by job type. Each rejects with `HttpFailure`. */
@@ -31,7 +33,7 @@ export const jobReaders: Readonly<Record<Job['type'], (context: JobReadContext) 
   gc: readGarbageCollections,
 };
 
-function toJob({ previous, toLocalMs }: JobReadContext, type: Job['type'], row: PbsJob): Job {
+function toJob({ previous, toLocalMs, nodes }: JobReadContext, type: Job['type'], row: PbsJob): Job {
   const {
     id,
     store,
@@ -41,7 +43,9 @@ function toJob({ previous, toLocalMs }: JobReadContext, type: Job['type'], row: 
     'last-run-endtime': end,
     'next-run': next,
   } = row;
-  const start = parsePbsUpid(row['last-run-upid'])?.startSeconds ?? end;
+  const upid = parsePbsUpid(row['last-run-upid']);
+  if (upid !== null) nodes.push(upid.node);
+  const start = upid?.startSeconds ?? end;
   const run: JobRun | null =
     result === null || end === null || start === null
       ? null

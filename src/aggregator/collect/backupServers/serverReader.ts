@@ -4,6 +4,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { type PbsTask, pbsApi } from '../../../pbs/pbsApi.ts';
 import { hasPbsPrivilege, missingPbsPrivileges, type PbsPermissions } from '../../../pbs/pbsPermissions.ts';
+import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { toFleetError } from '../toFleetError.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
@@ -97,6 +98,7 @@ export class ServerReader implements Disposable {
       version: identity.version,
       toLocalMs: (seconds) => seconds * 1000 - offsetMs,
       previous: previous.jobs,
+      nodes: [],
     };
     const jobs: Job[] = [];
     for (const type of ['sync', 'verify', 'prune', 'gc'] as const) {
@@ -115,9 +117,12 @@ export class ServerReader implements Disposable {
     const tasks = missing.includes('tasks')
       ? null
       : await attempt('/nodes/localhost/tasks', this.#readVerifications());
+    // Only root may ask for the node's name, so it comes from a task ID.
+    const [newestTask] = (await orNull(pbsApi.tasks.readAll(get, { limit: 1 }))) ?? [];
+    const node = parsePbsUpid(newestTask?.upid)?.node ?? context.nodes[0] ?? previous.node;
     const wasVerified = this.#findVerified(tasks, jobs);
     const datastores = await readDatastores(
-      { get, permissions, node: identity.node, now: () => this.#clock.now(), wasVerified },
+      { get, permissions, node, now: () => this.#clock.now(), wasVerified },
       previous.datastores,
     );
     const recent = (tasks ?? []).map(({ upid, starttime, endtime }) => ({
@@ -128,6 +133,7 @@ export class ServerReader implements Disposable {
     const recentUpids = new Set(recent.map(({ upid }) => upid));
     return {
       ...identity,
+      node,
       readAtMs,
       returnedAtMs: previous.failureCount > 0 ? readAtMs : previous.returnedAtMs,
       error: null,
@@ -145,15 +151,14 @@ export class ServerReader implements Disposable {
     };
   }
 
-  async #readIdentity(): Promise<Pick<ServerState, 'version' | 'node' | 'instanceId' | 'fingerprint'>> {
+  async #readIdentity(): Promise<Pick<ServerState, 'version' | 'instanceId' | 'fingerprint'>> {
     const get = this.#get;
-    const { version, node, instanceId, fingerprint } = this.state;
+    const { version, instanceId, fingerprint } = this.state;
     if (this.#clock.monotonicMs() - this.#identityReadAtMs < identityIntervalMs)
-      return { version, node, instanceId, fingerprint };
+      return { version, instanceId, fingerprint };
     const release = await pbsApi.version.read(get);
     const identity = {
       version: [release.version, release.release ?? []].flat().join('.'),
-      node: (await pbsApi.nodes.readAll(get))[0]?.node ?? null,
       instanceId: (await orNull(pbsApi.identity.read(get)))?.['pbs-instance-id'] ?? instanceId,
       fingerprint: (await orNull(pbsApi.nodeStatus.read(get)))?.info.fingerprint ?? fingerprint,
     };
