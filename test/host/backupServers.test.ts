@@ -50,10 +50,10 @@ describe('Add Backup Server on a direct connection', () => {
       () => parts.services.model.cluster('cluster:solo.prod')?.backups?.servers,
     );
     const { view } = await parts.backupServers.load();
-    await vscode.commands.executeCommand('proxbox.backupServers.focus');
-    const row = await eventually('the datastores to be listed', () =>
-      view.getChildren().find(({ children }) => children.length > 0),
-    );
+    const row = await eventually('the datastores to be listed', async () => {
+      await vscode.commands.executeCommand('proxbox.backupServers.focus');
+      return view.getChildren().find(({ children }) => children.length > 0);
+    });
     assert.equal(row.label, 'main');
     assert.equal(row.children[0]?.children.length, 3);
   });

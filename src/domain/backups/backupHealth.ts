@@ -91,10 +91,11 @@ export function isTemplateWithoutJob({
   return isTemplate === true && state === 'noJob';
 }
 
-/** The verdict on a cluster's own storages already covers their damage. */
-function copyProblems({ copies = [] }: HealthInput): string[] {
+/** The verdict reports damage on a cluster's storages itself, but only on those that are enabled. */
+function copyProblems({ backup, copies = [] }: HealthInput): string[] {
+  const isReported = backup?.state === 'corrupt' || backup?.state === 'newestCorrupt';
   return copies.flatMap((copy) => [
-    ...(copy.storage === null && (copy.verdict === 'damaged' || copy.verdict === 'doubtful')
+    ...((copy.verdict === 'damaged' || copy.verdict === 'doubtful') && (copy.storage === null || !isReported)
       ? [messages.copyDamaged({ place: placeLabel(copy) })]
       : []),
     ...(copy.behindSinceMs === null ? [] : [messages.copyBehind({ place: placeLabel(copy) })]),

@@ -105,7 +105,10 @@ export class ClusterServerBackups implements ServerBackups {
   }
 
   copiesOf(vmid: number): SyncedListing[] {
-    const sources = [...this.#sources.values()];
+    // Of two storages for one datastore, the one that made the backups has the evidence about them.
+    const sources = [...this.#sources.values()].sort(
+      (a, b) => Number(this.#isOwner(b, vmid)) - Number(this.#isOwner(a, vmid)),
+    );
     const found: (SyncedListing & { readonly place: Place })[] = [];
     for (const source of sources) {
       const originals = groupsOf(source.place, vmid).flatMap(([, { snapshots }]) => snapshots);

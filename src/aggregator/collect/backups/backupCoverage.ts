@@ -20,7 +20,7 @@ import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
-import type { JudgedPlace } from './backupPlaces.ts';
+import { type JudgedPlace, withoutAliases } from './backupPlaces.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
 import { guestStorages } from './guestStorages.ts';
@@ -122,7 +122,8 @@ export class BackupCoverage {
   places(vmid: number, storages: readonly { readonly storage: string }[]): JudgedPlace[] {
     const synced = this.#inputs.syncedPlacesOf(vmid);
     const others = storages.filter(({ storage }) => !synced.some(({ copy }) => copy.storage === storage));
-    return [...others.flatMap(({ storage }) => this.#inputs.storagePlacesOf(storage, vmid)), ...synced];
+    const stored = others.flatMap(({ storage }) => this.#inputs.storagePlacesOf(storage, vmid));
+    return [...withoutAliases(stored), ...synced];
   }
 
   /** Returns whether each guest has a usable backup, by VMID. Equal results share one object. */

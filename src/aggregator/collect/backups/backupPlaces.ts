@@ -59,6 +59,16 @@ export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence
   return judgePlace(synced, synced.listing, { ...evidence, saved });
 }
 
+/** Two storages can lead to the same datastore, which holds only one copy. */
+export function withoutAliases(places: readonly JudgedPlace[]): JudgedPlace[] {
+  const keys = places.map(({ copy: { server, datastore, namespace, newestMs, verdict } }) =>
+    server === null ? null : [server, datastore, namespace, newestMs, verdict].join(),
+  );
+  return places.filter(
+    (_place, index) => keys[index] === null || keys.indexOf(keys[index] ?? null) === index,
+  );
+}
+
 function timeOf(backup: JudgedBackup | undefined): number | null {
   return backup?.volume.ctime == null ? null : backup.volume.ctime * 1000;
 }
