@@ -6,6 +6,7 @@ import { renderCards, renderFacts } from './cards.ts';
 import { renderChanges } from './changeList.ts';
 import { renderMap } from './clusterMap.ts';
 import { renderChoices, renderFilter, renderNumberField } from './controls.ts';
+import { renderForm } from './form/form.ts';
 import { heading } from './heading.ts';
 import { LineChart, renderChart } from './lineChart.ts';
 import { renderList } from './listTable.ts';
@@ -54,6 +55,11 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return renderCards(block, level);
     case 'facts':
       return renderFacts(block.facts);
+    case 'form':
+      return renderForm(
+        block,
+        block.plan.map((child) => renderBlock(child, level + 1)),
+      );
     case 'chart':
       return renderChart(block, true);
     case 'tiles':

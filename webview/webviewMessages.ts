@@ -11,6 +11,7 @@ export const webviewMessages = defineMessages('webview', {
   showMoreRows: 'Show {count} more {count:row|rows}',
   showMore: '+{count} more',
   disabledButton: '{label} (unavailable): {reason}',
+  filterList: 'Filter {list}',
   linkTarget: 'of {target}',
   noData: 'No data',
   hasCritical: 'Has a critical alarm',

@@ -385,6 +385,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     const { intent, store } = writeServices;
     intent.readSnapshot = (key, vmids) =>
       readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid));
+    intent.readAddresses = async (key) =>
+      (await addressIndex.list(key, options.fleetTimeoutMs ?? 2_000)).guests;
     registerGuidedChangeRoutes(registrar, intent);
     const actorOf: ActorOf = (request, cluster) => {
       const identity = identityOf(request);

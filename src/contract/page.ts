@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { MapBlock } from './clusterMap.ts';
 import type { CountdownMilestone } from './countdown.ts';
+import type { FormLayout } from './form.ts';
 import type { GridColumn } from './grid.ts';
 import {
   type ActionButton,
@@ -366,6 +367,12 @@ export interface CardsBlock {
   readonly cards: readonly Card[];
 }
 
+/** A form. `plan` shows what submitting it would do. */
+export interface FormBlock extends FormLayout {
+  readonly kind: 'form';
+  readonly plan: readonly Block[];
+}
+
 /** A titled group of blocks. */
 export interface SectionBlock {
   readonly kind: 'section';
@@ -396,6 +403,7 @@ export type Block =
   | TilesBlock
   | ColumnsBlock
   | FactsBlock
+  | FormBlock
   | ChartBlock
   | ChoicesBlock
   | MapBlock

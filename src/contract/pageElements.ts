@@ -9,6 +9,9 @@ import type { TimedText } from './timedText.ts';
  * renders it. The messages are in `page.ts`.
  */
 
+/** The longest value of an input, which is enough for an RSA public key. */
+export const maxFieldLength = 4_000;
+
 /** The actions that a page can request. IDs are the extension's record IDs (`guest:<connection>.<cluster>/105`). */
 export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Opens the page of a record, on a tab if one is given. */
@@ -100,7 +103,11 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     endpoint: z.string().max(300).optional(),
   }),
   /** A page-specific input: the name of a control and its value. */
-  z.strictObject({ kind: z.literal('input'), name: z.string().max(40), value: z.string().max(600) }),
+  z.strictObject({
+    kind: z.literal('input'),
+    name: z.string().max(100),
+    value: z.string().max(maxFieldLength),
+  }),
 ]);
 export type PageAction = z.infer<typeof pageActionSchema>;
 

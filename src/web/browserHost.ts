@@ -6,6 +6,7 @@ import { commandTable } from '../ui/flows/commandTable.ts';
 import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
 import { runPageAction } from '../ui/flows/pageAction.ts';
 import { readText, textName } from '../ui/flows/readText.ts';
+import { openForm } from '../ui/forms/openForm.ts';
 import type { Host } from '../ui/host/host.ts';
 import { hostMessages } from '../ui/host/hostMessages.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
@@ -13,6 +14,7 @@ import type { Connection } from './connection/connect.ts';
 import { prompts, showSearch } from './dialogs/prompts.ts';
 import { editText, saveFile, showDifference, showText } from './dialogs/textDialogs.ts';
 import { toasts } from './dialogs/toasts.ts';
+import { draftStorage } from './draftStorage.ts';
 import type { MemoryLog } from './memoryLog.ts';
 import { loadPreference, savePreference } from './preferences.ts';
 import { Router } from './router.ts';
@@ -67,6 +69,8 @@ export function createBrowserHost(
       if (text !== null) editText(text, showError).catch(showError);
     },
     saveFile,
+    form: (request) => openForm(host, request, connection.clock.now()),
+    drafts: draftStorage,
     // Some browsers allow copying only directly after a click.
     copy: (text) => navigator.clipboard.writeText(text).catch(() => showText(webMessages.copy(), text)),
     async openExternal(url) {

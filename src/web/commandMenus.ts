@@ -3,6 +3,7 @@ import { parseJson } from '../base/parseJson.ts';
 import type { SharedCommandId } from '../contract/commandIds.ts';
 import { commandTable } from '../ui/flows/commandTable.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
+import { menuSubject } from '../ui/flows/row/menuSubject.ts';
 import type { MenuFlag } from '../ui/host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
@@ -50,7 +51,7 @@ export async function showRowMenu(context: FlowContext, event: MouseEvent): Prom
     { ...row, isSimulated: false },
     menuFlags.filter((flag) => keys[flag]),
   );
-  const subject = row.rowId.slice(row.rowId.indexOf('.') + 1);
+  const subject = menuSubject(context, row.rowId);
   await pickCommand(context, webMessages.actions({ subject }), flatten(entries), row);
 }
 

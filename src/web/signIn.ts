@@ -8,6 +8,7 @@ import { identityRoutes } from '../contract/intent/identity.ts';
 import { apiUrl, createFetchTransport } from './connection/fetchTransport.ts';
 import { button } from './dialogs/dialog.ts';
 import { toasts } from './dialogs/toasts.ts';
+import { draftStorage } from './draftStorage.ts';
 import { webMessages as messages } from './webMessages.ts';
 
 /** The sign-in page. It appears at the address of the requested page, so that a link survives signing in. */
@@ -51,6 +52,7 @@ export function leaveIfSignedOut(): void {
 export async function signOut(): Promise<void> {
   try {
     await isAccepted(signInRoutes.signOut);
+    draftStorage.save({});
     location.reload();
   } catch (error) {
     void toasts.notify('error', messages.signOutFailed({ reason: toFleetError(error).message }));

@@ -1,11 +1,13 @@
+import manifest from '../../package.json' with { type: 'json' };
+import { waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
+import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
-import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
-import { waitForText } from './support/pages.ts';
+import { hasSavedTab } from './support/savedTabs.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 describe('the form of Create VM', function () {
@@ -23,7 +25,7 @@ describe('the form of Create VM', function () {
   cleanUpAfterFailure(() => workbench);
   after(() => workbench.close());
 
-  it('changes a setting on the page, and creates the VM without a dialog', async () => {
+  it('keeps its values across a reload, and creates the VM without a dialog', async () => {
     await workbench
       .tree('Clusters')
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
@@ -33,15 +35,20 @@ describe('the form of Create VM', function () {
     await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled));
     await workbench.runCommand('Proxbox: Create VM…');
     await workbench.choose(/lab/);
-    await workbench.choose(/ubuntu-24.04.3/);
-    await workbench.quickInput().getByText(creationMessages.namePrompt()).waitFor();
-    await workbench.fillInputBox(new RegExp(creationMessages.vmTitle()), 'desk-1');
-    const frame = await workbench.webviewFrame(
-      `${planPageMessages.planTitle()}: ${creationMessages.vmTitle()} → lab`,
-    );
-    await frame.getByText(creationMessages.bios()).click();
-    await workbench.choose(/TPM/);
-    await waitForText(frame, /tpmstate0/);
+    const title = `${creationMessages.vmTitle()}: lab`;
+    let frame = await workbench.webviewFrame(title);
+    await frame
+      .getByLabel(creationMessages.source())
+      .selectOption({ label: 'ubuntu-24.04.3-live-server-amd64.iso' });
+    await frame.getByLabel(editMessages.name(), { exact: true }).fill('desk-1');
+    const isSaved = async () =>
+      (await workbench.page.evaluate<boolean>(hasSavedTab('form:create-vm'))) &&
+      workbench.page.evaluate<boolean>(hasSavedTab('desk-1', `${manifest.publisher}.${manifest.name}`));
+    await waitUntil('the editor to save the tab and the draft', isSaved, 90_000);
+    await workbench.page.reload();
+    frame = await workbench.webviewFrame(title);
+    await frame.getByLabel(creationMessages.firmware()).selectOption('uefiWithTpm');
+    await frame.getByText(/tpmstate0/).waitFor({ state: 'attached' });
     await workbench.saveForReview('create-vm');
     await frame.getByRole('button', { name: creationMessages.vmTitle() }).click();
     await workbench.waitForNotification(messagePattern(creationMessages.created));

@@ -13,27 +13,12 @@ import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { waitMs } from './support/locators.ts';
+import { hasSavedTab } from './support/savedTabs.ts';
 import { anyCount } from './support/textPatterns.ts';
 import type { TreeRow } from './support/tree.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const guests = [160, 161, 162, 163, 164, 165];
-
-/**
- * Returns a browser script that checks whether the editor has saved a tab. It saves its tabs every few seconds, and a
- * reload restores only saved ones.
- */
-const hasSavedTab = (part: string): string => `(async () => {
-  const resultOf = (request) => new Promise((resolve) => { request.onsuccess = () => resolve(request.result); });
-  for (const { name } of await indexedDB.databases()) {
-    if (!name.startsWith('vscode-web-state-db')) continue;
-    const database = await resultOf(indexedDB.open(name));
-    const tabs = await resultOf(database.transaction('ItemTable').objectStore('ItemTable').get('memento/workbench.parts.editor'));
-    database.close();
-    if (tabs?.includes('${part}')) return true;
-  }
-  return false;
-})()`;
 
 /**
  * Whether the editor has backed up an unsaved document. It does so shortly after an edit, separately from saving the

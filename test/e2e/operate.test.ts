@@ -9,8 +9,10 @@ import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { snapshotMessages } from '../../src/ui/flows/forms/snapshotMessages.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
+import { formMessages } from '../../src/ui/forms/formMessages.ts';
 import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
@@ -101,6 +103,19 @@ describe('everyday jobs, started from a row of the tree', function () {
     steps += 1;
     await workbench.choose(label, filter);
   };
+  const submitSnapshot = async (subject: string, checkbox?: string): Promise<void> => {
+    const { title } = operationLabels.snapshot;
+    const frame = await workbench.webviewFrame(
+      `${title}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,
+    );
+    steps += checkbox === undefined ? 1 : 2;
+    if (checkbox !== undefined) {
+      await frame.getByLabel(checkbox).check();
+      await frame.getByText(snapshotMessages.withRam()).waitFor();
+    }
+    await workbench.saveForReview('operate-snapshot');
+    await frame.getByRole('button', { name: title }).click();
+  };
   const expectNotification = (expected: RegExp, withinMs?: number): Promise<void> =>
     workbench.waitForNotification(expected, withinMs);
   const expectState = async (row: string, state: string): Promise<void> => {
@@ -137,11 +152,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('takes a snapshot before a change', async () => {
     await menu('CT 251 (netbox)', 'Snapshots > Take Snapshot…');
-    const box = workbench.quickInput().filter({ hasText: operationLabels.snapshot.title });
-    await box.waitFor();
-    await workbench.saveForReview('operate-snapshot');
-    steps += 1;
-    await workbench.page.keyboard.press('Enter');
+    await submitSnapshot(netbox);
     await expectNotification(
       messagePattern(guestOperationMessages.snapshotTaken, { name: /before-\d{4}-\d\d-\d\d-\d{4}/ }),
     );
@@ -149,8 +160,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('takes a snapshot of a running VM with its RAM', async () => {
     await menu('VM 103 (db-01)', 'Snapshots > Take Snapshot…');
-    steps += 1;
-    await workbench.quickInput().getByLabel(guestOperationMessages.snapshotWithRam()).click();
+    await submitSnapshot('VM 103 (db-01)', snapshotMessages.includeRam());
     await waitUntil(
       'the snapshot with RAM',
       () => [...guest(103).snapshots.values()].some(({ includesMemory }) => includesMemory),

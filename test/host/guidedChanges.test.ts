@@ -1,13 +1,10 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
-import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
-import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import {
@@ -18,6 +15,7 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
+import { activeForm } from './support/activeForm.ts';
 import { enableWriteAccess } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
@@ -120,71 +118,30 @@ describe('creating and editing guests in a real extension host', () => {
     assert.ok(reply.ok, await reply.text());
   };
 
-  /** Sends an input to the page of the newest draft. */
-  const click =
-    (name: string, value = '') =>
-    async () => {
-      const { key } = (await parts.host.load()).context.plans.all.at(-1) ?? assert.fail('no draft');
-      await (await parts.pages.open('proxbox.plan', key)).handle({ kind: 'input', name, value });
-    };
+  const submit = (values: Record<string, string>) =>
+    perform(async () => (await activeForm(parts)).submit(values));
 
-  it('creates a VM from a template in five steps, including the choice of the cluster', async () => {
-    await perform(command('createVm'), 'lab', 'debian-12-template', 'web-9');
-    const { shown } = await perform(click('apply'));
+  it('creates a VM from a template, and turns the tab of the form into that of the run', async () => {
+    await perform(command('createVm'), 'lab');
+    const { shown } = await submit({ source: 'debian-12-template', name: 'web-9' });
     assert.equal(named('web-9')?.config.get('ciuser'), 'debian', shown);
-    assert.ok(
-      openTabs().some(
-        ({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('proxbox.plan'),
-      ),
-    );
+    assert.match(parts.pages.activePageKey('proxbox.plan') ?? '', /^run:guided\//);
   });
 
-  it('saves a container as a valid document without its root password, and creates nothing', async () => {
-    await perform(command('createContainer', 'node:guided.lab/pve3'), 'alpine', 'cache-1');
-    await perform(click('setting', creationMessages.password()), 'correct horse');
-    await perform(click('setting', editMessages.memory()), '1 GiB');
-    await perform(click('save'));
+  it('keeps the draft of a closed form, and saves it as a valid document without its root password', async () => {
+    await perform(command('createContainer', lab));
+    await (await activeForm(parts)).fill({ source: 'alpine', name: 'cache-1', memory: '1' });
+    await closePages();
+    await perform(command('createContainer', 'node:guided.lab/pve3'));
+    const form = await (await activeForm(parts)).fill({ password: 'correct horse' });
+    await form.send('save');
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
     await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
     const [entry] = parseIntent(text, 'yaml').document?.guests ?? [];
     assert.deepEqual(entry, { ...entry, op: 'create', name: 'cache-1', node: 'pve3', memory_mib: 1024 });
-    assert.ok(!text.includes('correct horse'));
+    const stored = JSON.stringify(parts.services.windowState.get('formDrafts'));
+    assert.ok(stored.includes('cache-1') && !`${text}${stored}`.includes('correct horse'));
     assert.equal(named('cache-1'), undefined);
-  });
-
-  it('applies a blocked plan only once it is corrected', async () => {
-    await perform(command('createVm', lab), 'ubuntu-24.04.3', 'iso-1');
-    for (const vmid of ['101', '700']) {
-      await perform(click('setting', creationMessages.vmid()), vmid);
-      await perform(click('apply'));
-    }
-    assert.deepEqual([guest(101).name, guest(700).name], ['web-1', 'iso-1']);
-  });
-
-  it('creates nothing if the VMID is taken while the form is open', async () => {
-    await perform(command('createVm', lab), 'debian-12-template', 'late');
-    await perform(click('setting', creationMessages.vmid()), '701');
-    const { intent } = parts.services.registry.active.get('guided') ?? assert.fail();
-    const diffs = [
-      { op: 'create', kind: 'qemu', payload: { vmid: 701, node: 'pve1', name: 'early' } } as const,
-    ];
-    await intent.apply('lab', {
-      runUuid: 'early',
-      diffs,
-      planHash: (await intent.plan('lab', diffs)).plan_hash ?? '',
-    });
-    await eventually('the other guest', () => guestsOf().get(701));
-    const { shown } = await perform(click('apply'));
-    // Either the editor has already seen the other guest, or the aggregator rejects the plan.
-    const rejections = [
-      messagePattern(applyBlockerMessages.guestCreated),
-      messagePattern(applyResultMessages.clusterChangedSincePlan),
-    ];
-    assert.ok(
-      rejections.some((pattern) => pattern.test(shown)),
-      shown,
-    );
-    assert.deepEqual([guest(701).name, named('late')], ['early', undefined]);
   });
 
   it('changes a tag in three steps, and nothing else', async () => {
@@ -214,10 +171,11 @@ describe('creating and editing guests in a real extension host', () => {
     assert.deepEqual([...other.tags].sort(), [...otherTags.filter((tag) => tag !== 'ci'), 'audit'].sort());
   });
 
-  it('saves the memory of a running VM only through the button for a pending change', async () => {
-    await perform(command('editMemory', id(102)), '6 GiB', applyOne);
-    assert.equal(guest(102).pending.size, 0);
-    await perform(command('editMemory', id(102)), '6 GiB', editMessages.saveAsPending());
+  it('says on the button that the memory of a running VM stays pending', async () => {
+    await perform(command('editMemory', id(102)));
+    const form = await (await activeForm(parts)).fill({ memory: '6' });
+    assert.equal(form.block?.submit.label, editMessages.saveAsPending());
+    await submit({});
     assert.deepEqual([...guest(102).pending], [['memory', '6144']]);
   });
 
@@ -233,8 +191,8 @@ describe('creating and editing guests in a real extension host', () => {
       onboot ? commonMessages.no() : commonMessages.yes(),
       applyOne,
     );
-    await perform(command('editCpu', id(250)), '3', applyOne);
-    await perform(command('resizeDisk', id(250)), '+2', applyOne);
+    await perform(command('editCpu', id(250)));
+    await submit({ cores: '3', rootfs: '+2' });
     const after = guest(250);
     assert.deepEqual([after.onboot, after.cores, after.diskBytes], [!onboot, 3, diskBytes + 2 * 1024 ** 3]);
   });

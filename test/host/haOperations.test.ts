@@ -9,7 +9,8 @@ import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessag
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
+import { access, closePages, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
+import { activeForm } from './support/activeForm.ts';
 import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
@@ -67,23 +68,16 @@ describe('HA operations in a real extension host', () => {
   });
 
   it('create a group after showing its effect', async () => {
-    const shownMessages = await run(
-      'proxbox.ha.createGroup',
-      'cluster:ha.lab',
-      ['pve2|pve3', haImpactMessages.onlyNodes()],
-      haCommandMessages.createButton(),
-    );
-    assert.match(
-      shownMessages[0] ?? '',
-      startsWith(
-        messagePattern(haCommandMessages.createTitle, {
-          target: haCommandMessages.groupLabel({ name: 'on-pve2' }),
-        }),
-        `\n${haImpactMessages.noMoves()}`,
-      ),
-    );
+    const shownMessages = await runCommand('proxbox.ha.createGroup', 'cluster:ha.lab', {
+      async afterward() {
+        const form = await (await activeForm(parts)).fill({ kind: 'only', nodes: '+pve2 +pve3' });
+        assert.ok(form.text.includes(haImpactMessages.noMoves()));
+        await form.submit();
+      },
+    });
+    await closePages();
     assert.equal(
-      shownMessages[1],
+      shownMessages[0],
       `${changeTextMessages.group({ name: 'on-pve2' })}: ${haStepMessages.sectionCreated()}\n`,
     );
     assert.ok(world().store.groups.has('on-pve2'));

@@ -2,18 +2,17 @@ import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
-import { restoreViewMessages } from '../../src/ui/restore/restoreViewMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { putBackup } from '../support/putGuest.ts';
-import { access, setConnections } from './support/access.ts';
+import { access, closePages, setConnections } from './support/access.ts';
+import { activeForm } from './support/activeForm.ts';
 import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 describe('Restore Backup in a real extension host', () => {
   const command = 'proxbox.guest.restoreBackup';
   const original = vmLabel(150, 'scratch');
-  const confirmation = (vmid: number): string =>
-    `$(check) ${restoreViewMessages.restoreAs({ guest: vmLabel(vmid, 'scratch') })}`;
+  const submit = (values?: Record<string, string>) => async () => (await activeForm(parts)).submit(values);
   let parts: TestApi;
   let simulated: SimulatorConnection;
   let backup: string;
@@ -26,32 +25,30 @@ describe('Restore Backup in a real extension host', () => {
     await enableWriteAccess('cluster:restore.lab');
     backup = putBackup(world(), 150);
   });
+  afterEach(closePages);
   after(async () => {
     await setConnections([]);
     await simulated.simulator.close();
   });
 
-  it('restores from the Command Palette with one pick for the backup and one to confirm', async () => {
-    const shown = await runCommand(command, undefined, { picks: [original, confirmation(100)] });
+  it('restores from the Command Palette with one pick for the backup and one click', async () => {
+    const shown = await runCommand(command, undefined, { picks: [original], afterward: submit() });
     assert.deepEqual(shown, [`VM 100: ${restoreMessages.restored()}\n`]);
     assert.equal(world().guests.get(100)?.status, 'stopped');
   });
 
   it('restores from a storage to a chosen VMID, and starts the guest on request', async () => {
-    const picks = [
-      original,
-      restoreViewMessages.vmid(),
-      restoreViewMessages.afterRestore(),
-      confirmation(777),
-    ];
-    await runCommand(command, 'storage:restore.lab/nas', { picks, line: '777' });
+    await runCommand(command, 'storage:restore.lab/nas', {
+      picks: [original],
+      afterward: submit({ vmid: '777', start: 'true' }),
+    });
     assert.equal(world().guests.get(777)?.status, 'running');
   });
 
   it('overwrites the guest after self-approval is allowed and its name is typed', async () => {
-    const picks = [original, restoreViewMessages.overwrite({ guest: original })];
     await runCommand(command, 'guest:restore.lab/150', {
-      picks,
+      picks: [original],
+      afterward: submit({ mode: 'overwrite' }),
       buttons: [intentCommandMessages.allowButton()],
       typed: 'scratch',
     });

@@ -8,10 +8,8 @@ import { reasonCodes } from '../../src/contract/intent/reasonCodes.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
-import type { PlanForm } from '../../src/ui/plans/planPage.ts';
 import { proxmoxPageMessages } from '../../src/ui/proxmoxPageMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
-import type { Answer } from '../support/flows/scriptedHost.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
@@ -42,9 +40,13 @@ describe('everyday hardware', function () {
     for (const [key, value] of Object.entries(config)) guest.config.set(key, value);
     return guest;
   }
-  async function edit(command: string, { vmid }: SimGuest, ...answers: Answer[]) {
+  async function open(command: string, { vmid }: SimGuest) {
     await flows.until(() => flows.context.model.guest(id(vmid)) !== undefined);
-    return flows.run(`guest.${command}`, id(vmid), ...answers);
+    await flows.run(`guest.${command}`, id(vmid));
+    return flows.form().settled();
+  }
+  async function edit(command: string, guest: SimGuest, values: Record<string, string>) {
+    await (await open(command, guest)).submit(values);
   }
   async function blockers(payload: GuestPayload, op: 'create' | 'update' = 'update') {
     const { verdicts } = await flows.server.intent.plan('lab', [{ op, kind: 'qemu', payload }]);
@@ -55,9 +57,9 @@ describe('everyday hardware', function () {
     it('adds a drive beside a cloud-init drive, and ejects its image', async () => {
       const ide2 = 'nas:1/vm-1-cloudinit.qcow2,media=cdrom';
       const vm = put({ ide2 }, { status: 'stopped' });
-      await edit('changeIso', vm, 'debian-12.11', 'apply');
+      await edit('changeIso', vm, { ide0: 'debian-12.11' });
       assert.ok(vm.config.get('ide0')?.startsWith(image));
-      await edit('changeIso', vm, editMessages.eject(), 'apply');
+      await edit('changeIso', vm, { ide0: 'none' });
       assert.deepEqual([vm.config.get('ide0'), vm.config.get('ide2')], ['none,media=cdrom', ide2]);
     });
 
@@ -99,29 +101,27 @@ describe('everyday hardware', function () {
 
     it('adds a qcow2 disk to a VM, and a mount point with backups to a container', async () => {
       const [vm, container] = [put({}), put({}, { type: 'lxc' })];
-      await edit('addDisk', vm, 'nas', '3', 'apply');
-      await edit('addDisk', container, 'nas', '2', '/srv/', 'apply');
+      await edit('addDisk', vm, { newStorage: 'nas', newDisk: '3' });
+      await edit('addDisk', container, { newStorage: 'nas', newDisk: '2', mountPath: '/srv/' });
       assert.match(vm.config.get('scsi1') ?? '', /\.qcow2,.*size=3G/);
       assert.match(container.config.get('mp0') ?? '', /^(?=.*backup=1).*mp=\/srv,/);
     });
 
     it('does not resize a disk that another user has added at the same key', async () => {
       const [vm, theirs] = [put({}), 'nas:1/vm-1-disk-1.qcow2,iothread=1,size=1G'];
-      await edit('addDisk', vm, 'nas', () => {
-        vm.config.set('scsi1', theirs);
-        return '3';
-      });
-      assert.equal(vm.config.get('scsi1'), theirs);
-      assert.match(
-        flows.shown.notifications.at(-1) ?? '',
-        messagePattern(planFindingMessages.changedSinceEdit),
-      );
+      const form = await open('addDisk', vm);
+      vm.config.set('scsi1', theirs);
+      await form.fill({ newStorage: 'nas', newDisk: '3' });
+      assert.match(form.text, messagePattern(planFindingMessages.changedSinceEdit));
+      assert.notEqual(form.block?.submit.disabledReason, null);
     });
 
     it('says that the boot order of a running VM stays pending', async () => {
       const vm = put({ boot: 'order=scsi0' });
-      const [, dialog] = await edit('editBootOrder', vm, 'net0', 'apply');
-      assert.match(dialog?.text ?? '', messagePattern(planFindingMessages.savedAsPending));
+      const form = await (await open('editBootOrder', vm)).fill({ bootOrder: 'net0 scsi0' });
+      assert.match(form.text, messagePattern(planFindingMessages.savedAsPending));
+      assert.equal(form.block?.submit.label, editMessages.saveAsPending());
+      await form.submit();
       assert.equal(vm.pending.get('boot'), 'order=net0;scsi0');
     });
   });
@@ -129,25 +129,32 @@ describe('everyday hardware', function () {
   it('removes a VLAN tag, and adds a network device of the same model', async () => {
     world().bridgeNodes.set('vmbr1', ['pve1']);
     const vm = put({ net0: 'e1000=BC:24:11:00:00:01,bridge=vmbr0,rate=5,tag=7' });
-    await edit('editNetworkDevice', vm, 'vmbr1', '', 'apply');
-    await edit('addNetworkDevice', vm, 'vmbr0', '9', 'apply');
+    await edit('editNetworkDevice', vm, { 'net0.bridge': 'vmbr1', 'net0.vlan': '' });
+    await edit('addNetworkDevice', vm, { 'newNic.vlan': '9' });
     assert.equal(vm.config.get('net0'), 'e1000=BC:24:11:00:00:01,bridge=vmbr1,rate=5');
     assert.match(vm.config.get('net1') ?? '', /^e1000=.*tag=9/);
+  });
+
+  it('focuses the field of each command, and applies several changes together', async () => {
+    const vm = put({}, { status: 'stopped' });
+    for (const [command, field] of Object.entries({
+      editCpu: 'cores',
+      resizeDisk: 'scsi0',
+      editNetworkDevice: 'net0.bridge',
+      editMemory: 'memory',
+    }))
+      assert.equal((await open(command, vm)).block?.focus?.field, field);
+    assert.notEqual(flows.form().block?.submit.disabledReason, null);
+    const before = vm.diskBytes;
+    await flows.form().submit({ cores: '3', memory: '1.5', scsi0: '+2' });
+    assert.deepEqual([vm.cores, vm.config.get('memory'), vm.diskBytes - before], [3, '1536', 2 * 1024 ** 3]);
   });
 
   it('creates a VM without x86 hardware on an Arm node', async () => {
     Object.assign(world().nodes.get('pve3') ?? {}, { isArm: true });
     world().revision += 1;
-    const { plans, host } = flows.context;
-    const openPage = host.openPage;
-    let form: PlanForm | undefined;
-    host.openPage = (type, key) => {
-      form = plans.document(key)?.form;
-      return openPage(type, key);
-    };
-    await flows.run('guest.createVm', 'node:main.lab/pve3', 'debian-12.11', 'arm');
-    host.openPage = openPage;
-    await form?.apply();
+    await flows.run('guest.createVm', 'node:main.lab/pve3');
+    await flows.form().submit({ source: 'debian-12.11', name: 'arm' });
     const { config } =
       [...world().guests.values()].find(({ name }) => name === 'arm') ??
       assert.fail(flows.shown.notifications.at(-1));

@@ -3,10 +3,13 @@ import type { ToolbarBlock } from '../../src/contract/page.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { routes } from '../../src/contract/routes.ts';
 import { withRemovalDate } from '../../src/domain/snapshots/removalDate.ts';
+import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { menuSubject } from '../../src/ui/flows/row/menuSubject.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -89,6 +92,11 @@ describe('the snapshots of a selection', function () {
   it('are what the menu of a selected row acts on, but not that of another row', async () => {
     await flows.until(() => rowIds().includes(id(103)));
     for (const vmid of [110, 111]) await input('toggle', id(vmid));
+    assert.match(
+      menuSubject(flows.context, id(110)),
+      messagePattern(operationCommandMessages.guestWithSelection, { count: 1 }),
+    );
+    assert.equal(menuSubject(flows.context, id(103)), 'VM 103 (db-01)');
     const [other] = await flows.run('guest.deleteSnapshot', { rowId: id(103) }, null);
     assert.ok(!other?.choices.includes('Pre-Patch'));
     await flows.run('guest.deleteSnapshot', { rowId: id(110) }, 'Pre-Patch', 'yes');

@@ -188,12 +188,14 @@ describe('the flows of a direct connection', function () {
     it('overwrite a guest with the backup of a row', async () => {
       const volume = putBackup(world(), 150);
       const [row] = (await flows.server.intent.backups('lab', { vmid: 150 })).backups;
-      const [prompt] = await flows.run(
-        'guest.restoreBackup',
-        { id: guest(150), backup: `nas/${row?.taken_at}`, mode: 'overwrite' },
-        'scratch',
-      );
-      assert.ok(prompt?.text.includes(volume));
+      await flows.run('guest.restoreBackup', {
+        id: guest(150),
+        backup: `nas/${row?.taken_at}`,
+        mode: 'overwrite',
+      });
+      flows.answers.push('scratch');
+      await flows.form().submit();
+      assert.ok(flows.shown.prompts[0]?.text.includes(volume));
       assert.deepEqual(await requests(), ['restore 150 succeeded']);
     });
 

@@ -80,7 +80,8 @@ describe('the flows of a shared aggregator', function () {
     const [, newest] = [30, 2, 50].map((hoursAgo) => putBackup(world, 150, { hoursAgo }));
     const preview = mock.method(mira.server.intent, 'restorePreview');
     const [all] = await mira.run('guest.restoreBackup', cluster, null);
-    const [own] = await mira.run('guest.restoreBackup', guest(150), '150', 'VM 100');
+    const [own] = await mira.run('guest.restoreBackup', guest(150), '150');
+    await mira.form().submit();
     assert.deepEqual([all?.choices.length, own?.choices.length], [4, 3]);
     assert.equal(preview.mock.calls[0]?.arguments[0].backup, newest);
     assert.equal(world.guests.get(100)?.name, 'scratch');
@@ -153,7 +154,8 @@ describe('the flows of a shared aggregator', function () {
   it('offer only guests with snapshots for a rollback, including one that was just snapshotted', async () => {
     const offered = async () => (await mira.run('guest.rollBack', undefined, null))[0]?.choices ?? [];
     assert.deepEqual(await eventually(offered, (ids) => ids.length < 2), [guest(103)]);
-    await mira.run('guest.snapshot', guest(150), 'first');
+    await mira.run('guest.snapshot', guest(150));
+    await mira.form().submit({ name: 'first' });
     assert.ok((await offered()).includes(guest(150)));
   });
 

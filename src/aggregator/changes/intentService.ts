@@ -20,6 +20,7 @@ import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts
 import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperationService } from './operations/operationService.ts';
+import type { ReadAddresses } from './plan/harmfulValues.ts';
 import { fingerprintOf, planSummary, type ReadSnapshot } from './plan/makePlan.ts';
 import { requestLookups } from './plan/requestLookups.ts';
 import { readTaskLog } from './readTaskLog.ts';
@@ -72,6 +73,8 @@ export class IntentService {
   readonly settings: ReadIntentSettings;
   /** Reads the cluster snapshot that a plan's predictions use. The server sets it, because it owns the collector. */
   readSnapshot: ReadSnapshot | undefined;
+  /** Reads the addresses that a plan compares new ones with. The server sets it too. */
+  readAddresses: ReadAddresses | undefined;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
 
@@ -200,7 +203,14 @@ export class IntentService {
     const settings = await this.settings();
     const plan = await planDocument(
       diffs,
-      { cluster, actor, settings, ...requestLookups(store, cluster.key), readSnapshot: this.readSnapshot },
+      {
+        cluster,
+        actor,
+        settings,
+        ...requestLookups(store, cluster.key),
+        readSnapshot: this.readSnapshot,
+        readAddresses: this.readAddresses,
+      },
       clock.now(),
     );
     const createdMs = clock.now();

@@ -23,6 +23,11 @@ const creationFields = guestPayloadSchema.omit({
   identity: true,
 }).shape;
 
+const start = z
+  .boolean()
+  .optional()
+  .describe('Start the guest once it has been created. An existing guest is not started.');
+
 /** One guest entry in an intent document. */
 export const documentGuestSchema = z.discriminatedUnion('op', [
   z.strictObject({
@@ -31,6 +36,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
     ...creationFields,
     ...membershipSchema.shape,
     node: nodeSchema.describe('Node to create the guest on.'),
+    start,
   }),
   z.strictObject({
     op: z.literal('ensure').describe('Create a guest, or bring the listed fields in line if it exists.'),
@@ -38,6 +44,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
     ...creationFields,
     ...membershipSchema.shape,
     ...guestPayloadSchema.pick({ identity: true, allow_pending: true }).shape,
+    start,
     node: nodeSchema.optional().describe('Node to create the guest on. An existing guest stays where it is.'),
   }),
   z.strictObject({

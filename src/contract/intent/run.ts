@@ -59,6 +59,9 @@ export const runItemSchema = z.object({
   target_node: lenientText
     .optional()
     .describe('Not in proxbox-api: the node that a migration moves the guest to.'),
+  new_vmid: lenientNumber
+    .optional()
+    .describe('Not in proxbox-api: the VMID of the guest that a clone operation creates.'),
   status: itemStatusSchema.describe(
     '`outcome_unknown`: the call was sent, but its effect could not be determined.',
   ),

@@ -6,7 +6,7 @@ import { optionValidationMessages } from './optionValidationMessages.ts';
 interface BaseOption {
   /** Description for the user, such as "Target node." */
   readonly description: string;
-  /** Forms do not prompt for optional options. */
+  /** Commands do not prompt for optional options. */
   readonly isOptional?: true;
 }
 
@@ -22,19 +22,6 @@ export interface TextOption extends BaseOption, TextValidation {
   readonly hasServerChoices?: true;
   /** Whether a single listed value is selected automatically. */
   readonly autoSelectsOnlyChoice?: true;
-  readonly flagButton?: FlagButton;
-}
-
-/** A button in a text prompt that accepts the text and also sets an optional flag, which saves a separate prompt. */
-export interface FlagButton {
-  /** The name of the flag option. */
-  readonly flag: string;
-  readonly icon: string;
-  readonly tooltip: string;
-  /** Replaces the option's description while the button is shown. */
-  readonly prompt: string;
-  /** The button is shown only if this is true for all selected guests. */
-  appliesTo(guest: { readonly kind: string; readonly status: string | null }): boolean;
 }
 
 /** An option that takes several of the values that the aggregator lists. */

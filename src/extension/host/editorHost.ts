@@ -10,6 +10,7 @@ import { createPage } from '../../ui/flows/pageKinds.ts';
 import { isDraftKey } from '../../ui/flows/planRegistry.ts';
 import { readText } from '../../ui/flows/readText.ts';
 import { notifyOfRollingEvent } from '../../ui/flows/rolling/rollingNotifications.ts';
+import { openForm } from '../../ui/forms/openForm.ts';
 import type { Host } from '../../ui/host/host.ts';
 import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import type { ChangesFeature } from '../changes/changesFeature.ts';
@@ -34,6 +35,8 @@ import { showSearchPick } from './searchPick.ts';
 import { TextDocuments } from './textDocuments.ts';
 
 /** Lazy entry point for the flows and pages, with their {@link Host} for VS Code. */
+
+const draftsKey = 'formDrafts';
 
 /** The parts of the extension that the host builds on. */
 export interface HostParts {
@@ -83,7 +86,7 @@ export async function createEditorHost(
     commands: editorCommands(services, context, parts.treeView, notes),
     restoredPageKey,
     async preparePage(type, pageKey) {
-      if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !pageKey.startsWith('run:'))
+      if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !/^(?:run|form):/.test(pageKey))
         await (await parts.intent.load()).documents.load(pageKey);
     },
     createPage: (type, pageKey) => createPage(context, type, pageKey),
@@ -107,6 +110,11 @@ function createHost(
     ...editorPrompts,
     search: (options) => showSearchPick(services.model, options),
     openPage: (type, pageKey, options) => pages.open(type, pageKey, options),
+    form: (request) => openForm(host, request, systemClock.now()),
+    drafts: {
+      load: () => services.windowState.get(draftsKey),
+      save: (value) => void services.windowState.update(draftsKey, value),
+    },
     activePageKey: (type) => pages.activePageKey(type),
     isPageVisible: (type, pageKey) => pages.isVisible(type, pageKey),
     showConsole(opener, session, options) {

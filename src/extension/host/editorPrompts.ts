@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
 import { commandMessages } from '../../ui/flows/commandMessages.ts';
 import type { Host, SavedFile, SaveFileOptions } from '../../ui/host/host.ts';
-import type { Buttons, InputWithButtonOptions, PickItem } from '../../ui/host/prompts.ts';
+import type { Buttons, PickItem } from '../../ui/host/prompts.ts';
 import { visibleButtons } from '../../ui/host/prompts.ts';
 import { checkTypedAnswer } from '../../ui/host/typedAnswer.ts';
 import {
@@ -21,12 +21,11 @@ const notifications = { info: showInfo, warning: showWarning, error: showError }
 /** The prompts of {@link Host}, as VS Code's quick picks, dialogs and notifications. */
 export const editorPrompts: Pick<
   Host,
-  'pick' | 'pickMany' | 'input' | 'inputWithButton' | 'confirm' | 'ask' | 'notify' | 'progress' | 'saveFile'
+  'pick' | 'pickMany' | 'input' | 'confirm' | 'ask' | 'notify' | 'progress' | 'saveFile'
 > = {
   pick: async (items, options) => showQuickPick(items.map(toQuickPickItem), options),
   pickMany: async (items, options) => showMultiQuickPick(items.map(toQuickPickItem), options),
   input: async (options) => promptForText(options),
-  inputWithButton: promptForTextWithButton,
   confirm: requestConfirmation,
   ask: (question, detail, buttons) =>
     withButtons(buttons, (labels) => showModal(question, detail, ...labels)),
@@ -76,40 +75,6 @@ async function saveFile<Format extends string>({
     name: target.path.split('/').at(-1) ?? '',
     open: async () => void (await vscode.window.showTextDocument(target)),
   };
-}
-
-/**
- * Prompts for text. Resolves to the trimmed text and whether it was submitted with the button rather than Enter, or to
- * `undefined` if the user cancels.
- */
-function promptForTextWithButton(
-  options: InputWithButtonOptions,
-): Promise<{ readonly text: string; readonly wasButtonClicked: boolean } | undefined> {
-  const box = vscode.window.createInputBox();
-  setInputBoxText(box, options);
-  box.value = options.value;
-  box.ignoreFocusOut = true;
-  box.buttons = [{ iconPath: new vscode.ThemeIcon(options.button.icon), tooltip: options.button.tooltip }];
-  const validate = (): boolean => {
-    const problem = options.validate(box.value.trim());
-    setInputBoxText(box, { validationMessage: problem ?? '' });
-    return problem === null;
-  };
-  return new Promise((resolve) => {
-    const accept = (wasButtonClicked: boolean): void => {
-      if (!validate()) return;
-      resolve({ text: box.value.trim(), wasButtonClicked });
-      box.hide();
-    };
-    box.onDidChangeValue(validate);
-    box.onDidAccept(() => accept(false));
-    box.onDidTriggerButton(() => accept(true));
-    box.onDidHide(() => {
-      resolve(undefined);
-      box.dispose();
-    });
-    box.show();
-  });
 }
 
 /**

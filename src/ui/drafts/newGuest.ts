@@ -1,3 +1,4 @@
+import { parsePropertyString } from '../../base/propertyString.ts';
 import type { DevicePayload, GuestKind } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSource,
@@ -6,15 +7,25 @@ import type {
   PlacementRequest,
   PlacementSuggestion,
 } from '../../contract/intent/guidedChanges.ts';
+import type { GuestMembership } from '../../contract/intent/haEntries.ts';
 import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
 import type { Address } from './settingInputs.ts';
 
 /** The settings that Create VM and Create Container collect, their defaults, and their conversion to a change. */
 
+export type System = 'linux' | 'windows' | 'other';
 export type Firmware = 'bios' | 'uefi' | 'uefiWithTpm';
 
+/** What happens to a guest once it exists. */
+export interface Membership {
+  readonly pool?: string | undefined;
+  /** Present if HA manages the guest. */
+  readonly ha?: { readonly group?: string | undefined } | undefined;
+  readonly shouldStart?: boolean;
+}
+
 /** A guest to create. An unset value is suggested by the server, inherited from the template, or off. */
-export interface NewGuest {
+export interface NewGuest extends Membership {
   readonly kind: GuestKind;
   readonly source: CreationSource;
   /** The settings of the source, if it is a template. */
@@ -24,7 +35,7 @@ export interface NewGuest {
   readonly node?: string | undefined;
   readonly storage?: string | undefined;
   readonly isLinkedClone?: boolean;
-  readonly system?: 'linux' | 'windows' | 'other';
+  readonly system?: System;
   /** Defaults to the choice of Proxmox's wizard for the system and the node. */
   readonly firmware?: Firmware;
   readonly cores?: number;
@@ -32,6 +43,8 @@ export interface NewGuest {
   readonly diskGib?: number;
   readonly bridge?: string;
   readonly vlan?: number | undefined;
+  /** For a clone, whether its first network device differs from the template's. */
+  readonly hasOwnNetwork?: boolean;
   readonly address?: Address;
   readonly user?: string | undefined;
   readonly sshKey?: string | undefined;
@@ -53,29 +66,19 @@ export interface PlacedGuest {
 /** The sizes that Proxmox suggests for a new disk. */
 export const defaultDiskGib = { qemu: 32, lxc: 8 } as const;
 
-/** Returns the defaults for a source. A clone keeps the settings of its template. */
-export function defaultsFor(source: CreationSource): Partial<NewGuest> {
-  if (source.type === 'template') return {};
-  if (source.type === 'ostemplate')
-    return { cores: 1, memoryMib: 512, diskGib: defaultDiskGib.lxc, address: { ip: 'dhcp' } };
-  return /\/(?:[a-z_-]*[_-])?(?:windows|win[_-]?\d|server_eval)/i.test(source.volume) &&
-    !/virtio/i.test(source.volume)
-    ? { system: 'windows', ...vmSizes('windows') }
-    : { system: 'linux', ...vmSizes('linux') };
+/** Guesses the operating system from the name of an ISO image. */
+export function guessSystem(volume: string): System {
+  return /\/(?:[a-z_-]*[_-])?(?:windows|win[_-]?\d|server_eval)/i.test(volume) && !/virtio/i.test(volume)
+    ? 'windows'
+    : 'linux';
 }
 
-/** Windows gets the minimum that Windows 11 requires. */
-function vmSizes(system: NewGuest['system']) {
+/** Returns the default size of a guest that is not a clone. Windows gets the minimum that Windows 11 requires. */
+export function defaultSize(kind: GuestKind, system: System | undefined) {
+  if (kind === 'lxc') return { cores: 1, memoryMib: 512, diskGib: defaultDiskGib.lxc };
   return system === 'windows'
     ? { cores: 2, memoryMib: 4096, diskGib: 64 }
     : { cores: 1, memoryMib: 2048, diskGib: defaultDiskGib.qemu };
-}
-
-/** Returns the changes for another operating system. Sizes that still have their default get that system's default. */
-export function changeSystem(guest: Partial<NewGuest>, system: NewGuest['system']): Partial<NewGuest> {
-  const size = (key: 'cores' | 'memoryMib' | 'diskGib') =>
-    (guest[key] === vmSizes(guest.system)[key] ? vmSizes(system) : guest)[key];
-  return { system, cores: size('cores'), memoryMib: size('memoryMib'), diskGib: size('diskGib') };
 }
 
 /** Returns what the server needs to suggest a node. */
@@ -99,9 +102,16 @@ export function placeGuest(guest: NewGuest, { vmid, nodes }: PlacementSuggestion
   return node === undefined ? null : { guest, vmid: guest.vmid ?? vmid, node, nodes };
 }
 
-/** Returns the bridge of a guest that is not a clone. */
-export function bridgeOf({ guest, node: { bridges } }: PlacedGuest): string {
-  return guest.bridge ?? (bridges.includes('vmbr0') ? 'vmbr0' : (bridges[0] ?? 'vmbr0'));
+/** Returns the bridge for a guest whose user has chosen none. */
+export function defaultBridge(template: GuestSettings | null, bridges: readonly string[]): string {
+  return (
+    firstNicOf(template).get('bridge') ?? (bridges.includes('vmbr0') ? 'vmbr0' : (bridges[0] ?? 'vmbr0'))
+  );
+}
+
+/** Returns the bridge of a guest's first network device. */
+export function bridgeOf({ guest, node }: PlacedGuest): string {
+  return guest.bridge ?? defaultBridge(guest.template, node.bridges);
 }
 
 /** Returns the entry of an intent document that creates the guest. */
@@ -113,6 +123,8 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
     ...request,
     storage: node.storage ?? undefined,
     onboot: guest.onboot,
+    ...membershipEntry(guest),
+    start: guest.shouldStart === true && guest.ha === undefined ? true : undefined,
     tags: guest.tags === undefined ? undefined : [...guest.tags],
   };
   const { address, user, sshKey, vlan } = guest;
@@ -121,9 +133,10 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
     const ipconfig0 = Object.entries(address ?? {})
       .map(([option, value]) => `${option}=${value}`)
       .join(',');
-    const network = address === undefined ? undefined : { ipconfig0 };
+    const network = address === undefined || kind === 'lxc' ? undefined : { ipconfig0 };
     return {
       ...entry,
+      nics: guest.hasOwnNetwork === true ? [clonedNic(placed)] : undefined,
       cloud_init: (user ?? keys ?? network) === undefined ? undefined : { user, ssh_keys: keys, network },
     };
   }
@@ -140,8 +153,44 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
   return { ...entry, ...vmHardware(placed, nic), disk_gb: undefined };
 }
 
+/** Returns the pool and the HA settings of an entry. HA starts a guest that it manages. */
+export function membershipEntry({ pool, ha, shouldStart }: Membership): GuestMembership {
+  return { pool, ha: ha && { ...ha, state: shouldStart === true ? 'started' : 'stopped' } };
+}
+
+/** Returns the options of a guest's first network device, which are empty if it has none. */
+export function firstNicOf(settings: GuestSettings | null): ReadonlyMap<string, string> {
+  return parsePropertyString(settings?.hardware?.devices.net0 ?? '').pairs;
+}
+
+/** A clone's device replaces the template's, so it repeats the template's options, except for the MAC address. */
+function clonedNic(placed: PlacedGuest): DevicePayload {
+  const { template, vlan, address, kind } = placed.guest;
+  const replaced = [
+    'macaddr',
+    'hwaddr',
+    'tag',
+    ...(kind === 'lxc' && address !== undefined ? ['ip', 'gw'] : []),
+  ];
+  const inherited = [...firstNicOf(template)]
+    .filter(([option]) => !replaced.includes(option))
+    .map(([option, value]) =>
+      /^(?:[\dA-F]{2}:){5}[\dA-F]{2}$/i.test(value) ? ['model', option] : [option, value],
+    );
+  return {
+    key: 'net0',
+    ...Object.fromEntries(inherited),
+    bridge: bridgeOf(placed),
+    ...(vlan === undefined ? {} : { tag: vlan }),
+    ...(kind === 'lxc' ? address : {}),
+  };
+}
+
 /** Returns the firmware of a VM that is installed from an ISO image. */
-export function firmwareOf({ guest, node: { architecture } }: PlacedGuest): Firmware {
+export function firmwareOf(
+  guest: Pick<NewGuest, 'firmware' | 'system'>,
+  architecture: string | null,
+): Firmware {
   // A server that reports no architecture is too old to create a VM with UEFI.
   const firmware =
     guest.firmware ?? (guest.system === 'windows' && architecture !== null ? 'uefiWithTpm' : 'bios');
@@ -164,7 +213,7 @@ function vmHardware(
   const [isArm, isLinux, firmware] = [
     node.architecture === 'aarch64',
     system === 'linux',
-    firmwareOf(placed),
+    firmwareOf(placed.guest, node.architecture),
   ];
   const isWindows = system === 'windows' && !isArm;
   const format = formatOption(node.disk_format);

@@ -5,13 +5,10 @@ import {
   guestPayloadSchema,
   maxDiskGib,
 } from '../../contract/intent/guestPayload.ts';
+import type { InputParser, ParseResult } from '../forms/formFields.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
 /** Parses what the user types for a setting. The limits match the server's validation of a plan. */
-
-/** A value, or why the text is invalid. */
-export type ParseResult<T> = { readonly value: T } | { readonly error: string };
-export type InputParser<T> = (text: string) => ParseResult<T>;
 
 const { shape } = guestPayloadSchema;
 const maxTags = 64;
@@ -29,6 +26,7 @@ export function wholeNumber(min: number, max: number): InputParser<number> {
   };
 }
 
+export const parseVmid = wholeNumber(100, 999_999_999);
 export const parseCores = wholeNumber(1, 8192);
 export const parseVlan = optional(wholeNumber(1, 4094));
 
@@ -38,15 +36,15 @@ export function parseName(text: string): ParseResult<string> {
   return guestNameSchema.safeParse(value).success ? { value } : { error: messages.invalidName() };
 }
 
-/** Parses a size to MiB. `unit` applies to a number without one. Returns NaN for any other text. */
-function toMib(text: string, unit: 'M' | 'G'): number {
-  const [, amount, enteredUnit = unit] = /^(\d+(?:\.\d+)?)\s*(?:([MGT])(?:i?B)?)?$/i.exec(text.trim()) ?? [];
+/** Parses a size to MiB. A number without a unit is in GiB. Returns NaN for any other text. */
+function toMib(text: string): number {
+  const [, amount, enteredUnit = 'G'] = /^(\d+(?:\.\d+)?)\s*(?:([MGT])(?:i?B)?)?$/i.exec(text.trim()) ?? [];
   return Math.round(Number(amount) * 1024 ** 'MGT'.indexOf(enteredUnit.toUpperCase()));
 }
 
-/** Parses memory to MiB: `512`, `4 GiB`. */
+/** Parses memory to MiB: `4` for GiB, or `512 MiB`. */
 export function parseMemory(text: string): ParseResult<number> {
-  const value = toMib(text, 'M');
+  const value = toMib(text);
   return shape.memory_mib.safeParse(value).success ? { value } : { error: messages.invalidMemory() };
 }
 
@@ -54,7 +52,7 @@ export function parseMemory(text: string): ParseResult<number> {
 export function diskSize(currentGib: number): InputParser<number> {
   return (text) => {
     const isIncrease = text.trim().startsWith('+');
-    const value = toMib(text.trim().replace(/^\+/, ''), 'G') / 1024 + (isIncrease ? currentGib : 0);
+    const value = toMib(text.trim().replace(/^\+/, '')) / 1024 + (isIncrease ? currentGib : 0);
     if (!(value <= maxDiskGib)) return { error: messages.invalidDiskSize() };
     return value > currentGib ? { value } : { error: messages.diskTooSmall({ size: formatGib(currentGib) }) };
   };
@@ -102,14 +100,18 @@ export interface Address {
   readonly gw?: string;
 }
 
-/** Parses `dhcp`, or an address with its prefix length and an optional gateway. */
-export function parseAddress(text: string): ParseResult<Address> {
-  if (/^dhcp$/i.test(text.trim())) return { value: { ip: 'dhcp' } };
-  const [ip = '', gw, ...rest] = splitWords(text);
-  const [, host = '', prefix] = /^(.*)\/(\d{1,2})$/.exec(ip) ?? [];
-  const isValid =
-    isIpv4(host) && Number(prefix) <= 32 && (gw === undefined || isIpv4(gw)) && rest.length === 0;
-  return isValid ? { value: gw === undefined ? { ip } : { ip, gw } } : { error: messages.invalidAddress() };
+/** Parses `dhcp`, or an address with its prefix length. */
+export function parseAddress(text: string): ParseResult<string> {
+  const value = text.trim().toLowerCase();
+  const [, host = '', prefix] = /^(.*)\/(\d{1,2})$/.exec(value) ?? [];
+  return value === 'dhcp' || (isIpv4(host) && Number(prefix) <= 32)
+    ? { value }
+    : { error: messages.invalidAddress() };
+}
+
+/** Parses an IPv4 address without a prefix length. */
+export function parseGateway(text: string): ParseResult<string> {
+  return isIpv4(text.trim()) ? { value: text.trim() } : { error: messages.invalidGateway() };
 }
 
 function isIpv4(text: string): boolean {
@@ -137,6 +139,11 @@ export function parsePassword(value: string): ParseResult<string> {
 /** Formats a size in MiB without rounding, because a confirmation must show the exact value. */
 export function formatMib(mib: number): string {
   return mib >= 1024 && mib % 256 === 0 ? `${mib / 1024} GiB` : `${mib} MiB`;
+}
+
+/** Formats a size in MiB for a field in GiB, without rounding. */
+export function gibFieldText(mib: number): string {
+  return mib % 256 === 0 ? String(mib / 1024) : `${mib} MiB`;
 }
 
 /** Like {@link formatMib}, for a size in GiB. */

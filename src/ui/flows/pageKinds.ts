@@ -22,6 +22,7 @@ import { openUpdatesPage } from '../updates/updatesPage.ts';
 import { createAccessSource } from './access/manageAccess.ts';
 import { setDismissed } from './alarms/dismissAttention.ts';
 import type { FlowContext } from './flowContext.ts';
+import { openFormPage } from './openFormPage.ts';
 import { createRollingUpdateHost } from './rolling/rollingActions.ts';
 
 type PageFactory = (pageKey: string, services: PageServices, context: FlowContext) => PageController | null;
@@ -31,7 +32,10 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.haStatus': (key, services, { poller }) => openClusterPage(key, services, Promise.resolve(poller)),
   'proxbox.guest': (key, services, { poller }) => openGuestPage(key, services, poller),
   'proxbox.node': (key, services, { poller }) => openNodePage(key, services, poller),
-  'proxbox.plan': (key, services, { plans, poller }) => openPlanPage(key, services, plans, poller),
+  'proxbox.plan': (key, services, context) => {
+    const openPlan = (planKey: string) => openPlanPage(planKey, services, context.plans, context.poller);
+    return openFormPage(key, context, openPlan) ?? openPlan(key);
+  },
   'proxbox.deletion': (key, services, { poller }) => openRequestPage(key, services, poller),
   'proxbox.difference': (key, services, { netbox, host }) =>
     openNetBoxPage(key, { ...services, openExternal: host.openExternal }, netbox),

@@ -7,7 +7,7 @@ import type { IntentSessionOptions } from '../plans/intentSession.ts';
 import { IntentSession } from '../plans/intentSession.ts';
 import { planDiff } from '../plans/planDiff.ts';
 import type { OpenIntentDocument, PlanAction, PlanSources, RunAddress } from '../plans/planPage.ts';
-import { type PlanForm, runPageKey } from '../plans/planPage.ts';
+import { runPageKey } from '../plans/planPage.ts';
 import { createOperationsApi } from './createOperationsApi.ts';
 import type { FlowServices } from './flowServices.ts';
 
@@ -19,7 +19,6 @@ export interface PlanDocument {
   readonly session: IntentSession;
   /** Additional buttons for the plan page. */
   readonly actions?: readonly PlanAction[];
-  readonly form?: PlanForm;
   /** Reveals the line of a change. Absent for a draft, which has no editor. */
   readonly revealChange?: (index: number) => Promise<void>;
 }
@@ -78,14 +77,10 @@ export class PlanRegistry implements PlanSources, Disposable {
   openDraft(
     title: string,
     connectionId: string,
-    {
-      actions,
-      form,
-      addSecrets,
-    }: Pick<PlanDocument, 'actions' | 'form'> & Pick<IntentSessionOptions, 'addSecrets'>,
+    { actions, addSecrets }: Pick<PlanDocument, 'actions'> & Pick<IntentSessionOptions, 'addSecrets'>,
   ): PlanDocument {
     const key = `${draftPrefix}/${this.#services.newUuid()}`;
-    const document = this.open({ key, fileName: title, actions, form }, { language: 'yaml', addSecrets });
+    const document = this.open({ key, fileName: title, actions }, { language: 'yaml', addSecrets });
     document.session.chooseConnection(connectionId);
     return document;
   }
@@ -144,7 +139,6 @@ export class PlanRegistry implements PlanSources, Disposable {
     return {
       session: document.session,
       actions: document.actions ?? [],
-      form: document.form,
       openDiff: (index) => this.#compare(document, index),
       revealChange: async (index) => document.revealChange?.(index),
       release: () => {

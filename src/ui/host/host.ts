@@ -5,17 +5,12 @@ import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import type { ConsoleOpener, TerminalOptions } from '../consoles/consoleOpener.ts';
+import type { DraftStorage } from '../forms/formDrafts.ts';
+import type { FormRequest } from '../forms/formRequest.ts';
 import type { PageController } from '../pages/pageController.ts';
 import type { SearchHit } from '../search/search.ts';
 import type { PageType } from './pageTypes.ts';
-import type {
-  Buttons,
-  InputOptions,
-  InputWithButtonOptions,
-  PickItem,
-  PickOptions,
-  SearchOptions,
-} from './prompts.ts';
+import type { Buttons, InputOptions, PickItem, PickOptions, SearchOptions } from './prompts.ts';
 import type { TextSource } from './textSource.ts';
 
 /**
@@ -28,9 +23,11 @@ export interface Host {
   /** Searches all clusters as the user types. */
   search(options: SearchOptions): Promise<SearchHit | undefined>;
   input(options: InputOptions): Promise<string | undefined>;
-  inputWithButton(
-    options: InputWithButtonOptions,
-  ): Promise<{ readonly text: string; readonly wasButtonClicked: boolean } | undefined>;
+  /**
+   * Opens a form with its live plan, and resolves once it is shown. The form applies the plan itself, because it
+   * outlives the command when the window is reloaded.
+   */
+  form(request: FormRequest): Promise<void>;
   confirm(confirmation: Confirmation): Promise<boolean>;
   /** Shows a modal dialog, and resolves to the ID of the selected button. */
   ask<Id extends string>(question: string, detail: string, buttons: Buttons<Id>): Promise<Id | undefined>;
@@ -74,6 +71,7 @@ export interface Host {
   /** Runs a command of the command table or of the host. The host shows the command's errors. */
   runCommand(id: CommandId, argument?: unknown, selection?: unknown): Promise<void>;
   readonly settings: HostSettings;
+  readonly drafts: DraftStorage;
 
   /** Opens a terminal on the user's machine, and types a line without sending it. */
   terminal?(name: string, line: string, preserveFocus: boolean): void;

@@ -42,16 +42,6 @@ export interface InputOptions {
   readonly validateInput?: (text: string) => string | null;
 }
 
-/** An input with an extra button that submits the text for an alternative action. */
-export interface InputWithButtonOptions {
-  readonly title: string;
-  readonly prompt: string;
-  readonly value: string;
-  readonly button: { readonly icon: string; readonly tooltip: string };
-  /** Returns why a text is invalid, or `null`. */
-  readonly validate: (text: string) => string | null;
-}
-
 /** Returns the buttons to show. */
 export function visibleButtons<Id extends string>(
   buttons: Buttons<Id>,

@@ -105,24 +105,6 @@ export function nodesText(nodes: HaGroupOptions['nodes']): string {
   return nodes.map(({ name, priority = 0 }) => (priority === 0 ? name : `${name}:${priority}`)).join(', ');
 }
 
-/** Parses nodes and their priorities. Returns an error message if the input is invalid. */
-export function parseNodes(text: string, nodeNames: readonly string[]): HaGroupOptions['nodes'] | string {
-  const nodes: HaGroupOptions['nodes'] = [];
-  for (const part of text.split(/[,;\s]+/).filter((item) => item !== '')) {
-    const [name = '', priority, ...rest] = part.split(':');
-    if (!nodeNames.includes(name))
-      return haImpactMessages.unknownNode({ node: name, nodes: nodeNames.join(', ') });
-    if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
-      return haImpactMessages.invalidPriority({ entry: part, node: name });
-    if (nodes.some((item) => item.name === name)) return haImpactMessages.duplicateNode({ node: name });
-    nodes.push({
-      name,
-      ...(priority === undefined || Number(priority) === 0 ? {} : { priority: Number(priority) }),
-    });
-  }
-  return nodes.length === 0 ? haImpactMessages.noNodes() : nodes;
-}
-
 function toDraftNodes(nodes: readonly PrioritizedNode[]): HaGroupOptions['nodes'] {
   return nodes.map(({ name, priority }) => ({ name, ...(priority ? { priority } : {}) }));
 }

@@ -48,10 +48,6 @@ export const haImpactMessages = defineMessages('haImpact', {
   preferNodesDetail: 'Run on the selected nodes if any of them are online. Otherwise, run on any node.',
   onlyNodes: 'Restrict to nodes',
   onlyNodesDetail: 'Never run on other nodes, even if all selected nodes are offline.',
-  unknownNode: 'Node {node} does not exist. Available nodes: {nodes}.',
-  invalidPriority: '"{entry}" is not valid. Use the form {node}:2, with a priority from 0 to 999.',
-  duplicateNode: '{node} is listed twice.',
-  noNodes: 'Enter at least one node.',
 
   nothingToRecover: 'There is nothing to recover. The resource is no longer in the error state.',
   guestMissing:

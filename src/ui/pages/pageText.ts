@@ -90,6 +90,8 @@ function blockLines(block: Block | ContentBlock): string[] {
       );
     case 'columns':
       return block.blocks.flatMap(blockLines);
+    case 'form':
+      return block.plan.flatMap(blockLines);
     case 'facts':
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':

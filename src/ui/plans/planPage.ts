@@ -2,7 +2,7 @@ import { Emitter, type Event } from '../../base/event.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import type { PageBlock, PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -30,21 +30,10 @@ export interface PlanAction {
   run(): Promise<void>;
 }
 
-/** Editable settings above a draft's plan. The page is then the confirmation, so applying shows no dialog. */
-export interface PlanForm {
-  readonly applyLabel: string;
-  blocks(): PageBlock[];
-  /** Prompts for a setting, and plans again. */
-  change(setting: string): Promise<void>;
-  plan(): Promise<void>;
-  apply(): Promise<void>;
-}
-
 /** An open intent document, and the editor actions that its plan page needs. */
 export interface OpenIntentDocument {
   readonly session: IntentSession;
   readonly actions?: readonly PlanAction[];
-  readonly form?: PlanForm;
   /** Opens the diff of the change at an index of the plan. */
   openDiff(index: number): Promise<void>;
   /** Reveals the source line of a change. */
@@ -95,7 +84,6 @@ export function openPlanPage(
 interface PageSource {
   readonly onDidChange: Event<void>;
   readonly actions?: readonly PlanAction[];
-  readonly form?: PlanForm;
   view(requests: PolledRequests | null): PlanView;
   /** Returns the IDs of the connection and the cluster, if known. */
   location(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
@@ -139,15 +127,10 @@ class PlanPage implements PageController {
 
   build(): PageContent {
     const view = this.#source.view(this.#requests());
-    const form = view.run === null ? this.#source.form : undefined;
-    const content = planContent({
-      ...view,
-      apply: view.apply && { ...view.apply, label: form?.applyLabel ?? view.apply.label },
-    });
+    const content = planContent(view);
     const actions = view.run === null ? (this.#source.actions ?? []) : [];
     return {
       ...content,
-      blocks: [...(form?.blocks() ?? []), ...content.blocks],
       buttons: [
         ...actions.map(({ name, label }) => pageButton(name, label)),
         ...(content.buttons ?? []),
@@ -231,9 +214,8 @@ function requireGuestId(model: FleetModel, clusterId: string, vmid: number): str
 }
 
 function planSource(pageKey: string, { run }: PageServices, document: OpenIntentDocument): PageSource {
-  const { session, actions = [], form } = document;
+  const { session, actions = [] } = document;
   return {
-    form,
     actions,
     onDidChange: session.onDidChange,
     view: (requests) => session.view(requests),
@@ -245,9 +227,8 @@ function planSource(pageKey: string, { run }: PageServices, document: OpenIntent
     vmidOf: (index) => session.verdict(index)?.vmid ?? null,
     async handle({ name, value }) {
       await actions.find((action) => action.name === name)?.run();
-      if (name === 'setting') await form?.change(value);
-      if (name === 'planAgain') await (form?.plan() ?? run('proxbox.intent.plan', pageKey));
-      if (name === 'apply') await (form?.apply() ?? run('proxbox.intent.apply', pageKey));
+      if (name === 'planAgain') await run('proxbox.intent.plan', pageKey);
+      if (name === 'apply') await run('proxbox.intent.apply', pageKey);
       if (name === 'cancelRest') await run('proxbox.intent.cancelRest', pageKey);
       if (name === 'openDiff') await document.openDiff(Number(value));
       if (name === 'goToLine') await document.revealChange(Number(value));

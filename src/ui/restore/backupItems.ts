@@ -32,6 +32,11 @@ export function backupTime({ taken_at: takenAtSeconds }: ListedBackup, nowMs: nu
   return year === new Date(nowMs).getFullYear() ? time : time.replace(/ (?=\S+$)/, ` ${year} `);
 }
 
+/** Identifies a backup. The local storages of several nodes can have the same volume ID. */
+export function backupKey({ node, volume }: ListedBackup): string {
+  return `${node ?? ''}/${volume}`;
+}
+
 /** Returns the backups sorted by VMID and then newest first, followed by warnings if the list is incomplete. */
 export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number): PickRow<BackupChoice>[] {
   const rows = list.backups

@@ -20,7 +20,7 @@ import { withoutIcons } from './iconText.ts';
 import { PickList } from './pickList.ts';
 
 /** The prompts of {@link Host} as dialogs. */
-export const prompts: Pick<Host, 'pick' | 'pickMany' | 'input' | 'inputWithButton' | 'confirm' | 'ask'> = {
+export const prompts: Pick<Host, 'pick' | 'pickMany' | 'input' | 'confirm' | 'ask'> = {
   pick<Item extends PickItem>(items: readonly Item[], options: PickOptions) {
     const list: PickList<Item, Item> = new PickList({
       ...options,
@@ -43,9 +43,7 @@ export const prompts: Pick<Host, 'pick' | 'pickMany' | 'input' | 'inputWithButto
     list.setItems(items);
     return list.result;
   },
-  input: async (options) => (await promptForText(options, webMessages.ok()))?.text,
-  inputWithButton: (options) =>
-    promptForText({ ...options, validateInput: options.validate }, webMessages.ok(), options.button.tooltip),
+  input: (options) => promptForText(options, webMessages.ok()),
   async confirm(confirmation) {
     const answer = await (confirmation.kind === 'modal'
       ? ask(confirmation.title, confirmation.detail, { confirm: confirmation.button })
@@ -111,19 +109,16 @@ function ask<Id extends string>(
     ${visibleButtons(buttons).map(({ id, label }, index) => button(label, () => dialog.close(id), index === 0))}</div>`);
 }
 
-function promptForText(options: InputOptions, submitLabel: string, alternativeLabel?: string) {
+function promptForText(options: InputOptions, submitLabel: string) {
   const { title = options.prompt ?? '', prompt = title, value = '', valueSelection } = options;
-  const dialog = new Dialog<{ text: string; wasButtonClicked: boolean }>(title);
+  const dialog = new Dialog<string>(title);
   const field = () => dialog.element.querySelector('input');
-  const submit = (wasButtonClicked: boolean): void => {
-    const text = field()?.value ?? '';
-    const problem = options.validateInput?.(text) ?? null;
-    if (problem === null) dialog.close({ text, wasButtonClicked });
-    else dialog.draw(content(problem));
-  };
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    submit(false);
+    const text = field()?.value ?? '';
+    const problem = options.validateInput?.(text) ?? null;
+    if (problem === null) dialog.close(text);
+    else dialog.draw(content(problem));
   };
   const content = (problem: string) => html`<form @submit=${onSubmit}>
     <label><span class=${prompt === title ? 'sr' : 'prompt'}>${prompt}</span>
@@ -132,7 +127,6 @@ function promptForText(options: InputOptions, submitLabel: string, alternativeLa
         @input=${(): void => dialog.draw(content(''))}></label>
     <p class="problem" role="alert">${problem}</p>
     <div class="dialog-buttons">${button(webMessages.cancel(), () => dialog.close())}
-      ${alternativeLabel === undefined ? nothing : button(alternativeLabel, () => submit(true))}
       <button class="control primary">${submitLabel}</button></div></form>`;
   const result = dialog.show(content(''));
   const [start, end] = valueSelection ?? [0, value.length];

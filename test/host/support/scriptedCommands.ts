@@ -15,6 +15,8 @@ export interface Answers {
   readonly typed?: string;
   /** The text for input boxes. Defaults to their prefilled value. */
   readonly line?: string;
+  /** Runs after the command, with the same answers. */
+  readonly afterward?: () => Promise<unknown>;
 }
 
 /**
@@ -25,7 +27,7 @@ export interface Answers {
 export async function runCommand(
   name: string,
   argument: unknown,
-  { picks = [], buttons = [], typed = '', line }: Answers = {},
+  { picks = [], buttons = [], typed = '', line, afterward }: Answers = {},
 ): Promise<string[]> {
   const shownMessages: string[] = [];
   const remainingPicks = [...picks];
@@ -46,6 +48,7 @@ export async function runCommand(
   let run = async (): Promise<void> => {
     const [row, all] = Array.isArray(argument) ? [argument[0], argument] : [argument, undefined];
     await vscode.commands.executeCommand(name, row, all);
+    await afterward?.();
   };
   const wrap = (
     promptFunction: Parameters<typeof withStubbedPrompt>[0],

@@ -7,7 +7,7 @@ import {
 import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts';
 import {
   creationEntry,
-  defaultsFor,
+  defaultSize,
   type NewGuest,
   placeGuest,
   placementRequest,
@@ -32,7 +32,9 @@ function defineTests(lab: Lab): void {
   /** Returns the change that the editor makes from these answers, and the node that was suggested. */
   async function guidedChange({ kind, vmid }: Guest, source: CreationSource, answers: Partial<NewGuest>) {
     const guest = {
-      ...defaultsFor(source),
+      ...(source.type !== 'template' && defaultSize(kind, answers.system)),
+      ...(source.type === 'iso' && { system: 'linux' as const }),
+      ...(source.type === 'ostemplate' && { address: { ip: 'dhcp' } }),
       kind,
       vmid,
       source,

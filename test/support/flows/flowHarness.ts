@@ -15,10 +15,12 @@ import { ChangesPoller } from '../../../src/ui/changes/changesPoller.ts';
 import { commandTable } from '../../../src/ui/flows/commandTable.ts';
 import type { FlowContext } from '../../../src/ui/flows/flowContext.ts';
 import { createFlowContext } from '../../../src/ui/flows/flowContext.ts';
+import { createPage } from '../../../src/ui/flows/pageKinds.ts';
 import { NetBoxPoller } from '../../../src/ui/netbox/netboxPoller.ts';
 import { eventually } from '../../service/harness.ts';
 import type { IntentService, Person } from '../../service/intentHarness.ts';
 import { people } from '../../service/intentHarness.ts';
+import { FormDriver } from './formDriver.ts';
 import type { Answer, Prompt } from './scriptedHost.ts';
 import { createScriptedHost } from './scriptedHost.ts';
 
@@ -68,6 +70,15 @@ export async function openFlows(
   poller.onDidChange(() => {
     for (const snapshot of poller.snapshots) model.setPermissions(server.id, snapshot);
   });
+  let form: FormDriver | null = null;
+  /** Like the browser, shows one form at a time. */
+  const showForm = (pageKey: string): FormDriver => {
+    form?.page.dispose();
+    const page = disposables.add(createPage(context, 'proxbox.plan', pageKey) ?? assert.fail(pageKey));
+    page.setVisible?.(true);
+    form = new FormDriver(page);
+    return form;
+  };
   const { host, answers, shown } = createScriptedHost(
     model,
     async (id, argument, selection): Promise<void> => {
@@ -77,6 +88,7 @@ export async function openFlows(
         selection,
       );
     },
+    (pageKey) => showForm(pageKey).page,
   );
   const netbox = disposables.add(new NetBoxPoller({ clock, connections: () => [] }));
   const context: FlowContext = disposables.add(
@@ -102,6 +114,9 @@ export async function openFlows(
     shown,
     answers,
     until,
+    showForm,
+    /** The form that was opened last. */
+    form: (): FormDriver => form ?? assert.fail(`no form is open: ${shown.notifications.at(-1)}`),
     /** Runs `proxbox.<command>` on a row or on an array of rows, and resolves to its prompts. It must use every answer. */
     async run(command: string, argument: unknown, ...script: Answer[]): Promise<Prompt[]> {
       answers.splice(0, answers.length, ...script);

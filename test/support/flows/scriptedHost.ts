@@ -3,11 +3,13 @@ import { Emitter } from '../../../src/base/event.ts';
 import { joinSentences } from '../../../src/base/text.ts';
 import type { ProtectionLevel } from '../../../src/contract/intent/protection.ts';
 import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import { openForm } from '../../../src/ui/forms/openForm.ts';
 import type { Host } from '../../../src/ui/host/host.ts';
 import type { PageType } from '../../../src/ui/host/pageTypes.ts';
 import type { PickItem, PickOptions } from '../../../src/ui/host/prompts.ts';
 import { visibleButtons } from '../../../src/ui/host/prompts.ts';
 import type { TextSource } from '../../../src/ui/host/textSource.ts';
+import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { searchFleet } from '../../../src/ui/search/search.ts';
 
 /** A prompt that a flow showed. */
@@ -25,7 +27,11 @@ export interface Prompt {
 export type Answer = string | null | ((prompt: Prompt) => Promise<string | null> | string | null);
 
 /** Creates a host that answers prompts from a list, and records what it shows. A prompt without an answer fails. */
-export function createScriptedHost(model: FleetModel, runCommand: Host['runCommand']) {
+export function createScriptedHost(
+  model: FleetModel,
+  runCommand: Host['runCommand'],
+  showForm: (pageKey: string) => PageController,
+) {
   const answers: Answer[] = [];
   const shown = {
     prompts: [] as Prompt[],
@@ -34,6 +40,8 @@ export function createScriptedHost(model: FleetModel, runCommand: Host['runComma
     texts: [] as TextSource[],
     urls: [] as string[],
     clipboard: '',
+    /** The stored drafts, as JSON. */
+    drafts: '{}',
   };
   const levels = new Map<string, ProtectionLevel | null>();
   const answer = async (
@@ -85,9 +93,13 @@ export function createScriptedHost(model: FleetModel, runCommand: Host['runComma
         )
       )?.[0];
     },
-    async inputWithButton(options) {
-      const text = await input({ ...options, validateInput: options.validate });
-      return text === undefined ? undefined : { text, wasButtonClicked: false };
+    form: (request) =>
+      openForm({ drafts: host.drafts, openPage: async (_type, key) => showForm(key) }, request, Date.now()),
+    drafts: {
+      load: () => JSON.parse(shown.drafts),
+      save(value) {
+        shown.drafts = JSON.stringify(value);
+      },
     },
     confirm: async (confirmation) =>
       confirmation.kind === 'modal'

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { requestBackupSchema } from '../../../src/contract/intent/approvalRequest.ts';
-import { listedBackupSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
+import { planFindingSchema } from '../../../src/contract/intent/plan.ts';
+import { listedBackupSchema } from '../../../src/contract/operate/restore.ts';
 import { overwriteWarning } from '../../../src/ui/changes/restoreImpact.ts';
 import { restoreImpactMessages } from '../../../src/ui/changes/restoreRequestMessages.ts';
+import { findingNotice } from '../../../src/ui/flows/forms/intentPlan.ts';
 import { backupRows } from '../../../src/ui/restore/backupItems.ts';
 import { restoreViewMessages } from '../../../src/ui/restore/restoreViewMessages.ts';
-import { defaultRestoreFlags, reviewRows } from '../../../src/ui/restore/reviewItems.ts';
 
 const backupOf = (vmid: number, fields: object = {}) =>
   listedBackupSchema.parse({
@@ -33,19 +34,15 @@ describe('the lists of Restore Backup', () => {
     assert.ok(rows[1]?.detail?.endsWith('\\$(bug)'));
   });
 
-  it('offer the confirmation first, unless a finding blocks the restore or has an unknown verdict', () => {
-    const choicesFor = (verdict: string) => {
-      const preview = restorePreviewSchema.parse({
-        vmid: 101,
-        node: 'a',
-        findings: [{ code: 'c', verdict, message: 'M.' }],
-      });
-      return reviewRows(backupOf(100), preview, defaultRestoreFlags, null).map(({ value }) => value);
-    };
-    assert.deepEqual(
-      ['permitted', 'warning', 'blocked', 'newer'].map((verdict) => choicesFor(verdict).indexOf('restore')),
-      [0, 0, -1, -1],
-    );
+  it('block a restore whose finding has an unknown verdict', () => {
+    const toneOf = (verdict: string) =>
+      findingNotice(planFindingSchema.parse({ code: 'c', verdict, message: 'M.' }), undefined).tone;
+    assert.deepEqual(['permitted', 'warning', 'blocked', 'newer'].map(toneOf), [
+      'neutral',
+      'warn',
+      'fail',
+      'fail',
+    ]);
   });
 });
 

@@ -14,6 +14,8 @@ export const documentMessages = defineMessages('intentDocument', {
     '{guest} was not compared, because its configuration could not be read. Check its node, and try again.',
   notExported: 'These HA groups or rules cannot be written in a document: {names}.',
   haNotExported: 'The HA configuration could not be read, and is not managed here.',
+  startNotAFlag: '"start" must be true or false.',
+  startWithHaState: 'HA starts and stops this guest according to "ha.state". Remove "start".',
   haUnreadable:
     'The HA configuration could not be read. Check that the API token has Sys.Audit on /, and try again.',
   sectionNotEditable:

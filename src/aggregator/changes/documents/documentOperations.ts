@@ -29,7 +29,7 @@ import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
-import { planHaResource, planPool, planSection, refusal } from './planOperations.ts';
+import { planHaResource, planPool, planSection, planStart, refusal } from './planOperations.ts';
 import type { HaEffects } from './predictHaEffects.ts';
 import { predictHaEffects } from './predictHaEffects.ts';
 
@@ -54,6 +54,7 @@ const order: readonly OperationName[] = [
   'change_ha_rule',
   'create_ha_rule',
   'set_ha_state',
+  'start',
 ];
 
 function isSection({ op, kind }: IntentDiff): boolean {
@@ -61,14 +62,14 @@ function isSection({ op, kind }: IntentDiff): boolean {
 }
 
 function hasMembership({ op, payload }: IntentDiff): boolean {
-  return op !== 'delete' && (payload?.ha ?? payload?.pool) != null;
+  return op !== 'delete' && (payload?.ha ?? payload?.pool ?? payload?.start) != null;
 }
 
 /** Returns the changes to the guests' own configurations. They keep their indexes, because groups and rules come last. */
 export function guestDiffsOf(diffs: readonly IntentDiff[]): IntentDiff[] {
   return diffs.slice(0, diffs.findLastIndex((diff) => !isSection(diff)) + 1).map((diff) => {
     if (!hasMembership(diff)) return diff;
-    const { ha: _ha, pool: _pool, ...payload } = diff.payload ?? {};
+    const { ha: _ha, pool: _pool, start: _start, ...payload } = diff.payload ?? {};
     return { ...diff, payload };
   });
 }
@@ -133,7 +134,7 @@ export async function addOperations(
 }
 
 function isHaStep({ operation }: OperationStep): boolean {
-  return operation !== 'set_pool';
+  return operation !== 'set_pool' && operation !== 'start';
 }
 
 function sidOfVerdict({ kind, vmid }: PlanVerdict): string {
@@ -178,7 +179,11 @@ async function planEntry(
   const { data, error } = membershipSchema.safeParse(diff.payload);
   if (error !== undefined) return [invalidEntry(error)];
   const vmid = own.vmid ?? 0;
-  return [await planPool(vmid, data.pool, scope), planHaResource(vmid, sidOfVerdict(own), data.ha, scope)];
+  return [
+    await planPool(vmid, data.pool, scope),
+    planHaResource(vmid, sidOfVerdict(own), data.ha, scope),
+    planStart(vmid, diff.payload?.start, data.ha, scope),
+  ];
 }
 
 function invalidEntry({ issues: [issue] }: z.ZodError): EntryOperations {

@@ -91,6 +91,25 @@ export async function planPool(
   };
 }
 
+/** Plans the first start of a guest. Repeating a document does not start a guest that was stopped since. */
+export function planStart(
+  vmid: number,
+  start: unknown,
+  ha: GuestMembership['ha'],
+  { facts }: OperationScope,
+): EntryOperations {
+  if (start == null || start === false) return noOperations;
+  if (start !== true) return refusal('payload_invalid', documentMessages.startNotAFlag(), 'start');
+  if (ha?.state !== undefined && ha.state !== 'unmanaged')
+    return refusal('start_with_ha_state', documentMessages.startWithHaState(), 'start');
+  if (facts.guests.has(vmid)) return noOperations;
+  return {
+    ...noOperations,
+    changes: [{ key: 'status', before: null, after: 'running' }],
+    steps: [{ operation: 'start', vmid, options: {} }],
+  };
+}
+
 /** Plans the HA settings of a guest. */
 export function planHaResource(
   vmid: number,

@@ -30,6 +30,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { createBudgets, type PlanBudgets } from './budgets.ts';
 import { failoverCapacityFindings } from './failoverCapacity.ts';
 import { fieldFindings } from './fieldFindings.ts';
+import { addressConflicts, harmfulValueFindings, type ReadAddresses } from './harmfulValues.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
@@ -58,6 +59,8 @@ export interface PlanContext {
   readonly wasDeleted?: WasDeleted | undefined;
   /** Enables the warning about failover capacity. An apply omits it, because warnings do not affect the plan's hash. */
   readonly readSnapshot?: ReadSnapshot | undefined;
+  /** Enables the warning about addresses that are in use. An apply omits it too. */
+  readonly readAddresses?: ReadAddresses | undefined;
 }
 
 /** One change with the results of its checks. */
@@ -131,7 +134,7 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   }
   const diffsDigest = diffsHash(cluster.key, diffs);
   return {
-    changes: await withCapacityFindings(changes, context),
+    changes: await withCapacityFindings(await withValueFindings(changes, probe, context), context),
     blockers,
     permitted: blockers.length === 0 && changes.every(({ verdict }) => verdict.verdict !== 'blocked'),
     quorate,
@@ -142,6 +145,30 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
       quorate,
     ),
   };
+}
+
+/** Adds the warnings about harmful values. */
+async function withValueFindings(
+  changes: readonly PlannedChange[],
+  probe: ClusterProbe,
+  { cluster, readAddresses }: PlanContext,
+): Promise<readonly PlannedChange[]> {
+  const conflicts =
+    readAddresses &&
+    (await addressConflicts(
+      changes.map(({ verdict }) => verdict),
+      async () => (await probe.facts()).guests,
+      () => readAddresses(cluster.key),
+    ));
+  return changes.map((change, index) =>
+    withFindings(change, [...(conflicts?.[index] ?? []), ...harmfulValueFindings(change.verdict)]),
+  );
+}
+
+function withFindings(change: PlannedChange, findings: readonly PlanFinding[]): PlannedChange {
+  if (findings.length === 0) return change;
+  const prepared = { ...change.prepared, findings: [...change.prepared.findings, ...findings] };
+  return { ...change, prepared, verdict: toVerdict(change.diff, prepared) };
 }
 
 /** Adds the warnings that depend on all changes together. */
@@ -159,9 +186,7 @@ async function withCapacityFindings(
   const findings = await failoverCapacityFindings(snapshot, plannedSizes);
   return changes.map((change) => {
     const finding = change.verdict.verdict === 'blocked' ? undefined : findings.get(change.verdict.vmid ?? 0);
-    if (finding === undefined) return change;
-    const prepared = { ...change.prepared, findings: [...change.prepared.findings, finding] };
-    return { ...change, prepared, verdict: toVerdict(change.diff, prepared) };
+    return withFindings(change, finding === undefined ? [] : [finding]);
   });
 }
 

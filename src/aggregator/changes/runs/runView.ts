@@ -29,8 +29,10 @@ export function toWireRun({ run, items }: RunWithItems): IntentRun {
 }
 
 function toWireItem(item: RunItemRecord): RunItem {
-  const risks = parseSentRecord(item.sent_json)?.outage?.risks;
+  const sent = parseSentRecord(item.sent_json);
+  const risks = sent?.outage?.risks;
   return {
+    ...(sent?.newVmid != null && { new_vmid: sent.newVmid }),
     ...(risks && { risks }),
     ...pick(item, 'netbox_id', 'op', 'name', 'node', 'status', 'reason', 'message', 'outcome'),
     ...pick(item, 'deletion_request_id', 'progress'),

@@ -34,9 +34,6 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   snapshotProgress: 'Taking a snapshot of',
   snapshotNameOption: 'Name of the snapshot.',
   newSnapshotNameOption: 'Name of the snapshot. It includes the disks and configuration, but not the RAM.',
-  liveSnapshotPrompt:
-    'Name of the snapshot. To include the RAM, click the chip icon above instead of pressing Enter.',
-  snapshotWithRam: 'Take Snapshot with RAM',
   snapshotDescriptionOption: 'Description of the snapshot.',
   snapshotMemoryOption: 'Also saves the RAM of a running VM.',
   snapshotNameLength: 'Enter 2 to 40 characters.',

@@ -25,13 +25,6 @@ export const snapshot = declareGuestOperation({
     name: {
       ...snapshotName,
       description: guestOperationMessages.newSnapshotNameOption(),
-      flagButton: {
-        flag: 'with_memory',
-        icon: 'chip',
-        tooltip: guestOperationMessages.snapshotWithRam(),
-        prompt: guestOperationMessages.liveSnapshotPrompt(),
-        appliesTo: ({ kind, status }) => kind === 'qemu' && status === 'running',
-      },
     },
     description: {
       type: 'text',

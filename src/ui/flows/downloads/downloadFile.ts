@@ -6,7 +6,8 @@ import {
   downloadKinds,
 } from '../../../contract/operate/downloads.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { type InputParser, optional } from '../../drafts/settingInputs.ts';
+import { optional } from '../../drafts/settingInputs.ts';
+import type { InputParser } from '../../forms/formFields.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { onlineNodes } from '../../onlineNodes.ts';
 import { escapeIcons } from '../../text/markdown.ts';

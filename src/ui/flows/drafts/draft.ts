@@ -3,7 +3,6 @@ import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { draftText, draftTextForSaving } from '../../drafts/draftDocument.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
-import type { PlanForm } from '../../plans/planPage.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { openNewDocument } from '../intent/newDocument.ts';
 import type { PlanDocument } from '../planRegistry.ts';
@@ -16,16 +15,12 @@ export class Draft {
   readonly #entry: ClusterEntry;
   #password: string | undefined;
 
-  /**
-   * @param title the command's title, such as "Edit Tags"
-   * @param form the settings to show on the plan page
-   */
-  constructor(context: FlowContext, entry: ClusterEntry, title: string, form?: PlanForm) {
+  /** @param title the command's title, such as "Edit Tags" */
+  constructor(context: FlowContext, entry: ClusterEntry, title: string) {
     this.context = context;
     this.title = title;
     this.#entry = entry;
     this.document = context.plans.openDraft(title, entry.connection.id, {
-      form,
       actions: [{ name: 'save', label: draftMessages.saveAsDocument(), run: () => this.save() }],
       addSecrets: (diff) =>
         this.#password === undefined

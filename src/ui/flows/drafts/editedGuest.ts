@@ -37,6 +37,17 @@ export function updateEntry({ kind, vmid }: Guest, fields: EditedFields): Update
   return { op: 'update', kind: kind === 'lxc' ? 'lxc' : 'qemu', vmid, ...fields };
 }
 
+/** Checks that the user may edit a guest. If not, shows the reason and resolves to `null`. */
+export function checkEditAccess(
+  context: FlowContext,
+  guestId: string,
+  title: string,
+): Promise<ClusterAccess | null> {
+  const { model } = context;
+  const permission = model.guest(guestId)?.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm';
+  return checkClusterAccess(context, model.clusterIdOf(guestId) ?? '', title, permission);
+}
+
 /** Reads a guest's settings for editing. If the user may not edit it, shows the reason and resolves to `null`. */
 export async function beginEdit(
   context: FlowContext,
@@ -46,12 +57,7 @@ export async function beginEdit(
   const { model } = context;
   const [guest, entry] = [model.guest(guestId), model.entryOf(guestId)];
   if (guest === undefined || entry === undefined) return null;
-  const access = await checkClusterAccess(
-    context,
-    entry.id,
-    title,
-    guest.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
-  );
+  const access = await checkEditAccess(context, guestId, title);
   if (access === null) return null;
   const promptTitle = editMessages.titleWithSubject({ title, subject: formatGuestLabel(guest) });
   return { guest, entry, access, title, promptTitle, settings: await readSettings(context, access, guest) };
@@ -105,9 +111,4 @@ export function describeEdit(label: string, before: string | null, after: string
     before: plainText(before ?? editMessages.notSet(), 100),
     after,
   });
-}
-
-/** Sets `allow_pending` unless the guest is a container or stopped, so that a change can wait for the next restart. */
-export function pendingFields({ settings: { kind, status } }: EditedGuest): EditedFields {
-  return kind === 'qemu' && status !== 'stopped' ? { allow_pending: true } : {};
 }

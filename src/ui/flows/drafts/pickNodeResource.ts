@@ -1,4 +1,3 @@
-import { plainText } from '../../../base/text.ts';
 import type { NodeResources } from '../../../contract/intent/guidedChanges.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -6,8 +5,6 @@ import { optionRows } from '../../operations/optionRows.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { ClusterAccess } from '../operations/clusterAccess.ts';
 import { fetchWithProgress, pickUnlessSingle } from './prompts.ts';
-
-/** Prompts for the storages and bridges of a node. Each function resolves to `undefined` if the user cancels. */
 
 interface NodeTarget {
   readonly access: ClusterAccess;
@@ -38,25 +35,4 @@ export async function pickStorage(
     placeHolder: editMessages.selectStorage(),
   });
   return storages.find(({ value }) => value === chosen?.value);
-}
-
-/** Prompts for a bridge, and lists `current` first. */
-export async function pickBridge(
-  context: FlowContext,
-  target: NodeTarget,
-  current?: string,
-): Promise<string | undefined> {
-  const { bridges } = await readResources(context, target);
-  if (bridges.length === 0) throw new UserFacingError(editMessages.noBridges({ node: target.node }));
-  const items = [...new Set([...(current === undefined ? [] : [current]), ...bridges])].map((bridge) => ({
-    bridge,
-    label: plainText(bridge, 60),
-    description: bridge === current ? editMessages.current() : '',
-  }));
-  return (
-    await pickUnlessSingle(context, items, {
-      title: target.promptTitle,
-      placeHolder: editMessages.selectBridge(),
-    })
-  )?.bridge;
 }

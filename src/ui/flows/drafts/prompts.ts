@@ -3,7 +3,7 @@ import { isUnsupportedRoute, ServerRejectionError } from '../../../client/apiCal
 import type { IntentClient } from '../../../client/intentClient.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
-import type { InputParser } from '../../drafts/settingInputs.ts';
+import type { InputParser } from '../../forms/formFields.ts';
 import type { InputOptions, PickItem, PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -28,15 +28,13 @@ export async function promptForValue<T>(
   return parsed === null || 'error' in parsed ? null : parsed;
 }
 
-/** Reads from a cluster's server, with a progress notification. Rejects with a user-facing error. */
-export async function fetchWithProgress<T>(
-  context: FlowContext,
+/** Reads from a cluster's server. Rejects with a user-facing error. */
+export async function fetchFrom<T>(
   { active, connection, cluster }: ClusterAccess,
-  title: string,
   read: (client: IntentClient, cluster: string) => Promise<T>,
 ): Promise<T> {
   try {
-    return await context.host.progress(title, () => read(active.intent, cluster));
+    return await read(active.intent, cluster);
   } catch (error) {
     const hasReason = error instanceof ServerRejectionError && error.reason !== null;
     throw new UserFacingError(
@@ -45,6 +43,16 @@ export async function fetchWithProgress<T>(
         : formatIntentError(error, connection.name),
     );
   }
+}
+
+/** Like {@link fetchFrom}, with a progress notification. */
+export function fetchWithProgress<T>(
+  context: FlowContext,
+  access: ClusterAccess,
+  title: string,
+  read: (client: IntentClient, cluster: string) => Promise<T>,
+): Promise<T> {
+  return context.host.progress(title, () => fetchFrom(access, read));
 }
 
 /** Prompts for an item, unless there is only one. */

@@ -17,7 +17,6 @@ export interface ReviewOptions {
   readonly summary: readonly string[];
   /** Guests that were left out, with their reasons. */
   readonly skipped?: readonly string[];
-  readonly applyButton?: string;
   /** The label of a button that lets the user revise the input. It is also shown if the plan is blocked. */
   readonly reviseButton?: string;
 }
@@ -52,7 +51,7 @@ export async function reviewDrafts(
     return 'notApplied';
   }
   const count = ready.flatMap(({ plan }) => effectiveChanges(plan)).length;
-  const apply = options.applyButton ?? changeTextMessages.applyButton({ count });
+  const apply = changeTextMessages.applyButton({ count });
   const choice = await context.host.ask(
     reviewQuestion(ready),
     reviewDetail(ready, options.summary, skipped),
@@ -71,18 +70,6 @@ export async function reviewDrafts(
   return hasSucceeded ? 'applied' : 'notApplied';
 }
 
-/**
- * Applies a draft that the user has reviewed on its page. Only a protected cluster takes another confirmation.
- *
- * @param reportSuccess replaces the notification of a successful run
- */
-export async function applyReviewedDraft(draft: Draft, reportSuccess: () => Promise<void>): Promise<void> {
-  const { session } = draft.document;
-  if (session.plan === null) return;
-  const planned = { draft, cluster: session.plannedClusterName() ?? '', plan: session.plan };
-  if (await confirmProtectedClusters(draft.context, [planned])) await applyToCluster(planned, reportSuccess);
-}
-
 async function reportBlocked(
   context: FlowContext,
   draft: Draft,
@@ -97,7 +84,8 @@ async function reportBlocked(
   return choice === 'revise' ? 'revise' : 'notApplied';
 }
 
-async function confirmProtectedClusters(
+/** Asks for the name of each protected cluster. */
+export async function confirmProtectedClusters(
   context: FlowContext,
   ready: readonly PlannedDraft[],
 ): Promise<boolean> {
@@ -117,17 +105,11 @@ async function confirmProtectedClusters(
   return true;
 }
 
-async function applyToCluster(
-  { draft, plan }: PlannedDraft,
-  reportSuccess?: () => Promise<void>,
-): Promise<boolean> {
+async function applyToCluster({ draft, plan }: PlannedDraft): Promise<boolean> {
   const { context, document } = draft;
   const run = await applyConfirmedPlan(context, document, plan);
   if (run === null) return false;
-  const hasSucceeded = isRunSuccessful(run);
-  const report =
-    hasSucceeded && reportSuccess !== undefined ? reportSuccess : () => showRunResult(context, document, run);
   // The notification may stay open for a long time, and its buttons need the draft.
-  void withDrafts([draft], report);
-  return hasSucceeded;
+  void withDrafts([draft], () => showRunResult(context, document, run));
+  return isRunSuccessful(run);
 }

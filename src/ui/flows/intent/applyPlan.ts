@@ -91,7 +91,8 @@ export async function cancelRemainingSteps(context: FlowContext, argument: unkno
   await follower.cancelRemaining();
 }
 
-async function showRunProgress(
+/** Shows a run's progress. Resolves to the finished run, or to `null` if the user stopped watching. */
+export async function showRunProgress(
   context: FlowContext,
   intentDocument: PlanDocument,
   follower: RunFollower,

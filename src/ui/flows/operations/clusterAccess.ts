@@ -24,25 +24,29 @@ export async function confirmOnCluster<Button extends string>(
   dialog: { readonly title: string; readonly lines: readonly string[] },
   buttons: Buttons<Button>,
 ): Promise<Button | undefined> {
+  const chosen = await context.host.ask(`${dialog.title}?`, dialog.lines.join('\n'), buttons);
+  return chosen !== undefined && (await confirmIfProtected(context, clusterId, dialog.title))
+    ? chosen
+    : undefined;
+}
+
+/** Asks the user to type the name of a protected cluster. Resolves to `true` for any other cluster. */
+export async function confirmIfProtected(
+  context: FlowContext,
+  clusterId: string,
+  title: string,
+): Promise<boolean> {
   const { model } = context;
   const entry = model.clusterEntry(clusterId);
-  const chosen = await context.host.ask(`${dialog.title}?`, dialog.lines.join('\n'), buttons);
-  if (
-    chosen === undefined ||
-    entry === undefined ||
-    (await readProtection(context, clusterId)) !== 'protected'
-  )
-    return chosen;
+  if (entry === undefined || (await readProtection(context, clusterId)) !== 'protected') return true;
   const expected = clusterDisplayName(model, entry);
-  const name = plainText(expected, 60);
-  const isConfirmed = await context.host.confirm({
+  return context.host.confirm({
     kind: 'typed',
-    title: dialog.title,
-    prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
+    title,
+    prompt: operationCommandMessages.protectedClusterPrompt({ cluster: plainText(expected, 60) }),
     expected,
     mismatchMessage: operationCommandMessages.clusterNameMismatch(),
   });
-  return isConfirmed ? chosen : undefined;
 }
 
 /** A cluster that the user is permitted to change, and the connection to it. */

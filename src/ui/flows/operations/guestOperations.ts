@@ -75,6 +75,8 @@ export async function runGuestOperation(
               : []),
           ].join(' '),
     );
+  if (operation === 'snapshot' || operation === 'clone')
+    return openOperationForm(context, operation, byCluster);
   const batch: Batch = {
     guestCount: guestIds.length,
     presetOptions,
@@ -85,6 +87,30 @@ export async function runGuestOperation(
     [...byCluster].map(([clusterId, guests]) =>
       runOnCluster(context, operation, clusterId, sortForRun(operation, guests), batch),
     ),
+  );
+}
+
+/** Opens the form of an operation for the guests in the clusters that the user may change. */
+async function openOperationForm(
+  context: FlowContext,
+  operation: 'snapshot' | 'clone',
+  byCluster: ReadonlyMap<string, readonly Guest[]>,
+): Promise<void> {
+  const { model, host } = context;
+  const permitted = await Promise.all(
+    [...byCluster].map(async ([clusterId, guests]) =>
+      (await checkClusterAccess(context, clusterId, operationLabels[operation].title, 'operate_guests')) ===
+      null
+        ? []
+        : guests.map(({ vmid }) => model.guestId(clusterId, vmid)),
+    ),
+  );
+  const [id, ...others] = permitted.flat();
+  if (id === undefined) return;
+  await host.form(
+    others.length === 0
+      ? { kind: operation, subject: id }
+      : { kind: operation, subject: 'selection', presets: { guests: [id, ...others].join(' ') } },
   );
 }
 

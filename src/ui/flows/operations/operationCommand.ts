@@ -10,14 +10,15 @@ import { haStackOperations } from '../../../contract/operate/haOperations.ts';
 import { nodeOperations } from '../../../contract/operate/nodeOperations.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import { isHaOperation } from '../../operations/operationChecks.ts';
+import { checkWriteAccess, isHaOperation } from '../../operations/operationChecks.ts';
 import { chooseGuests } from '../chooseGuests.ts';
 import { argumentText } from '../commandArguments.ts';
 import { downloadFile } from '../downloads/downloadFile.ts';
+import { createGuest } from '../drafts/createGuest.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { restoreBackup } from '../restore/restoreBackup.ts';
 import { runGuestOperation } from './guestOperations.ts';
-import { runHaGroupOperation, runHaRuleOperation } from './haConfigOperations.ts';
+import { runHaConfigOperation } from './haConfigOperations.ts';
 import { runHaStackOperation } from './haStackOperations.ts';
 import { runNodeOperation } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -37,6 +38,7 @@ export async function runOperationCommand(
     if (targets.length === 0) return;
     if (operation === 'delete_snapshot')
       await deleteSnapshot(context, targets, argumentText(argument, 'snapshot'));
+    else if (operation === 'clone') await cloneGuest(context, targets);
     else await runGuestOperation(context, operation, targets);
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
@@ -46,11 +48,27 @@ export async function runOperationCommand(
     await runNodeOperation(context, operation, argument, selection);
   } else if (isKeyOf(haStackOperations, operation)) {
     await runHaStackOperation(context, operation, argument);
-  } else if (isKeyOf(haRuleOperations, operation)) {
-    await runHaRuleOperation(context, operation, argument, selection);
-  } else if (isKeyOf(haGroupOperations, operation)) {
-    await runHaGroupOperation(context, operation, argument);
+  } else if (isKeyOf(haRuleOperations, operation) || isKeyOf(haGroupOperations, operation)) {
+    await runHaConfigOperation(context, operation, argument, selection);
   }
+}
+
+/** A template is cloned with the form that creates guests, if the user may, because it offers more settings. */
+function cloneGuest(context: FlowContext, ids: readonly string[]): Promise<void> {
+  const { model, poller } = context;
+  const [id = ''] = ids;
+  const [guest, entry] = [model.guest(id), model.entryOf(id)];
+  const isVm = guest?.kind !== 'lxc';
+  const mayCreate =
+    entry !== undefined &&
+    checkWriteAccess(
+      poller.snapshot(entry.connection.id),
+      entry.record.key,
+      isVm ? 'intent_create_vm' : 'intent_create_lxc',
+    )?.remedy !== null;
+  return guest?.template === true && mayCreate
+    ? createGuest(context, isVm ? 'qemu' : 'lxc', id)
+    : runGuestOperation(context, 'clone', ids);
 }
 
 async function deleteSnapshot(

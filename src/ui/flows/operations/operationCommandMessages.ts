@@ -3,6 +3,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Prompts and errors of the commands that run operations on guests and nodes. */
 export const operationCommandMessages = defineMessages('operationCommand', {
   guestCount: '{count} guests',
+  guestWithSelection: '{guest} and {count} more selected',
   nodeCount: '{count} nodes',
   nodeLabel: 'node {node}',
   yes: 'Yes',

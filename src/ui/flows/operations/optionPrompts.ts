@@ -1,13 +1,7 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import {
-  type FlagButton,
-  type OptionDeclaration,
-  type TextOption,
-  validateText,
-} from '../../../contract/operate/optionDeclarations.ts';
+import { type OptionDeclaration, validateText } from '../../../contract/operate/optionDeclarations.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import type { Host } from '../../host/host.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { type OptionRow, optionRows } from '../../operations/optionRows.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -47,37 +41,11 @@ export function createOptionsPrompt(
         initial: String(initial[name] ?? ''),
         list: () => fetchChoices(active, first, { operation, option: name, values }),
       };
-      if (
-        option.type === 'text' &&
-        option.flagButton !== undefined &&
-        guests.every(option.flagButton.appliesTo)
-      ) {
-        const answer = await promptWithFlagButton(context, option, option.flagButton, prompt);
-        if (answer === undefined) return undefined;
-        values[name] = answer.text;
-        if (answer.wasButtonClicked) values[option.flagButton.flag] = true;
-      } else {
-        values[name] = await promptForOption(context, option, prompt);
-        if (values[name] === undefined) return undefined;
-      }
+      values[name] = await promptForOption(context, option, prompt);
+      if (values[name] === undefined) return undefined;
     }
     return values;
   };
-}
-
-function promptWithFlagButton(
-  context: FlowContext,
-  option: TextOption,
-  { prompt, icon, tooltip }: FlagButton,
-  { title, initial }: PromptContext,
-): ReturnType<Host['inputWithButton']> {
-  return context.host.inputWithButton({
-    title,
-    prompt,
-    value: initial,
-    button: { icon, tooltip },
-    validate: (text) => validateText(option, text),
-  });
 }
 
 interface PromptContext {

@@ -1,11 +1,15 @@
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { operationResultText } from '../../changes/operationText.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
 import { isItemFinished, isRunSuccessful, waitingMessage } from '../../changes/runStates.ts';
 import { taskOfRun } from '../../changes/taskLogText.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { runPageKey } from '../../plans/planPage.ts';
 import { RunFollower } from '../../plans/runFollower.ts';
 import { createOperationsApi } from '../createOperationsApi.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -26,6 +30,8 @@ export interface RunRequest {
   readonly isCancellable: boolean;
   /** The node that is being drained, if the steps come from a drain plan. */
   readonly drainNode?: string | null;
+  /** Called once the server has accepted the run, with the key of its page. */
+  readonly didStart?: ((runPageKey: string) => void) | undefined;
   /** Reports the result in a custom way. Resolves to `false` to show the default notification instead. */
   readonly report?: (run: IntentRun, summary: string) => Promise<boolean>;
 }
@@ -43,6 +49,7 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
     ...(concurrency === undefined ? {} : { concurrency }),
     ...(drainNode == null ? {} : { drainNode }),
   });
+  request.didStart?.(runPageKey({ connectionId: connection.id, runUuid }));
   const follower = new RunFollower({
     uuid: runUuid,
     cluster,
@@ -80,6 +87,24 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
   } finally {
     follower.dispose();
   }
+}
+
+/**
+ * Starts a guest that another run has created. One run must not do both, because the VMID may belong to another guest if
+ * the first step fails.
+ */
+export function startNewGuest(
+  context: FlowContext,
+  { connection, cluster }: Pick<RunRequest, 'connection' | 'cluster'>,
+  guest: Pick<Guest, 'kind' | 'vmid' | 'name'>,
+): Promise<void> {
+  return startAndTrackRun(context, {
+    ...{ connection, cluster },
+    steps: [{ operation: 'start', vmid: guest.vmid, name: guest.name }],
+    progressTitle: operationLabels.start.progressTitle,
+    targetLabel: formatGuestLabel(guest),
+    isCancellable: false,
+  });
 }
 
 function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {

@@ -3,19 +3,18 @@ import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { backupRows, canSearchByVmid } from '../../restore/backupItems.ts';
+import { backupKey, backupRows, canSearchByVmid } from '../../restore/backupItems.ts';
 import { restoreViewMessages as messages } from '../../restore/restoreViewMessages.ts';
 import { guestIdFor } from '../chooseGuests.ts';
 import { argumentText, knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { checkClusterAccess } from '../operations/clusterAccess.ts';
+import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { callWithProgress, pickRow, promptForVmid } from './restorePrompts.ts';
-import { type RestoreScope, requestOverwrite, reviewRestore } from './reviewRestore.ts';
 
 /** The Restore Backup command. */
 
-/** Lets the user select a backup of a guest, on a storage or in a cluster, and restores it. */
+/** Lets the user select a backup of a guest, on a storage or in a cluster, and opens the form that restores it. */
 export async function restoreBackup(context: FlowContext, argument: unknown): Promise<void> {
   const { model } = context;
   const clusterId = await pickClusterId(context, argument, messages.selectCluster());
@@ -45,13 +44,22 @@ export async function restoreBackup(context: FlowContext, argument: unknown): Pr
   const scope = { access, clusterId };
   // A backup row passes `<storage>/<taken_at>`.
   const backup = await pickBackup(context, scope, query, argumentText(argument, 'backup'));
-  const restore = argumentText(argument, 'mode') === 'overwrite' ? requestOverwrite : reviewRestore;
-  if (backup !== undefined) await restore(context, scope, backup);
+  if (backup === undefined) return;
+  await context.host.form({
+    kind: 'restore',
+    subject: `${clusterId}/${backup.vmid ?? backup.storage}`,
+    // A draft must never preselect overwriting.
+    presets: {
+      backup: backupKey(backup),
+      mode: argumentText(argument, 'mode') === 'overwrite' ? 'overwrite' : 'new',
+    },
+    focus: 'vmid',
+  });
 }
 
 async function pickBackup(
   context: FlowContext,
-  scope: RestoreScope,
+  scope: { readonly access: ClusterAccess; readonly clusterId: string },
   query: BackupQuery,
   requested?: string,
 ): Promise<ListedBackup | undefined> {

@@ -1,11 +1,8 @@
-import { formatBytes } from '../../../base/format.ts';
-import type { RestorePreview } from '../../../contract/operate/restore.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { PickRow } from '../../restore/backupItems.ts';
 import { restoreViewMessages as messages } from '../../restore/restoreViewMessages.ts';
-import { escapeIcons } from '../../text/markdown.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { ClusterAccess } from '../operations/clusterAccess.ts';
 
@@ -22,27 +19,12 @@ export async function pickRow<Value>(
 }
 
 /** Prompts for a VMID. */
-export async function promptForVmid(
-  context: FlowContext,
-  prompt: string,
-  value = '',
-): Promise<number | undefined> {
+export async function promptForVmid(context: FlowContext, prompt: string): Promise<number | undefined> {
   const text = await context.host.input({
     prompt,
-    value,
     validateInput: (input) => (/^[1-9]\d{2,8}$/.test(input.trim()) ? null : messages.invalidVmid()),
   });
   return text === undefined ? undefined : Number(text);
-}
-
-/** Prompts for the storage of all disks. */
-export function pickStorage(context: FlowContext, { storages }: RestorePreview): Promise<string | undefined> {
-  const rows = storages.map(({ name, free_bytes: freeBytes }) => ({
-    label: escapeIcons(name),
-    description: freeBytes === null ? '' : messages.free({ size: formatBytes(freeBytes) }),
-    value: name,
-  }));
-  return pickRow(context, rows, { placeHolder: messages.selectStorage() });
 }
 
 /** Waits for a call to the aggregator with a progress notification. Throws {@link UserFacingError} if it fails. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { DocumentGuest } from '../../../../src/contract/intent/intentDocument.ts';
 import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
 import { draftText, draftTextForSaving } from '../../../../src/ui/drafts/draftDocument.ts';
-import { changeSystem, creationEntry, defaultsFor } from '../../../../src/ui/drafts/newGuest.ts';
+import { creationEntry, guessSystem } from '../../../../src/ui/drafts/newGuest.ts';
 
 describe('the document of a guided flow', () => {
   const update = { op: 'update', kind: 'qemu', vmid: 101 } as const;
@@ -36,7 +36,6 @@ describe('the document of a guided flow', () => {
       nodes: [],
     };
     const guest = {
-      ...defaultsFor(source),
       kind: 'lxc',
       source,
       template: null,
@@ -60,20 +59,10 @@ describe('the document of a guided flow', () => {
   });
 
   it('gives only a Windows installer the defaults for Windows', () => {
-    const systemOf = (name: string) =>
-      defaultsFor({ type: 'iso', volume: `local:iso/${name}.iso`, size_bytes: null, nodes: [] }).system;
+    const systemOf = (name: string) => guessSystem(`local:iso/${name}.iso`);
     for (const name of ['Win11_24H2', 'en-us_windows_server_2022', 'SERVER_EVAL_x64'])
       assert.equal(systemOf(name), 'windows', name);
     for (const name of ['virtio-win-0.1', 'darwin9', 'ubuntu-live-server'])
       assert.equal(systemOf(name), 'linux', name);
-  });
-
-  it('adapts only the unchanged sizes to another operating system', () => {
-    assert.deepEqual(changeSystem({ system: 'linux', cores: 8, memoryMib: 2048, diskGib: 32 }, 'windows'), {
-      system: 'windows',
-      cores: 8,
-      memoryMib: 4096,
-      diskGib: 64,
-    });
   });
 });

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import {
   diskSize,
   formatMib,
-  type InputParser,
   parseAddress,
   parseMemory,
   parseName,
   tagEdit,
 } from '../../../../src/ui/drafts/settingInputs.ts';
+import type { InputParser } from '../../../../src/ui/forms/formFields.ts';
 
 function assertParses<T>(
   parse: InputParser<T>,
@@ -19,10 +19,10 @@ function assertParses<T>(
 }
 
 describe('the values that a user types', () => {
-  it('accept memory in MiB or with a unit', () => {
-    assertParses(parseMemory, { 512: 512, '4 GiB': 4096, '1.5g': 1536, ' 64M ': 64 }, [
+  it('accept memory in GiB or with a unit', () => {
+    assertParses(parseMemory, { 16: 16_384, '512 MiB': 512, '4 GiB': 4096, '1.5g': 1536, ' 64M ': 64 }, [
       '',
-      '4',
+      '4M',
       '-1',
       '1e3',
       '4 GiB more',
@@ -47,7 +47,7 @@ describe('the values that a user types', () => {
   });
 
   it('accept DHCP, or an address with its prefix length', () => {
-    const valid = { DHCP: { ip: 'dhcp' }, '10.0.0.5/24 10.0.0.1': { ip: '10.0.0.5/24', gw: '10.0.0.1' } };
+    const valid = { DHCP: 'dhcp', ' 10.0.0.5/24': '10.0.0.5/24' };
     assertParses(parseAddress, valid, ['', '10.0.0.5', '10.0.0.256/24', '10.0.0.5/33', '10.0.0.5/24,tag=3']);
   });
 

@@ -9,7 +9,6 @@ import {
   draftToRule,
   groupOptions,
   groupToDraft,
-  parseNodes,
   ruleOptions,
   ruleToDraft,
 } from '../../../../src/ui/operations/haDrafts.ts';
@@ -144,20 +143,6 @@ describe('drafts of HA rules and groups', () => {
     const avoiding = buildNodeRule('avoid', ['pve1'], ['vm:101']);
     assert.equal(ruleToDraft({ ...avoiding, affinity: 'negative' }), null);
     assert.equal(groupToDraft(buildGroup('db', { restricted: null })), null);
-  });
-
-  it("parse nodes in Proxmox's syntax", () => {
-    assert.deepEqual(parseNodes('pve1:2, pve2', ['pve1', 'pve2']), [
-      { name: 'pve1', priority: 2 },
-      { name: 'pve2' },
-    ]);
-    for (const [text, error] of [
-      ['', haImpactMessages.noNodes()],
-      ['pve9', haImpactMessages.unknownNode({ node: 'pve9', nodes: 'pve1, pve2' })],
-      ['pve1:high', haImpactMessages.invalidPriority({ entry: 'pve1:high', node: 'pve1' })],
-      ['pve1 pve1', haImpactMessages.duplicateNode({ node: 'pve1' })],
-    ] as const)
-      assert.equal(parseNodes(text, ['pve1', 'pve2']), error);
   });
 
   it('are previewed with their moves and findings', () => {

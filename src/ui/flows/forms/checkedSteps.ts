@@ -1,0 +1,44 @@
+import { plainText } from '../../../base/text.ts';
+import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { PlanNotice } from '../../forms/form.ts';
+import { formMessages } from '../../forms/formMessages.ts';
+import { failureText } from '../../forms/formPlanner.ts';
+import { fetchFrom } from '../drafts/prompts.ts';
+import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
+import type { FormTarget } from './formTarget.ts';
+
+/**
+ * Asks the aggregator to check the steps of a form. The run checks each step again, so a failed check only warns, and so
+ * does a refusal of some of the steps.
+ *
+ * @param fields the form's field for each reason of a refusal.
+ */
+export async function checkSteps(
+  { access, cluster }: FormTarget,
+  steps: readonly OperationStep[],
+  fields: Readonly<Record<string, string>> = {},
+): Promise<PlanNotice[]> {
+  try {
+    const results = await fetchFrom(access, (client, key) =>
+      client.checkSteps(key, steps.slice(0, maxCheckedSteps)),
+    );
+    const refusals = results.filter(({ verdict }) => verdict === 'refused');
+    const tone = refusals.length === steps.length ? 'fail' : 'warn';
+    const partial = formMessages.partlyChecked({ count: maxCheckedSteps, cluster });
+    return [
+      ...refusals.map(
+        ({ reason, message }): PlanNotice => ({
+          tone,
+          text: plainText(message ?? operationCommandMessages.rejectedByAggregator(), 400),
+          field: steps.length === 1 ? fields[reason ?? ''] : undefined,
+        }),
+      ),
+      ...[
+        ...new Set(results.flatMap(({ notes = [] }) => notes)),
+        ...(steps.length > maxCheckedSteps ? [partial] : []),
+      ].map((note): PlanNotice => ({ tone: 'neutral', text: plainText(note, 400) })),
+    ];
+  } catch (error) {
+    return [{ tone: 'warn', text: formMessages.checkFailed({ reason: failureText(error) }) }];
+  }
+}

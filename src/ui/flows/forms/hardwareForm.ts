@@ -1,0 +1,143 @@
+import { capitalize } from '../../../base/text.ts';
+import type { CreationSources, GuestSettings } from '../../../contract/intent/guidedChanges.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { editMessages as messages } from '../../drafts/editMessages.ts';
+import {
+  cdDriveKeys,
+  type DeviceEdit,
+  type HardwareEdit,
+  hardwareFields,
+} from '../../drafts/hardwareFields.ts';
+import { planHeading } from '../../drafts/planSummary.ts';
+import type { Form, FormPlan } from '../../forms/form.ts';
+import { formMessages } from '../../forms/formMessages.ts';
+import { failureText } from '../../forms/formPlanner.ts';
+import { lines } from '../../pages/blocks.ts';
+import { settingText } from '../../plans/changesText.ts';
+import { type EditedFields, updateEntry } from '../drafts/editedGuest.ts';
+import { fetchFrom } from '../drafts/prompts.ts';
+import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
+import { planIntent } from './intentPlan.ts';
+
+/** The form of the commands that edit a guest's hardware. Its subject is the guest. */
+
+export const loadHardwareForm: FormLoader = async (context, id) => {
+  const { model } = context;
+  const [target, guest] = [formTarget(context, id), model.guest(id)];
+  if (target === null || guest === undefined) return null;
+  const node = guest.node ?? '';
+  const [settings, resources, images] = await Promise.all([
+    fetchFrom(target.access, (client, key) => client.guestSettings(key, guest.vmid)),
+    // The other fields are useful without the node's storages and bridges.
+    fetchFrom(target.access, (client, key) => client.nodeResources(key, node)).catch(() => ({
+      storages: [],
+      bridges: [],
+    })),
+    guest.kind === 'qemu' ? readImages(target, node) : { sources: [], problems: [] },
+  ]);
+  const choices = { settings, resources, images, nodeId: model.nodeId(target.entry.id, node) };
+  const { disks, hardware } = settings;
+  return {
+    subtitle: formMessages.onCluster({ subject: formatGuestLabel(guest), cluster: target.cluster }),
+    submitLabel: messages.applyChanges(),
+    fieldAliases: { disk: disks[0]?.key, iso: hardware && cdDriveKeys(hardware)[0] },
+    read: (fields) => hardwareFields(fields, choices),
+    plan: (edit) => planHardware(target, guest, settings, edit),
+  } satisfies Form<HardwareEdit>;
+};
+
+async function readImages({ access }: FormTarget, node: string): Promise<CreationSources> {
+  try {
+    const { sources, problems } = await fetchFrom(access, (client, key) =>
+      client.creationSources(key, 'qemu'),
+    );
+    return {
+      sources: sources.filter((source) => source.type === 'iso' && source.nodes.includes(node)),
+      problems,
+    };
+  } catch (error) {
+    return { sources: [], problems: [failureText(error)] };
+  }
+}
+
+async function planHardware(
+  target: FormTarget,
+  guest: Guest,
+  settings: GuestSettings,
+  edit: HardwareEdit,
+): Promise<FormPlan> {
+  const { cores, memoryMib, bootOrder, resizedDisks, drives, nics } = edit;
+  const devices = [...resizedDisks, ...drives, ...nics];
+  if ((cores ?? memoryMib ?? bootOrder ?? devices[0]) === undefined)
+    return { view: () => ({ blocks: [], notices: [], hasNoChanges: true }), submit: async () => undefined };
+  const notes = [...new Set(devices.flatMap((device) => device.notes ?? []))];
+  return planIntent(target, {
+    title: messages.hardwareTitle(),
+    entry: updateEntry(guest, editedFields(settings, edit)),
+    fieldOf: (finding) => fieldOf(finding, edit),
+    describe: ({ changes, findings, node }) => ({
+      blocks: [
+        planHeading(formatGuestLabel(guest), node),
+        ...(changes.length === 0 ? [] : [lines(changes.map((change) => capitalize(settingText(change))))]),
+      ],
+      notices: notes.map((text) => ({ tone: 'neutral', text })),
+      // The label makes it clear that the change does not take effect yet.
+      submitLabel: findings.some(({ code }) => code === 'saved_as_pending')
+        ? (devices.length === 0 ? messages.saveAsPending : messages.applyPartlyPending)()
+        : undefined,
+    }),
+  });
+}
+
+/** Each change also names the value that the form showed, so that the server detects another user's edit. */
+function editedFields(
+  settings: GuestSettings,
+  { cores, memoryMib, bootOrder, resizedDisks, drives, nics }: HardwareEdit,
+): EditedFields {
+  const { kind, status, hardware } = settings;
+  const unlessEmpty = <T>(edits: readonly DeviceEdit[], convert: (edits: readonly DeviceEdit[]) => T) =>
+    edits.length === 0 ? undefined : convert(edits);
+  const toPayload = (edits: readonly DeviceEdit[]) => edits.map(({ key, options }) => ({ key, ...options }));
+  const sizeOf = (key: string): number => settings.disks.find((disk) => disk.key === key)?.size_gib ?? 0;
+  return {
+    cores,
+    memory_mib: memoryMib,
+    disks: unlessEmpty([...resizedDisks, ...drives], toPayload),
+    nics: unlessEmpty(nics, toPayload),
+    boot_order: bootOrder && [...bootOrder],
+    allow_pending: kind === 'qemu' && status !== 'stopped' ? true : undefined,
+    expect: {
+      cores: cores === undefined ? undefined : settings.cores,
+      memory_mib: memoryMib === undefined ? undefined : settings.memory_mib,
+      boot_order: bootOrder && hardware?.boot_order,
+      disks: unlessEmpty(resizedDisks, (edits) =>
+        Object.fromEntries(edits.map(({ key }) => [key, sizeOf(key)])),
+      ),
+      devices: unlessEmpty([...drives, ...nics], (edits) =>
+        Object.fromEntries(edits.map(({ key }) => [key, hardware?.devices[key] ?? null])),
+      ),
+    },
+  };
+}
+
+const fieldNames: Readonly<Record<string, string>> = {
+  ...{
+    address_in_use: 'address',
+    address_not_usable: 'address',
+    gateway_missing: 'gateway',
+    gateway_not_usable: 'gateway',
+  },
+  ...{ cores: 'cores', memory_mib: 'memory', boot_order: 'bootOrder' },
+};
+
+function fieldOf(
+  { code, field }: PlanFinding,
+  { resizedDisks, drives, nics }: HardwareEdit,
+): string | undefined {
+  const [root = '', index] = field?.split('.') ?? [];
+  const devices =
+    root === 'nics' ? nics : root === 'disks' || root === 'storage' ? [...resizedDisks, ...drives] : [];
+  return fieldNames[code] ?? fieldNames[root] ?? devices[devices.length === 1 ? 0 : Number(index)]?.field;
+}

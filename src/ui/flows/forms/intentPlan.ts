@@ -1,0 +1,120 @@
+import { plainText } from '../../../base/text.ts';
+import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
+import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { Block } from '../../../contract/page.ts';
+import { changeText, haChanges, haConsequenceText } from '../../changes/planText.ts';
+import { isRunSuccessful } from '../../changes/runStates.ts';
+import { draftMessages } from '../../drafts/draftMessages.ts';
+import type { FormPlan, FormPlanView, PlanNotice } from '../../forms/form.ts';
+import { formMessages } from '../../forms/formMessages.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { lines } from '../../pages/blocks.ts';
+import type { IntentSession } from '../../plans/intentSession.ts';
+import { runPageKey } from '../../plans/planPage.ts';
+import { Draft, withDrafts } from '../drafts/draft.ts';
+import { confirmProtectedClusters } from '../drafts/reviewDrafts.ts';
+import { showRunProgress, showRunResult } from '../intent/applyPlan.ts';
+import type { FormTarget } from './formTarget.ts';
+
+/** The plan of a form that creates or edits a guest through an intent document. */
+
+export interface IntentPlanOptions {
+  readonly title: string;
+  readonly entry: DocumentGuest;
+  readonly password?: string | undefined;
+  /** Returns the form's field for a finding. */
+  fieldOf(finding: PlanFinding): string | undefined;
+  describe(verdict: PlanVerdict): Pick<FormPlanView, 'blocks' | 'notices' | 'submitLabel'>;
+  /** Replaces the notification of a successful run. */
+  reportSuccess?(): Promise<void>;
+}
+
+/** Converts a finding of the server. A verdict that this version does not know blocks the form. */
+export function findingNotice(
+  { code, verdict, message }: PlanFinding,
+  field: string | undefined,
+): PlanNotice {
+  const tone = verdict === 'permitted' ? 'neutral' : verdict === 'warning' ? 'warn' : 'fail';
+  // The document is generated, so only an older server finds it invalid.
+  const text = code === 'payload_invalid' ? draftMessages.serverTooOld() : plainText(message, 400);
+  return { tone, text, field: tone === 'neutral' ? undefined : field };
+}
+
+/** Plans one entry. Each plan has its own document, so it can never apply other values than it shows. */
+export async function planIntent(
+  { context, entry }: FormTarget,
+  options: IntentPlanOptions,
+): Promise<FormPlan> {
+  const draft = new Draft(context, entry, options.title);
+  const reference = context.plans.retain(draft.document);
+  const { session } = draft.document;
+  await draft.plan([options.entry], options.password);
+  const verdict = session.verdict(0);
+  if (verdict === undefined) {
+    reference.dispose();
+    throw new UserFacingError(session.failure ?? draftMessages.serverTooOld());
+  }
+  return {
+    view: () => viewOf(session, verdict, options),
+    isOutdated: () => ['expired', 'clusterChanged'].includes(session.status().kind),
+    submit: (didStart) => withDrafts([draft], () => apply(draft, options, didStart)),
+    save: () => draft.save(),
+    dispose: () => reference.dispose(),
+  };
+}
+
+/** The blockers that the findings explain, or that the next plan resolves. */
+const explainedBlockers = ['blockedChanges', 'noChanges', 'expired', 'clusterChanged', 'submitting'];
+
+function viewOf(session: IntentSession, verdict: PlanVerdict, options: IntentPlanOptions): FormPlanView {
+  const own = options.describe(verdict);
+  const findings = verdict.findings.map((finding) => findingNotice(finding, options.fieldOf(finding)));
+  const blockers = session.blockers();
+  const isExplained = findings.some(({ tone }) => tone === 'fail');
+  const blocker = blockers.find(
+    ({ code }) => !explainedBlockers.includes(code) || (code === 'blockedChanges' && !isExplained),
+  );
+  const parameters: Block = {
+    kind: 'section',
+    title: formMessages.parameters(),
+    isCollapsed: true,
+    blocks: [lines(verdict.changes.map((change) => changeText(change, 200)))],
+  };
+  return {
+    ...own,
+    notices: [
+      ...(blocker === undefined ? [] : [{ tone: 'fail', text: blocker.text } as const]),
+      ...findings,
+      ...haChanges(verdict).map((effect) => ({ tone: 'neutral', text: haConsequenceText(effect) }) as const),
+      ...own.notices,
+    ],
+    details: verdict.changes.length === 0 ? [] : [parameters],
+    banners: session.view().header.banners.filter(({ buttons }) => buttons.length > 0),
+    hasNoChanges: blockers.some(({ code }) => code === 'noChanges'),
+  };
+}
+
+async function apply(
+  draft: Draft,
+  options: IntentPlanOptions,
+  didStart: (runPageKey: string) => void,
+): Promise<void> {
+  const { context, document } = draft;
+  const { session } = document;
+  const { plan } = session;
+  if (plan === null) return;
+  // The form is the confirmation, except on a protected cluster.
+  if (
+    !(await confirmProtectedClusters(context, [{ draft, plan, cluster: session.plannedClusterName() ?? '' }]))
+  )
+    return;
+  const follower = await session.apply();
+  if (session.runLocation !== null) didStart(runPageKey(session.runLocation));
+  const run = await showRunProgress(context, document, follower);
+  if (run === null) return;
+  const { reportSuccess } = options;
+  // The notification may stay open for a long time, and its buttons need the draft.
+  void withDrafts([draft], () =>
+    isRunSuccessful(run) && reportSuccess ? reportSuccess() : showRunResult(context, document, run),
+  );
+}

@@ -1,0 +1,18 @@
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../../domain/text/labels.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
+
+/** Names what the menu of a row acts on: its record, or the selection that the row belongs to. */
+export function menuSubject({ model, selections }: FlowContext, id: string): string {
+  const selected = selections.active();
+  const [guest, resource, storage] = [model.guest(id), model.resource(id), model.storage(id)];
+  if (guest !== undefined && selected.length > 1 && selected.includes(id))
+    return operationCommandMessages.guestWithSelection({
+      guest: guestLabel(guest),
+      count: selected.length - 1,
+    });
+  if (guest !== undefined) return guestLabel(guest);
+  if (resource !== undefined) return resourceLabel(resource);
+  if (storage !== undefined) return storageLabel(storage);
+  return nameText((model.cluster(id) ?? model.node(id) ?? model.rule(id) ?? model.group(id))?.name ?? id);
+}

@@ -1,0 +1,56 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { FormNotice } from '../../contract/form.ts';
+import type { Block } from '../../contract/page.ts';
+import type { Banner } from '../../contract/pageElements.ts';
+import type { FormFields } from './formFields.ts';
+
+/** What a form implements. The form page supplies the rest: drafts, validation, replanning and submitting. */
+
+/** @template Request the parsed values, as JSON. Equal requests have equal plans. */
+export interface Form<Request> {
+  /** What the form is for, such as "VM 101 (web-1)" or "prod". */
+  readonly subtitle: string;
+  readonly submitLabel: string;
+  /** Lets a command focus a field whose name depends on the subject, such as the first disk. */
+  readonly fieldAliases?: Readonly<Record<string, string | undefined>>;
+  /** Declares the fields in display order, and returns their values. It is called after every change. */
+  read(fields: FormFields): Request;
+  /** Loads the choices that depend on the values. It is called instead of `plan` while a field is invalid. */
+  prepare?(request: Request): Promise<unknown>;
+  /** Checks valid values against the cluster. Rejects with a user-facing error. */
+  plan(request: Request): Promise<FormPlan>;
+}
+
+/** The plan for one request. It can submit only that request. */
+export interface FormPlan extends Partial<Disposable> {
+  view(): FormPlanView;
+  /** Whether the plan has expired or the cluster has changed, so that it must be made again. */
+  isOutdated?(): boolean;
+  /**
+   * Applies the plan after any confirmation that remains. Rejects with a user-facing error.
+   *
+   * @param didStart must be called once the server has accepted the request, with the page key of its run if it has one.
+   */
+  submit(didStart: (runPageKey: string | null) => void): Promise<void>;
+  /** Opens the plan as an intent document. */
+  save?(): Promise<void>;
+}
+
+export interface FormPlanView {
+  readonly blocks: readonly Block[];
+  /** A notice with the tone `fail` prevents submitting. */
+  readonly notices: readonly PlanNotice[];
+  /** Shown after the notices. */
+  readonly details?: readonly Block[];
+  /** Problems of the whole cluster, which no value can resolve. */
+  readonly banners?: readonly Banner[];
+  readonly hasNoChanges?: boolean;
+  /** Replaces the form's label. */
+  readonly submitLabel?: string | undefined;
+  readonly isDestructive?: boolean;
+}
+
+export interface PlanNotice extends FormNotice {
+  /** The name of the field that also shows the notice. */
+  readonly field?: string | undefined;
+}

@@ -1,0 +1,38 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts that all forms share. */
+export const formMessages = defineMessages('form', {
+  general: 'General',
+  plan: 'Plan',
+  loading: 'Loading…',
+  checking: 'Checking…',
+  submitting: 'Submitting…',
+  incomplete: 'Incomplete',
+  blocked: 'Blocked',
+  notChecked: 'Not checked',
+  noChanges: 'No changes',
+  ready: 'Ready',
+  warnings: '{count} {count:warning|warnings}',
+  changeAValue: 'Change a value to see its plan.',
+  completeFields: 'Complete or correct these fields to see the plan:',
+  checkAgain: 'Check Again',
+  reset: 'Reset',
+  saveAsDocument: 'Save as Intent Document',
+  draftRestored: 'Draft restored',
+  loadFailed: 'The form could not be loaded.',
+  subjectMissing: 'Waiting for the cluster',
+  subjectMissingReason:
+    'The object of this form is not listed. Its cluster may still be loading, or the object may have been deleted.',
+  submitFailed: 'The form was not submitted.',
+  submitted: 'The form was submitted.',
+  unexpectedError: 'An unexpected error occurred. See the log for details.',
+  optionUnavailable: 'This value is not available. Select another one.',
+  noOptions: 'None available',
+  selectAtLeast: 'Select at least {count}.',
+  maxLength: 'Enter at most {max} characters.',
+  optional: 'Optional',
+  onCluster: '{subject} on {cluster}',
+  parameters: 'Proxmox parameters',
+  checkFailed: 'The aggregator could not check this in advance. {reason}',
+  partlyChecked: 'Only the first {count} guests in {cluster} were checked in advance.',
+});

@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import type { Page } from 'playwright-core';
+import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
+import { operationLabels } from '../../src/domain/text/operationLabels.ts';
+import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
+import { editMessages } from '../../src/ui/drafts/editMessages.ts';
+import type { FormKind } from '../../src/ui/forms/formRequest.ts';
+import { eventually } from '../service/harness.ts';
+import { enableWrites } from '../service/intentHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { putBackup } from '../support/putGuest.ts';
+import { devices, runFromMenu, type Site, screenFaults, startSite } from './consoleHarness.ts';
+
+/** The subject of each form, and values that bring up its optional fields and its warnings. */
+const forms: Record<FormKind, readonly [subject: string, values: Record<string, string | true>]> = {
+  'create-vm': [
+    'cluster:server.prod',
+    { name: 'app-01', memory: '16', address: '192.0.2.11/24', start: true },
+  ],
+  'create-container': ['cluster:server.lab', { name: 'not a name' }],
+  clone: ['guest:server.lab/150', { start: true }],
+  hardware: ['guest:server.lab/103', { memory: '12', scsi0: '+10', addNic: true }],
+  snapshot: ['guest:server.lab/103', { days: '7' }],
+  restore: ['cluster:server.lab/150', { vmid: '777' }],
+  'ha-rule': [
+    'cluster:server.prod',
+    { 'resources input[type=checkbox] >> nth=0': true, 'resources input[type=checkbox] >> nth=4': true },
+  ],
+  'ha-group': ['cluster:server.lab', { 'nodes input >> nth=1': true, 'nodes input >> nth=2': true }],
+};
+
+describe('the forms of the browser console', () => {
+  let site: Site;
+  const world = (name: string) => site.service.simulator.world.cluster(name).world;
+  before(async () => {
+    site = await startSite();
+    await enableWrites(site.service, ['lab', 'prod']);
+    putBackup(world('lab'), 150);
+  });
+  afterEach(() => site.closePages());
+  after(() => site.stop());
+
+  const planned = (page: Page) => page.locator('.form-plan > header .codicon:not(.tone-busy)').waitFor();
+
+  for (const [name, options] of Object.entries({
+    light: { viewport: { width: 1440, height: 900 } },
+    dark: { ...devices.phone, colorScheme: 'dark' as const },
+  }))
+    it(`fit and are accessible at ${options.viewport.width} px in the ${name} theme`, async () => {
+      const page = await site.visitAs('administrator', '', options);
+      const faults: string[] = [];
+      for (const [kind, [subject, values]] of Object.entries(forms)) {
+        await page.goto(site.url(`plan?id=form:${kind}/${subject}`));
+        for (const [field, value] of Object.entries(values))
+          await (value === true
+            ? page.locator(`#field-${field}`).check()
+            : page.locator(`#field-${field}`).fill(value));
+        await page.locator('.form-plan > footer a').last().waitFor();
+        await planned(page);
+        faults.push(...(await screenFaults(page, `${name}-form-${kind}`)));
+      }
+      assert.deepEqual(faults, []);
+    }).timeout(300_000);
+
+  it('create a VM with seven values, keep them across Back and a reload, and end at the URL of the run', async () => {
+    const page = await site.visitAs('administrator', 'cluster?id=cluster:server.prod');
+    await runFromMenu(page, creationMessages.vmTitle());
+    const values = {
+      [editMessages.name()]: 'app-07',
+      [editMessages.cores()]: '4',
+      [editMessages.memory()]: '3',
+      [creationMessages.disk()]: '64',
+      [creationMessages.vlan()]: '20',
+      [creationMessages.address()]: '192.0.2.77/24',
+    };
+    const field = (name: string) => page.getByRole('textbox', { name }).first();
+    for (const [label, value] of Object.entries(values)) await field(label).fill(value);
+    await page
+      .locator('#field-gateway-notes')
+      .getByText(messagePattern(harmfulValueMessages.gatewayMissing))
+      .waitFor();
+    await page.goBack();
+    await page.goForward();
+    await field(editMessages.name()).waitFor();
+    await page.reload();
+    await field(creationMessages.gateway()).fill('192.0.2.1');
+    await page.locator('.form-plan-content:not(.stale)').getByText('192.0.2.1').first().waitFor();
+    await page.locator('.form-submit').click();
+    await page.waitForURL(/plan\?id=run:/);
+    await page.reload();
+    await page.locator('.changes').getByText('app-07').first().waitFor();
+    const guest = () => [...world('prod').guests.values()].find(({ name }) => name === 'app-07');
+    await eventually(
+      async () => guest()?.diskBytes,
+      (bytes) => bytes === 64 * 1024 ** 3,
+    );
+    assert.deepEqual(
+      [guest()?.cores, guest()?.config.get('memory'), guest()?.config.get('ipconfig0')],
+      [4, '3072', 'ip=192.0.2.77/24,gw=192.0.2.1'],
+    );
+  }).timeout(120_000);
+
+  it('take a snapshot of a selection, and remove it in five steps', async () => {
+    const page = await site.visitAs('administrator', 'guests');
+    const selectAll = () => page.locator('thead input[type=checkbox]').click();
+    const count = () =>
+      [...world('lab').guests.values()].filter(({ snapshots }) => snapshots.has('pre-patch')).length;
+    const filter = async (query: string): Promise<void> => {
+      await page.locator('main input[type=search]').fill(query);
+      await page.locator('tr[data-id]').nth(2).waitFor({ state: 'hidden' });
+      await page.locator('tr[data-id]').nth(1).waitFor();
+    };
+    await filter('cluster:lab ci-runner');
+    await selectAll();
+    await page.locator('tr[aria-selected=true]').nth(1).locator('td').last().click({ button: 'right' });
+    await page.getByRole('dialog').getByRole('option', { name: operationLabels.snapshot.title }).click();
+    await page.locator('#field-name').fill('pre-patch');
+    await page.locator('.form-plan-content:not(.stale)').getByText('pre-patch').waitFor();
+    await page.keyboard.press('Enter');
+    await page.keyboard.press('Enter');
+    await eventually(
+      async () => count(),
+      (taken) => taken === 2,
+    );
+
+    await page.goto(site.url('guests'));
+    await page.locator('tr[data-id]').nth(2).waitFor();
+    await filter('snapshot:pre-patch');
+    await selectAll();
+    const { title } = operationLabels.delete_snapshot;
+    await page.locator('vscode-button:not([disabled])', { hasText: title }).click();
+    await page.getByRole('dialog').getByRole('button', { name: title }).click();
+    await eventually(
+      async () => count(),
+      (left) => left === 0,
+    );
+  }).timeout(120_000);
+});
