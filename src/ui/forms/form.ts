@@ -42,6 +42,8 @@ export interface FormPlanView {
   readonly notices: readonly PlanNotice[];
   /** Shown after the notices. */
   readonly details?: readonly Block[];
+  /** Shown below the form, at the full width of the page. */
+  readonly picture?: Block | null;
   /** Problems of the whole cluster, which no value can resolve. */
   readonly banners?: readonly Banner[];
   readonly hasNoChanges?: boolean;

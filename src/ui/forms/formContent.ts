@@ -30,6 +30,7 @@ export function formContent(planner: FormPlanner, page: FormPageState): PageCont
   const { form } = planner;
   const { title } = page;
   const block = form && formBlock(planner, page, form.submitLabel);
+  const picture = planner.currentCheck()?.plan?.view().picture;
   const placeholder =
     planner.loadFailure === null && !planner.isSubjectMissing
       ? [{ id: 'loading', ...text([{ muted: messages.loading() }]) }]
@@ -42,7 +43,10 @@ export function formContent(planner: FormPlanner, page: FormPageState): PageCont
     buttons: [],
     banners: [...problemBanners(planner), ...(planner.check?.plan?.view().banners ?? [])],
     summary: block === null ? '' : `${block.planTitle}: ${block.planState.label}`,
-    blocks: block === null ? placeholder : [{ id: 'form', ...block }],
+    blocks:
+      block === null
+        ? placeholder
+        : [{ id: 'form', ...block }, ...(picture ? [{ id: 'picture', ...picture }] : [])],
   };
 }
 

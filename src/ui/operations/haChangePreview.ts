@@ -24,6 +24,7 @@ export interface HaChange {
 /** The predicted effects of a change, as lines of text. */
 export interface HaChangePreview {
   readonly lines: readonly string[];
+  readonly moves: readonly PredictedMove[];
   /** Whether the change moves no guests and causes no new findings. */
   readonly hasNoImpact: boolean;
 }
@@ -38,7 +39,7 @@ export function previewHaChange(
   const snapshot = clusterSnapshotOf(model, clusterId);
   const entry = model.clusterEntry(clusterId);
   if (snapshot === null || entry === undefined)
-    return { lines: [haImpactMessages.predictionUnavailable()], hasNoImpact: false };
+    return { lines: [haImpactMessages.predictionUnavailable()], moves: [], hasNoImpact: false };
   const prediction = predictChange(
     {
       snapshot,
@@ -50,6 +51,7 @@ export function previewHaChange(
   );
   return {
     lines: formatPrediction(prediction, entry.record.fencing.state === 'disarmed'),
+    moves: prediction.moves,
     hasNoImpact:
       prediction.moves.length === 0 && prediction.uncertainty === null && prediction.added.length === 0,
   };

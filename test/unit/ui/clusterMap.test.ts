@@ -4,7 +4,9 @@ import type { PageAction } from '../../../src/contract/pageElements.ts';
 import { fitAddedGuests } from '../../../src/domain/prediction/addedGuests.ts';
 import { predictFailure } from '../../../src/domain/prediction/predictFailure.ts';
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
+import { haChangeMap } from '../../../src/ui/map/haChangeMap.ts';
 import { liveMap } from '../../../src/ui/map/liveMap.ts';
+import { previewHaChange } from '../../../src/ui/operations/haChangePreview.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { failureReport } from '../../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
@@ -173,6 +175,33 @@ describe('the cluster map', () => {
     const { outcomes, columns } = maintenanceReport(snapshot, 'prod', 'pve3', undefined, plan);
     assert.equal(outcomes[0]?.to, 'pve1');
     assert.equal(columns[0]?.load?.afterBytes, 12 * gib);
+  });
+
+  it('draws the moves that a new HA rule causes, with the memory that they free and need', () => {
+    const { fixture, entry } = load(
+      snapshotWith({
+        guests: [guest(101, 'pve1', { memoryBytes: 2 * gib })],
+        resources: [service(101, 'pve1')],
+      }),
+    );
+    const record = rule('home', {
+      kind: 'nodeAffinity',
+      nodes: [{ name: 'pve2', priority: 0 }],
+      resources: ['vm:101'],
+      strict: true,
+    });
+    const { moves } = previewHaChange(
+      fixture.model,
+      clusterId,
+      { rule: { name: 'home', record } },
+      builtAtMs,
+    );
+    const map = haChangeMap(fixture.model, entry, moves) ?? assert.fail();
+    assert.deepEqual(rolesOf(map), { pve1: ['guest-101 leaving'], pve2: ['guest-101 arriving'], pve3: [] });
+    assert.deepEqual(
+      map.nodes.map(({ memory }) => (memory?.usedRatio ?? 0) + (memory?.addedRatio ?? 0)),
+      [0.375, 0.75, 0.5],
+    );
   });
 
   describe('added guests', () => {

@@ -9,6 +9,7 @@ import type { Form, FormPlan } from '../../forms/form.ts';
 import { FormFields } from '../../forms/formFields.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { haChangeMap } from '../../map/haChangeMap.ts';
 import { type HaChange, previewHaChange } from '../../operations/haChangePreview.ts';
 import {
   draftToGroup,
@@ -154,15 +155,16 @@ async function planSection(
   const { context, entry, access } = target;
   const notices = await checkSteps(target, [step]);
   const predict = () => previewHaChange(context.model, entry.id, change, context.clock.now());
-  const { lines, hasNoImpact } = predict();
+  const { lines, moves, hasNoImpact } = predict();
   if (!hasNoImpact) notices.push({ tone: 'warn', text: messages.hasImpact() });
   const blocks = [
     planHeading(label, null),
     summaryFacts(facts),
     ...lines.filter((line) => line !== '').map(text),
   ];
+  const picture = haChangeMap(context.model, entry, moves);
   return {
-    view: () => ({ blocks, notices }),
+    view: () => ({ blocks, notices, picture }),
     isOutdated: () => !deepEqual(predict().lines, lines),
     async submit(didStart) {
       if (!(await confirmIfProtected(context, entry.id, title))) return;
