@@ -30,6 +30,7 @@ const benchmarks = {
   documents: async () => (await import('./documentBench.ts')).measureDocuments(),
   quiet: async () => (await import('./alarmAccuracyBench.ts')).measureAlarmAccuracy(),
   storage: async () => (await import('./storageRequestBench.ts')).measureStorageRequestRate(),
+  'backup-server': async () => (await import('./backupServerBench.ts')).measureBackupServer(),
   page: async () => (await import('./pageBench.ts')).measurePage(),
   guests: () =>
     asExtensionHost('guests', async () => (await import('./guestTableBench.ts')).measureGuestTable()),

@@ -6,6 +6,8 @@ import { nameText } from '../text/labels.ts';
 
 /** Prefixes the headline of an alarm with the name of its cluster or connection. */
 export function headlineWithCluster(model: FleetModel, alarm: Alarm, headline: string): string {
+  // It names its server, and the connection's name before that would look like a second one.
+  if (alarm.clusterId === null && alarm.id.includes(' backupServer:')) return headline;
   return alarmMessages.withCluster({ cluster: alarmSourceName(model, alarm), headline });
 }
 

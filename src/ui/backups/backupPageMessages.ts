@@ -28,6 +28,7 @@ export const backupPageMessages = defineMessages('backupPage', {
   copies: 'Copies',
   excludedDisks: 'Excluded disks',
   problems: 'Problems',
+  sameReason: 'Same reason as above.',
   excludes: 'Excludes {disks}',
   excludesExplanation: 'Backups do not contain these disks.',
   daysLabel: 'Usable backups on {count} of the last {total} days',

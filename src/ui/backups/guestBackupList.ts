@@ -26,7 +26,7 @@ export const moreInput = 'moreBackups';
 export const pageSize = 100;
 
 interface Column extends ListColumn {
-  readonly cell: (row: GuestBackupRow, model: FleetModel) => Line;
+  readonly cell: (row: GuestBackupRow, model: FleetModel, previous: GuestBackupRow | undefined) => Line;
 }
 
 const columns: readonly Column[] = [
@@ -56,7 +56,7 @@ export function guestBackupBlocks(
       kind: 'list',
       caption: messages.title(),
       columns: shown.map(({ cell: _, ...column }) => column),
-      rows: rows.slice(0, limit).map((row) => toListRow(model, row, shown)),
+      rows: rows.slice(0, limit).map((row, index) => toListRow(model, row, rows[index - 1], shown)),
     },
     ...(count > 0
       ? [{ id: 'moreBackups', ...buttons(pageButton(moreInput, messages.showMore({ count }))) }]
@@ -93,14 +93,19 @@ function excludedText({ excludedDisks }: GuestCoverage): string {
   return keys.length === 0 ? '' : messages.excludes({ disks: formatNameList(keys, 3) });
 }
 
-function toListRow(model: FleetModel, row: GuestBackupRow, shown: readonly Column[]): ListRow {
+function toListRow(
+  model: FleetModel,
+  row: GuestBackupRow,
+  previous: GuestBackupRow | undefined,
+  shown: readonly Column[],
+): ListRow {
   const id = model.guestId(row.entry.id, row.guest.vmid);
   return {
     id,
     ...(model.guest(id) !== undefined && { record: id, menuTags: menuTags(model, id) }),
     ...(excludedText(row.guest) !== '' && { tone: 'warn' }),
     ...problemRowTone(backupHealthState(row.guest)),
-    cells: shown.map(({ cell }) => cell(row, model)),
+    cells: shown.map(({ cell }) => cell(row, model, previous)),
   };
 }
 
@@ -112,8 +117,15 @@ function guestCell({ entry, guest }: GuestBackupRow, model: FleetModel): Line {
     : [{ link: label, action: { kind: 'open', id, tab: 'backups' } }];
 }
 
-function resultCell({ guest }: GuestBackupRow): Line {
+function resultCell(
+  { guest }: GuestBackupRow,
+  _model: FleetModel,
+  previous: GuestBackupRow | undefined,
+): Line {
   const state = backupHealthState(guest);
+  const isRepeated =
+    previous !== undefined && backupHealthState(previous.guest).explanation === state.explanation;
+  const note = isRepeated ? messages.sameReason() : plainText(state.explanation, 400);
   const excluded = excludedText(guest);
   const health = reportedHealth(guest);
   return [
@@ -121,7 +133,7 @@ function resultCell({ guest }: GuestBackupRow): Line {
     ...(excluded === ''
       ? []
       : [' ', { badge: excluded, tone: 'warn', hint: messages.excludesExplanation() } as const]),
-    ...(health === 'ok' || health === 'awaitingFirst' ? [] : [{ note: plainText(state.explanation, 400) }]),
+    ...(health === 'ok' || health === 'awaitingFirst' ? [] : [{ note }]),
   ];
 }
 

@@ -53,7 +53,7 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
       { id: 'time', title: messages.time(), priority: 2 },
       { id: 'details', title: messages.details(), priority: 2 },
       { id: 'nextStep', title: alarmViewMessages.nextStep(), priority: 3 },
-      { id: 'log', title: messages.log(), priority: 1 },
+      { id: 'log', title: messages.log(), priority: 2 },
     ],
     rows:
       entry === undefined

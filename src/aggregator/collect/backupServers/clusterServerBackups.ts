@@ -40,6 +40,8 @@ export class ClusterServerBackups implements ServerBackups {
   readonly servers: readonly string[];
   readonly #options: ClusterServerBackupsOptions;
   readonly #sources: ReadonlyMap<string, Source>;
+  /** By group and storage, because each evaluation of the cluster lists every guest several times. */
+  readonly #volumes = new WeakMap<Group, Map<string, ListedBackup[]>>();
 
   constructor(options: ClusterServerBackupsOptions) {
     const { topology, cluster } = options;
@@ -116,7 +118,7 @@ export class ClusterServerBackups implements ServerBackups {
       if (source.neighbors.length > 0 && (!isOwner || originals.length === 0)) continue;
       for (const { place, isMixed } of source.copies) {
         if (found.some((other) => isSamePlace(other.place, place))) continue;
-        const isOriginal = ({ time }: Snapshot): boolean =>
+        const isOriginal = (time: number | null): boolean =>
           originals.some((original) => original.time === time);
         const listed = this.#list(source, place, vmid, isMixed ? isOriginal : undefined);
         const [behindSinceMs = null] = groupTypes.flatMap(
@@ -142,32 +144,20 @@ export class ClusterServerBackups implements ServerBackups {
     { config }: Source,
     place: Place,
     vmid: number,
-    isIncluded: (snapshot: Snapshot) => boolean = () => true,
+    isIncluded?: (time: number | null) => boolean,
   ): ServerListing | null {
     const { topology, now } = this.#options;
     const listedAtMs = datastoreOf(place)?.listedAtMs ?? null;
     if (place.server === undefined || listedAtMs === null) return null;
-    const isVerifiedHere = topology.ownVerificationTest(place.server, place.store);
-    const volumes = groupsOf(place, vmid).flatMap(([type, { snapshots }]) =>
-      snapshots.filter(isIncluded).map((snapshot): ListedBackup => {
-        const { time, size, key, verification } = snapshot;
-        const isInherited = verification !== null && !isVerifiedHere(snapshot);
-        return {
-          volid: `${config.name}:backup/${type}/${vmid}/${new Date(time * 1000).toISOString().slice(0, 19)}Z`,
-          vmid,
-          ctime: time,
-          // Proxmox VE reports an unfinished backup in the same way.
-          size: size ?? 1,
-          format: type === 'vm' ? 'pbs-vm' : 'pbs-ct',
-          subtype: type === 'vm' ? 'qemu' : 'lxc',
-          protected: null,
-          notes: null,
-          encrypted: key,
-          verification: isInherited ? null : verification,
-          hasInheritedVerification: isInherited,
-        };
-      }),
-    );
+    const { server } = place;
+    const volumes = groupsOf(place, vmid).flatMap(([type, group]) => {
+      const byStorage = this.#volumes.get(group) ?? new Map<string, ListedBackup[]>();
+      const all =
+        byStorage.get(config.name) ??
+        toVolumes(group, { config, type, vmid }, topology.ownVerificationTest(server, place.store));
+      this.#volumes.set(group, byStorage.set(config.name, all));
+      return isIncluded === undefined ? all : all.filter(({ ctime }) => isIncluded(ctime));
+    });
     return {
       ...describePlace(place),
       staleReason: topology.staleReason(place, now()),
@@ -175,6 +165,31 @@ export class ClusterServerBackups implements ServerBackups {
       listing: { node: '', storage: config.name, key: config.key, volumes },
     };
   }
+}
+
+function toVolumes(
+  { snapshots }: Group,
+  { config, type, vmid }: Pick<Source, 'config'> & { readonly type: 'vm' | 'ct'; readonly vmid: number },
+  isVerifiedHere: (snapshot: Snapshot) => boolean,
+): ListedBackup[] {
+  return snapshots.map((snapshot) => {
+    const { time, size, key, verification } = snapshot;
+    const isInherited = verification !== null && !isVerifiedHere(snapshot);
+    return {
+      volid: `${config.name}:backup/${type}/${vmid}/${new Date(time * 1000).toISOString().slice(0, 19)}Z`,
+      vmid,
+      ctime: time,
+      // Proxmox VE reports an unfinished backup in the same way.
+      size: size ?? 1,
+      format: type === 'vm' ? 'pbs-vm' : 'pbs-ct',
+      subtype: type === 'vm' ? 'qemu' : 'lxc',
+      protected: null,
+      notes: null,
+      encrypted: key,
+      verification: isInherited ? null : verification,
+      hasInheritedVerification: isInherited,
+    };
+  });
 }
 
 function pickVerification({ verification, hasInheritedVerification = false }: ListedBackup) {
