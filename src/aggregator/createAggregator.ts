@@ -353,6 +353,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     ...readers,
     collector,
     addressIndex,
+    restoreTests: writeServices?.store.restoreTests ?? null,
     addTaskActors,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,

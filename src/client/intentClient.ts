@@ -67,6 +67,7 @@ import type {
   RestorePreview,
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
+import type { PlannedTest, TestRestorePlanRequest } from '../contract/operate/testRestore.ts';
 import type { RouteCaller } from '../contract/routeCall.ts';
 import { routePath } from '../contract/routeDefinition.ts';
 import { type AccessClient, createAccessClient } from './accessClient.ts';
@@ -167,6 +168,8 @@ export interface IntentClient {
   backups(cluster: string, query: BackupQuery): Promise<BackupList>;
   /** Suggests a target for a restore and checks it, without changing anything. */
   restorePreview(request: RestorePreviewRequest): Promise<RestorePreview>;
+  /** Chooses the backup and the copy for a test restore of each guest, without changing anything. */
+  planTestRestores(request: TestRestorePlanRequest): Promise<PlannedTest[]>;
   /** Returns `null` if the server has no such run. */
   run(runUuid: string): Promise<IntentRun | null>;
   runs(query: { readonly before?: number; readonly limit: number }): Promise<Page<IntentRun>>;
@@ -263,6 +266,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     backups: (cluster, query) =>
       call(operationRoutes.backups, { params: { cluster }, query, timeoutMs: longTimeoutMs }),
     restorePreview: (body) => call(operationRoutes.restorePreview, { body, timeoutMs: longTimeoutMs }),
+    planTestRestores: async (body) =>
+      (
+        await call(operationRoutes.testRestorePlan, {
+          body,
+          timeoutMs: longTimeoutMs * Math.ceil(body.vmids.length / 10),
+        })
+      ).tests,
     creationSources: (cluster, kind) =>
       call(guidedChangeRoutes.creationSources, {
         params: { cluster },

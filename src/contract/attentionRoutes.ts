@@ -11,6 +11,7 @@ export const attentionKinds = [
   'failureTolerance',
   'rebootPending',
   'excludedDisks',
+  'testCopies',
   'expiredSnapshots',
   'oldSnapshots',
 ] as const;

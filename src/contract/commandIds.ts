@@ -13,6 +13,7 @@ export const operationCommandIds = [
   'proxbox.guest.reboot',
   'proxbox.guest.reset',
   'proxbox.guest.restoreBackup',
+  'proxbox.guest.testRestore',
   'proxbox.guest.resume',
   'proxbox.guest.revert',
   'proxbox.guest.setPool',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
@@ -8,6 +9,7 @@ import { refreshDerivedFields } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { parseResponse } from '../support/parseResponse.ts';
+import { putGuest } from '../support/putGuest.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 import { enableWrites, startIntentService } from './intentHarness.ts';
 
@@ -67,6 +69,19 @@ describe('an aggregator that syncs to NetBox', () => {
       ['web-1'],
     );
     assert.equal((await netbox.all('/dcim/devices/')).length, 1);
+  });
+
+  it('leaves out the copy of a test restore, also while it is being restored', async () => {
+    await start(false);
+    const { world } = service.simulator.world.cluster('lab');
+    putGuest(world, { vmid: 700, node: 'pve1', tags: [testCopyTag] });
+    putGuest(world, { vmid: 701, node: 'pve1', status: 'stopped' }).lock = 'create';
+    putGuest(world, { vmid: 702, node: 'pve1' });
+    const added = async () =>
+      parseResponse(netboxReportSchema, (await service.request('/netbox/difference')).body).changes.flatMap(
+        ({ kind, object }) => (kind === 'virtual machine' && object.startsWith('g-') ? object : []),
+      );
+    assert.deepEqual(await eventually(added, (names) => names.length > 0), ['g-702']);
   });
 
   it('returns the NetBox page and role of the synced objects', async () => {

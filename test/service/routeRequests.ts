@@ -23,7 +23,14 @@ export type Inputs = Readonly<Record<string, unknown>>;
 
 /** Valid values for all other required inputs. A route with a new required input needs one here. */
 const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs => ({
-  ...{ vmid: guest.vmid, node: guest.node, nodes: [guest.node], kind: 'qemu', sid: `vm:${guest.vmid}` },
+  ...{
+    vmid: guest.vmid,
+    vmids: [guest.vmid],
+    node: guest.node,
+    nodes: [guest.node],
+    kind: 'qemu',
+    sid: `vm:${guest.vmid}`,
+  },
   ...{ verb: 'migrate', option: 'target', steps: [{ verb: 'start', vmid: guest.vmid }], diffs: [] },
   ...{ group: 'any', snapshot: 'before', storage: 'local', format: 'json', since: 0, address: '10.' },
   ...{ alarm: 'any', guests: [], atMs: 0, reason: 'not needed', actor: 'eva', permissions: ['view'] },

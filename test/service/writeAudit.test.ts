@@ -105,6 +105,9 @@ class WriteExerciser {
       const backup = putBackup(worldOf(this.#service, 'lab'), this.#put({ type: kind, status: 'stopped' }));
       const options = { backup, storage: 'nas', disconnect_network: true };
       await this.#operate('lab', [{ operation: 'restore', vmid: this.#nextVmid++, node: 'pve1', options }]);
+      await this.#operate('lab', [
+        { operation: 'test_restore', vmid: this.#nextVmid++, node: 'pve1', options: { backup } },
+      ]);
     }
   }
 

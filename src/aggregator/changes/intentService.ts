@@ -114,6 +114,7 @@ export class IntentService {
       store,
       runs: this.runs,
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
+      requestDeletion: (...args) => this.approvals.request(...args),
       conflictBlocker: async (cluster, step) =>
         (await this.approvals.approvalBlocker(cluster, step)) ??
         (await options.conflictBlocker?.(cluster, step)) ??

@@ -9,6 +9,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   storages: ['', '--cluster prod'],
   guests: ['is:down tag:web', 'node:px-04 is:running', '10.0.0.5'],
   show: ['web-1', '101 --cluster lab --json'],
+  'test-restore': ['db-01', 'web-1 web-2 --storage scratch --yes'],
   history: ['web-1', '--person root@pam --from 2026-03-01 --to 2026-03-31', '--failed'],
   snapshots: ['web-1', '--name before-upgrade'],
   backups: ['', 'web-1', '--cluster prod --csv'],

@@ -65,12 +65,18 @@ export async function trackChange<State>(
   }
 }
 
+interface RunHooks {
+  /** Returns the lines to print below the steps. */
+  readonly summarize?: (run: IntentRun) => string[];
+  readonly onEnd?: (run: IntentRun) => void;
+}
+
 /** Starts a run, prints the result of each step, and returns the exit code. */
 export async function executeRun(
   server: ServerConnection,
   options: CommonOptions,
   start: (runUuid: string) => Promise<IntentRun>,
-  summarize: (run: IntentRun) => string[] = () => [],
+  { summarize = () => [], onEnd }: RunHooks = {},
 ): Promise<number> {
   const uuid = randomUUID();
   const run = await trackChange(server, {
@@ -79,6 +85,7 @@ export async function executeRun(
     read: () => server.call(intentRoutes.run, { params: { run_uuid: uuid } }),
     progress: progressText,
   });
+  onEnd?.(run);
   printResult(options, toWire(runSchema, run), () => [
     ...runLines(run),
     ...(run.state === 'done'

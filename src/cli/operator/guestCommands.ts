@@ -77,7 +77,12 @@ function toFlag(name: string, option: OptionDeclaration): Option {
   return option.type === 'textList' ? flag.argParser<string[]>(collect) : flag;
 }
 
-async function resolveGuests(server: ServerConnection, names: readonly string[], key: string | undefined) {
+/** Resolves guests that must be in one cluster. */
+export async function resolveGuests(
+  server: ServerConnection,
+  names: readonly string[],
+  key: string | undefined,
+) {
   const found: GuestState[] = [];
   for (const name of names) found.push(await resolveGuest(server, name, key));
   const [cluster = '', ...others] = new Set(found.map((guest) => guest.cluster));

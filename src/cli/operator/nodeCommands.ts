@@ -65,9 +65,11 @@ export const drainCommand = defineCommand<
       options,
       (runUuid) =>
         server.operate(cluster, { runUuid, steps, concurrency: maxConcurrentMigrations, drainNode: node }),
-      (run) => {
-        const remaining = remainingGuestLines(plan, run);
-        return remaining.length === 0 ? [] : [drainSummary(node, plan, run), ...remaining];
+      {
+        summarize(run) {
+          const remaining = remainingGuestLines(plan, run);
+          return remaining.length === 0 ? [] : [drainSummary(node, plan, run), ...remaining];
+        },
       },
     );
   },

@@ -42,6 +42,7 @@ import { applyCommand, planCommand } from './planCommands.ts';
 import { okToStopCommand, readinessCommand, whatIfCommand } from './predictionCommands.ts';
 import { showCommand } from './showCommand.ts';
 import { suggestion } from './targets.ts';
+import { testRestoreCommand } from './testRestoreCommand.ts';
 
 /** The commands of `proxbox` by name, in the order of its help. */
 export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<string, OperatorCommand>([
@@ -81,6 +82,7 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
     },
   ],
   ...guestCommands,
+  ['test-restore', testRestoreCommand],
   ['export', exportCommand],
   ['plan', planCommand],
   ['apply', applyCommand],

@@ -163,4 +163,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   historyTruncated: 'Older entries are not listed. Raise --limit or narrow the filter.',
   invalidDate: '"{text}" is not a date. Write it as YYYY-MM-DD.',
   datesReversed: '--from is after --to. Swap the dates.',
+  testRestore: 'restore the newest backup of guests as disconnected copies, and check that they start',
+  copyNodeOption: "the node for the copies (default: the guest's node, or one with enough memory)",
+  copyStorageOption: "the storage for the copies (default: the guest's storage, or one with enough space)",
+  agentTimeoutOption: 'how long to wait for the guest agent (default: {seconds})',
 });

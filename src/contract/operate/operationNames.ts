@@ -11,6 +11,7 @@ import { haResourceOperations, haStackOperations } from './haOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import { optionsSchema } from './optionsSchema.ts';
 import { restoreOperations } from './restore.ts';
+import { testRestoreOperations } from './testRestore.ts';
 
 /** The names and option schemas of all operations. */
 
@@ -22,6 +23,7 @@ const otherOperations = {
   ...haGroupOperations,
   ...haRuleOperations,
   ...restoreOperations,
+  ...testRestoreOperations,
   ...downloadOperations,
 } as const;
 

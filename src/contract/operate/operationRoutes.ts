@@ -9,6 +9,7 @@ import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { restoreRoutes } from './restore.ts';
+import { testRestoreRoutes } from './testRestore.ts';
 
 /** Route definitions for running and checking operations. */
 
@@ -25,6 +26,7 @@ const optionDocs = guestOperationNames
   )
   .concat(
     `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
+    '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy.',
     '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
   )
   .join('\n');
@@ -98,6 +100,7 @@ export type StepCheck = z.infer<typeof stepCheckSchema>;
 /** Routes that run and check operations, list option choices, and plan drains. */
 export const operationRoutes = {
   ...restoreRoutes,
+  ...testRestoreRoutes,
   operate: route({
     method: 'POST',
     path: '/operate',

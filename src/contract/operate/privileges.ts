@@ -25,6 +25,11 @@ export function requiredPrivileges(
     return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
   if (operation === 'restore')
     return [{ privileges: ['VM.Allocate'], path: vmid === null ? '/vms' : `/vms/${vmid}` }];
+  if (operation === 'test_restore')
+    return ['VM.Allocate', 'VM.PowerMgmt', 'VM.Config.Options', 'VM.Config.Network'].map((privilege) => ({
+      privileges: [privilege],
+      path: vmid === null ? '/vms' : `/vms/${vmid}`,
+    }));
   const { storage, url, pool }: { pool?: unknown; storage?: unknown; url?: unknown } = options ?? {};
   if (operation === 'download_iso' || operation === 'download_template')
     return [

@@ -10,6 +10,8 @@ export const attentionMessages = defineMessages('attention', {
   excludedDisk: '{guest} has a disk that its backups omit.',
   excludedDisks: '{count} guests have disks that their backups omit.',
   failureTolerance: 'A node failure would not be tolerated.',
+  testCopy: '{guest} is the copy from a test restore, and uses space until it is deleted.',
+  testCopies: '{count} copies from test restores use space until they are deleted.',
   expiredSnapshots: '{count} {count:snapshot|snapshots} named {name} {count:is|are} past the removal date.',
   oldSnapshot: '{guest} has a snapshot older than {days} days.',
   oldSnapshots: '{count} guests have snapshots older than {days} days.',

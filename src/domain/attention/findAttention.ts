@@ -1,5 +1,6 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
 import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -8,7 +9,7 @@ import { nameText, storageLabel } from '../text/labels.ts';
 import { type CheckResult, foundItem } from './attentionItem.ts';
 import { attentionMessages as messages } from './attentionMessages.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
-import { checkBackups, checkGuestDetails } from './guestChecks.ts';
+import { checkBackups, checkGuestDetails, checkTestCopies } from './guestChecks.ts';
 
 /** A dismissed storage returns when it has this many days left. */
 const urgentDays = 7;
@@ -41,7 +42,12 @@ export function findAttention(
     checkBackups(guests),
     checkTolerance(model, entry),
     checkReboots(model, entry, updates),
-    checkGuestDetails(guests, coverage, nowMs),
+    checkGuestDetails(
+      guests.filter((guest) => !isTestCopy(guest)),
+      coverage,
+      nowMs,
+    ),
+    checkTestCopies(guests),
   ];
   return {
     items: results.flatMap(({ items }) => items),

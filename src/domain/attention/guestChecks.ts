@@ -2,6 +2,7 @@ import { formatCount, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { isTestCopy, needsBackup, testCopyTag } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { hasOldSnapshot, oldSnapshotDays, toProtection } from '../queries/guestFacets.ts';
 import { isPastRemovalDate } from '../snapshots/removalDate.ts';
@@ -13,7 +14,7 @@ import { attentionMessages as messages } from './attentionMessages.ts';
 
 /** Finds the guests without a usable backup. */
 export function checkBackups(allGuests: readonly Guest[]): CheckResult {
-  const guests = allGuests.filter(({ template }) => !template);
+  const guests = allGuests.filter(needsBackup);
   const count = guests.filter((guest) => hasUsableBackup(guest) === null).length;
   return {
     items: guestItem(
@@ -24,6 +25,15 @@ export function checkBackups(allGuests: readonly Guest[]): CheckResult {
     ),
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
   };
+}
+
+/** Finds the copies that test restores have left. */
+export function checkTestCopies(guests: readonly Guest[]): CheckResult {
+  const copies = guests.filter(isTestCopy);
+  const fields = { kind: 'testCopies', severity: 'info', query: `tag:${testCopyTag}` } as const;
+  const describe = (guest: string, count: number): string =>
+    count === 1 ? messages.testCopy({ guest }) : messages.testCopies({ count });
+  return { items: guestItem(copies, fields, describe), notChecked: [] };
 }
 
 /** Finds the disks that backups omit, and the snapshots that are old or past their removal date. */

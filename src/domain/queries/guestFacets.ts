@@ -1,4 +1,5 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { needsBackup } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { displayedResourceState, displayedState } from '../effective/displayedState.ts';
@@ -101,8 +102,7 @@ function protectionFlags({ guest, protection }: QueriedGuest, nowMs: number): (F
   const snapshots = areSnapshotsKnown
     ? hasOldSnapshot(protection, nowMs) && 'old-snapshot'
     : 'snapshots-unknown';
-  // Templates are not expected to have backups.
-  if (guest.template) return [snapshots];
+  if (!needsBackup(guest)) return [snapshots];
   const isUsable = hasUsableBackup({ backup: guest.backup ?? protection?.backup });
   const { jobState = 'unknown' } = protection ?? {};
   return [

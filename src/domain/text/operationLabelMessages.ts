@@ -9,6 +9,8 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   shutDownNode: 'Shut Down Node',
   shutDownNodeProgress: 'Shutting down',
   shutDownNodeWarning: 'Running guests will be shut down.',
+  testRestore: 'Test Restore',
+  testRestoreProgress: 'Testing the backup of',
   restoreBackup: 'Restore Backup',
   restoreProgress: 'Restoring',
   wakeNode: 'Wake Node',

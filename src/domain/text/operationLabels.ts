@@ -36,6 +36,14 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     warning: null,
     isCancellable: true,
   },
+  test_restore: {
+    title: operationLabelMessages.testRestore(),
+    progressTitle: operationLabelMessages.testRestoreProgress(),
+    icon: 'beaker',
+    command: 'proxbox.guest.testRestore',
+    warning: null,
+    isCancellable: true,
+  },
   download_iso: {
     title: operationLabelMessages.downloadIso(),
     progressTitle: operationLabelMessages.downloadProgress(),

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
+import { mayBeTestCopy } from '../../contract/model/guests/testCopy.ts';
 import { netboxFindingMessages } from '../netboxFindingMessages.ts';
 import type { NetBoxSettings } from '../settings.ts';
 import type { FleetSource } from '../source.ts';
@@ -47,7 +48,7 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
       );
     records?.addCluster(source);
     for (const guest of guests) {
-      if (guest.template && settings.includeTemplates === false) {
+      if (mayBeTestCopy(guest) || (guest.template && settings.includeTemplates === false)) {
         objects.excluded.add(`vm:${guest.cluster}/${guest.vmid}`);
         continue;
       }

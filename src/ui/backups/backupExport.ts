@@ -11,6 +11,7 @@ import {
   reportedHealth,
   summarizeBackups,
 } from '../../domain/backups/backupHealth.ts';
+import { restoreTestState } from '../../domain/backups/restoreTestState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupPageMessages as messages } from './backupPageMessages.ts';
 import { coveredGuestLabel } from './guestBackupList.ts';
@@ -47,6 +48,10 @@ const csvColumns: Readonly<Record<string, (row: ExportedGuest) => string | numbe
   excluded_disks: ({ guest }) => excludedOf(guest),
   copies: ({ guest }) => describeCopies(guest).join('; '),
   problems: ({ guest }) => problemsOf(guest),
+  last_test: ({ guest: { lastTest } }) =>
+    lastTest === undefined ? null : new Date(lastTest.endedAtMs).toISOString(),
+  last_test_result: ({ guest: { lastTest } }) =>
+    lastTest === undefined ? null : restoreTestState(lastTest).label,
 };
 
 /** Formats one row per guest. No cell can be a formula. */
@@ -89,6 +94,15 @@ export function toBackupReport(
     ],
     [messages.days(), ({ guest }) => `<code>${escapeHtml(guest.days?.toUpperCase() ?? '')}</code>`],
     [messages.copies(), ({ guest }) => describeCopies(guest).map(escapeHtml).join('<br>')],
+    [
+      messages.lastTest(),
+      ({ guest: { lastTest } }) =>
+        escapeHtml(
+          lastTest === undefined
+            ? messages.notTested()
+            : `${restoreTestState(lastTest).label}, ${formatDate(lastTest.endedAtMs)}`,
+        ),
+    ],
     [messages.excludedDisks(), ({ guest }) => escapeHtml(excludedOf(guest))],
     [messages.problems(), ({ guest }) => escapeHtml(problemsOf(guest))],
   ];

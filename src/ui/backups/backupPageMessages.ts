@@ -23,6 +23,9 @@ export const backupPageMessages = defineMessages('backupPage', {
     'Backup server {addresses} is not monitored, so its jobs and off-site copies are not shown. Run "Proxbox: Add Backup Server…" for a direct connection, or "proxbox-aggregator add-backup-server" on the aggregator.',
 
   result: 'Result',
+  lastTest: 'Last test restore',
+  testDuration: 'took {duration}',
+  notTested: 'Not tested',
   newest: 'Newest usable',
   days: 'Last 30 days',
   copies: 'Copies',

@@ -1,4 +1,4 @@
-import { formatAge, formatNameList } from '../../base/format.ts';
+import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
 import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
@@ -11,6 +11,7 @@ import {
   placeLabel,
   reportedHealth,
 } from '../../domain/backups/backupHealth.ts';
+import { restoreTestState } from '../../domain/backups/restoreTestState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { buttons, linkTo, pageButton, problemRowTone, text } from '../pages/blocks.ts';
@@ -35,6 +36,7 @@ const columns: readonly Column[] = [
   { title: messages.newest(), isTitleRequired: true, cell: newestCell },
   { title: messages.days(), cell: daysCell },
   { title: messages.copies(), cell: copiesCell },
+  { title: messages.lastTest(), isTitleRequired: true, cell: testCell },
 ];
 
 /** Builds the table with its first `limit` rows, and the button for more. */
@@ -82,6 +84,7 @@ export function searchTextOf({ clusterName, guest }: GuestBackupRow): string {
     clusterName,
     backupHealthState(guest).label,
     excludedText(guest),
+    guest.lastTest === undefined ? messages.notTested() : restoreTestState(guest.lastTest).label,
     ...copies,
   ]
     .join('\n')
@@ -103,7 +106,7 @@ function toListRow(
   return {
     id,
     ...(model.guest(id) !== undefined && { record: id, menuTags: menuTags(model, id) }),
-    ...(excludedText(row.guest) !== '' && { tone: 'warn' }),
+    ...((excludedText(row.guest) !== '' || row.guest.lastTest?.hasFailed === true) && { tone: 'warn' }),
     ...problemRowTone(backupHealthState(row.guest)),
     cells: shown.map(({ cell }) => cell(row, model, previous)),
   };
@@ -172,4 +175,14 @@ function copiesCell({ guest: { copies = [] } }: GuestBackupRow): Line {
       isOwnLine: true,
     };
   });
+}
+
+function testCell({ guest: { lastTest }, serverTimeMs }: GuestBackupRow): Line {
+  if (lastTest === undefined) return [{ muted: messages.notTested() }];
+  const age = commonMessages.ago({ age: formatAge(serverTimeMs - lastTest.endedAtMs) });
+  const duration =
+    lastTest.durationMs === null
+      ? []
+      : [messages.testDuration({ duration: formatDuration(lastTest.durationMs) })];
+  return [{ state: restoreTestState(lastTest) }, { note: [age, ...duration].join(', ') }];
 }

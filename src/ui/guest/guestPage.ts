@@ -150,6 +150,7 @@ class GuestPage extends BasePage implements PageController {
         backup: value,
         mode: name,
       });
+    if (name === 'testRestore') return this.#services.run('proxbox.guest.testRestore', this.pageKey);
     if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
     if (name !== 'refresh') return;

@@ -114,6 +114,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   newerBackupPossible: 'A newer backup may exist.',
   backupAgeOnStorage: '{age} on {storage}',
   backupTimeUnknown: 'Unknown time',
+  testRestore: 'Test Restore…',
   restoreBackup: 'Restore Backup…',
   restore: 'Restore…',
   verificationColumn: 'Verification',

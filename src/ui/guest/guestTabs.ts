@@ -172,7 +172,12 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
     ...toolbar([
       ...(advice?.taskLog == null ? [] : [advice.taskLog]),
       ...buttonsFor(actions, 'backup'),
-      ...(rows.length === 0 ? [] : [writeActionButton(actions, 'restore', messages.restoreBackup())]),
+      ...(rows.length === 0
+        ? []
+        : [
+            writeActionButton(actions, 'restore', messages.restoreBackup()),
+            writeActionButton(actions, 'testRestore', messages.testRestore()),
+          ]),
     ]),
     columns('facts', { kind: 'facts', facts: page.dataProtection }),
     ...proxmoxLinkBlocks(page, 'backupJobs', 'replication', 'fileRestore'),

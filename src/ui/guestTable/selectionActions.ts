@@ -90,6 +90,14 @@ export function selectionActions(
     disabledReason: guests.length === 0 ? invalidSelectionReason : readOnlyReason,
     isReasonShownElsewhere: true,
   };
+  const testButton: ActionButton = {
+    ...operationButton(
+      'test_restore',
+      guests.map(({ id }) => id),
+      deleteButton.disabledReason,
+    ),
+    isReasonShownElsewhere: true,
+  };
   return {
     buttons: [
       ...(shouldShowBackup ? [toButton('backup')] : []),
@@ -103,7 +111,7 @@ export function selectionActions(
     ],
     menu: {
       label: messages.more(),
-      groups: [...menuOperations.map((group) => group.map(toButton)), [deleteButton]],
+      groups: [...menuOperations.map((group) => group.map(toButton)), [testButton], [deleteButton]],
     },
   };
 }

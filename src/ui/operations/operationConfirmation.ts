@@ -56,8 +56,21 @@ export function operationConfirmation(
     if (guests.length > maxListed)
       lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
   }
-  const name = plainText(cluster, 60);
   const action = actionTexts[operation]?.({ subject }) ?? `${title} ${subject}`;
+  return clusterConfirmation({ action, lines, button: title }, cluster, level);
+}
+
+/** Returns the confirmation of an action. On a protected cluster, the user must type the cluster's name. */
+export function clusterConfirmation(
+  {
+    action,
+    lines,
+    button,
+  }: { readonly action: string; readonly lines: readonly string[]; readonly button: string },
+  cluster: string,
+  level: ProtectionLevel | null,
+): Confirmation {
+  const name = plainText(cluster, 60);
   return level === 'protected'
     ? {
         kind: 'typed',
@@ -70,7 +83,7 @@ export function operationConfirmation(
         kind: 'modal',
         title: haImpactMessages.confirmQuestion({ action, cluster: name }),
         detail: lines.join('\n'),
-        button: title,
+        button,
       };
 }
 

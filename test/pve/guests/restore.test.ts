@@ -6,7 +6,7 @@ import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
 export default {
-  runningGuests: 0,
+  runningGuests: 1,
   define(lab) {
     describe('restore of a container', () => defineTests(lab, 'lxc'));
     describe('restore of a VM', () => defineTests(lab, 'qemu'));
@@ -88,6 +88,27 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
     assert.match(String(net0), /link_down=1/);
     assert.ok(String(rootfs ?? scsi0).startsWith(`${settings.localStorage}:`));
     assert.ok(![undefined, await macOf(original)].includes(await macOf(copy)));
+  });
+
+  test('tests the backup with a disconnected copy, and leaves it stopped', async () => {
+    const copy = reserve();
+    const before = await original.config();
+    try {
+      await aggregator.expectSuccess({
+        operation: 'test_restore',
+        vmid: copy.vmid,
+        node,
+        options: { backup, agent_timeout_seconds: 5 },
+      });
+      const { net0 } = await copy.config();
+      assert.ok(kind === 'qemu' ? net0 === undefined : String(net0).includes('link_down=1'));
+      assert.deepEqual([await copy.status(), await original.config()], ['stopped', before]);
+      const tasks = await pve.get<{ type: string }[]>(`/nodes/${node}/tasks?vmid=${copy.vmid}`);
+      assert.ok(tasks.some(({ type }) => type.endsWith('start')));
+    } finally {
+      // A test replaces the tags, and the cleanup removes only guests with the tag of this run.
+      await copy.write('PUT', '/config', { tags: lab.tag });
+    }
   });
 
   test('refuses a VMID that is in use and a backup that does not exist', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
+import { testCopyTag } from '../../../src/contract/model/guests/testCopy.ts';
 import { guestCoverageSchema } from '../../../src/contract/model/storage/backupCoverage.ts';
 import { type Dismissal, listItems } from '../../../src/domain/attention/attentionItem.ts';
 import { attentionMessages } from '../../../src/domain/attention/attentionMessages.ts';
@@ -71,6 +72,14 @@ describe('what needs attention', () => {
         'expiredSnapshots:pre-patch 101',
         'oldSnapshots 101',
       ],
+    );
+  });
+
+  it('lists the copy of a test restore as a leftover, and expects no backup of it', async () => {
+    const result = await check([withBackup(901, 'none', { tags: [testCopyTag] })], {});
+    assert.deepEqual(
+      listed(result).map(({ id, vmids }) => [id, ...vmids]),
+      [['testCopies', 901]],
     );
   });
 

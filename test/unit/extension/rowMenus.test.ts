@@ -194,7 +194,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     const [inTree, onPage] = values.map((value, side) => {
       const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
         // A restore creates a guest, so it stays available for one that is locked or on an offline node.
-        if (operation === 'restore') return [];
+        if (operation === 'restore' || operation === 'test_restore') return [];
         // Like Create VM beside them, downloads explain an obstacle when they are run.
         if (operation.startsWith('download_')) return [];
         const { enablement = '' } =

@@ -1,7 +1,16 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
+import type { ChangeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import type { ReadIntentSettings } from '../intentSettings.ts';
 import type { OutageRequest } from '../outage/outageGuard.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
+import type { TaskContext } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import type { OperationCall } from './sendOperationCall.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -36,8 +45,30 @@ export interface SentOperation {
 /** The services available for building a call. */
 export interface CallContext {
   readonly api: ClusterApi;
+  /** Identifies the step among all runs, and stays the same after a restart. */
+  readonly stepId: string;
   /** Reserves a free VMID until the step ends. */
   reserveVmid(): Promise<number>;
+}
+
+/** The services available for the further calls of a step. */
+export interface FollowUpContext extends TaskContext {
+  readonly clock: Clock;
+  readonly taskRunner: TaskRunner;
+  readonly store: IntentStore;
+  readonly settings: ReadIntentSettings;
+  /** The step as it was last stored. */
+  readonly item: RunItemRecord;
+  readonly stepId: string;
+  /** `null` after a restart, when the step may only clean up. */
+  readonly live: {
+    /** Stores a progress message. Rejects if another process has taken over the run. */
+    report(message: string): Promise<void>;
+    /** Checks another operation as for a step of the same user, and returns why it is refused. */
+    findRefusal(name: OperationName, operation: Operation<Subject, unknown>): Promise<string | null>;
+    /** Files a deletion request in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
+    requestDeletion(guest: GuestAddress, reason: string): Promise<number>;
+  } | null;
 }
 
 /** Identifies the tasks that report the progress of an accepted operation. */
@@ -90,6 +121,11 @@ export interface Operation<Target extends Subject, Options> {
   redactOptions?(options: Options): Options;
   /** Builds the call. */
   call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
+  /**
+   * Continues with further calls once the result of the call is known, and returns the result of the whole step. It also
+   * runs after a restart. It must not reject with `HttpFailure`.
+   */
+  followUp?(result: ChangeResult, options: Options, context: FollowUpContext): Promise<ChangeResult>;
   /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */
   identify?(
     upids: readonly string[],

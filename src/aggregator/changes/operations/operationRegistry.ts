@@ -40,6 +40,7 @@ import { restore } from './definitions/restore.ts';
 import { revert } from './definitions/revert.ts';
 import { setPool } from './definitions/setPool.ts';
 import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
+import { testRestore } from './definitions/testRestore.ts';
 import { guestOperation } from './guestOperation.ts';
 import type { GuestSubject } from './guestSubject.ts';
 import type { HaResourceSubject } from './haResourceSubject.ts';
@@ -118,6 +119,7 @@ const otherOperations = {
   ...haGroupTable,
   ...haRuleTable,
   restore,
+  test_restore: testRestore,
   download_iso: downloadOperation('download_iso'),
   download_template: downloadOperation('download_template'),
 };

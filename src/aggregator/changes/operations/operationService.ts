@@ -15,6 +15,7 @@ import type {
   RestorePreview,
   RestorePreviewRequest,
 } from '../../../contract/operate/restore.ts';
+import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -32,6 +33,7 @@ import { adviceForFailedRead } from '../clusterUnreadable.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { listBackups } from '../restore/backupList.ts';
+import { planTestRestores } from '../restore/planTestRestores.ts';
 import { previewRestore } from '../restore/previewRestore.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
@@ -43,6 +45,7 @@ import { type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.t
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
+import type { RequestDeletion } from './operationStep.ts';
 import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
@@ -55,6 +58,7 @@ export interface OperationServiceOptions {
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
   readonly conflictBlocker: ConflictBlocker;
+  readonly requestDeletion: RequestDeletion;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clock: Clock;
@@ -275,6 +279,11 @@ export class OperationService {
     return mapReadErrors(cluster, previewRestore(cluster, request));
   }
 
+  /** Plans test restores. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
+  planTestRestores(cluster: IntentCluster, request: TestRestorePlanRequest): Promise<PlannedTest[]> {
+    return mapReadErrors(cluster, planTestRestores(cluster, request));
+  }
+
   /**
    * Determines the result of an interrupted step from its task and its subject, without sending it again. Returns
    * `null` for an item that is not an operation.
@@ -285,8 +294,8 @@ export class OperationService {
     options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
   ): Promise<ChangeResult | null> {
     if (!isOperationName(item.op) || item.started_at_ms === null) return null;
-    const { clock, taskRunner } = this.#options;
-    return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
+    const { clock, taskRunner, store, settings } = this.#options;
+    return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner, store, settings });
   }
 }
 

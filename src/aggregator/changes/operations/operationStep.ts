@@ -1,12 +1,16 @@
+import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
 import { claimOutage, describeRisks, type OutageDecision } from '../outage/outageGuard.ts';
 import { outageMessages } from '../outage/outageMessages.ts';
 import { finishItem, runAudited } from '../runs/auditedItem.ts';
@@ -16,6 +20,7 @@ import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { type CheckOptions, checkStep, type ParsedStep } from './checkStep.ts';
+import type { FollowUpContext } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
@@ -31,7 +36,15 @@ export interface StepOptions extends RunControl, CheckOptions {
   readonly store: IntentStore;
   readonly taskRunner: TaskRunner;
   readonly vmids: VmidAllocator;
+  readonly requestDeletion: RequestDeletion;
 }
+
+/** Files a deletion request and returns its ID. Rejects with `ChangeRejectedError`. */
+export type RequestDeletion = (
+  cluster: IntentCluster,
+  actor: IntentActor,
+  request: GuestAddress & { readonly reason: string; readonly runUuid: string },
+) => Promise<{ readonly id: number }>;
 
 class OutdatedCheckError extends Error {}
 
@@ -71,13 +84,62 @@ export async function executeOperationStep(
       ...(risks && { risks }),
     },
   };
-  return runAudited(item, auditFields, options, (onTask, update) => {
+  return runAudited(item, auditFields, options, async (onTask, update) => {
     const { cluster, isStopped, isCancelled } = options;
-    const context = { cluster, isStopped, isCancelled, onTask };
-    return send(step, subject, decision, options, context, (record) =>
+    let upid: string | null = null;
+    const context: TaskContext = {
+      ...{ cluster, isStopped, isCancelled },
+      onTask(task, progress) {
+        upid = task;
+        return onTask(task, progress);
+      },
+    };
+    const stepId = stepIdOf(item);
+    const result = await send({ ...step, stepId }, subject, decision, options, context, (record) =>
       update({ sent_json: JSON.stringify(record) }),
     );
+    if (step.operation.followUp === undefined) return result;
+    const live = liveFollowUp(item, options, update);
+    return step.operation.followUp(result, step.options, {
+      ...options,
+      ...context,
+      item: { ...item, upid },
+      stepId,
+      live,
+    });
   });
+}
+
+function stepIdOf({ run_uuid: uuid, item_index: index }: RunItemRecord): string {
+  return createHash('sha256').update(`${uuid}/${index}`).digest('hex').slice(0, 24);
+}
+
+function liveFollowUp(
+  { vmid, node }: RunItemRecord,
+  options: StepOptions,
+  update: (patch: Partial<RunItemRecord>) => Promise<void>,
+): FollowUpContext['live'] {
+  const { cluster, actor, runUuid } = options;
+  return {
+    async report(message) {
+      await options.assertOwnership();
+      await update({ message, progress: null });
+    },
+    async findRefusal(name, operation) {
+      const subject = { vmid, node, name: null };
+      const result = await checkStep({ name, operation, options: {}, subject, expectedName: null }, options);
+      return 'subject' in result
+        ? null
+        : result.message.replace(` ${changeServiceMessages.stepChangedNothing()}`, '');
+    },
+    async requestDeletion(guest, reason) {
+      const { id } = await options.withStoreRetry(() =>
+        options.requestDeletion(cluster, actor, { ...guest, reason, runUuid }),
+      );
+      await update({ deletion_request_id: id });
+      return id;
+    },
+  };
 }
 
 function initialRecord(decision: OutageDecision | undefined): SentRecord {
@@ -92,7 +154,7 @@ function withRisks(result: ChangeResult, { outage }: SentRecord): ChangeResult {
 }
 
 async function send(
-  { operation, options }: ParsedStep,
+  { operation, options, stepId }: ParsedStep & { readonly stepId: string },
   subject: Subject,
   decision: OutageDecision | undefined,
   { clock, taskRunner, vmids }: StepOptions,
@@ -111,7 +173,7 @@ async function send(
   try {
     let call: OperationCall;
     try {
-      call = await operation.call(subject, options, { api: cluster.api, reserveVmid });
+      call = await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       return rejectedResult(
@@ -144,18 +206,24 @@ async function send(
 }
 
 /**
- * Determines the result of a step whose process died after journaling it. Sends nothing. The reason `not_sent` means that it is
+ * Determines the result of a step whose process died after journaling it. Only a follow-up that cleans up sends calls. The reason `not_sent` means that it is
  * safe to run the step again.
  */
-export function recoverStep(
+export async function recoverStep(
   item: RunItemRecord,
   { operation, options }: ParsedStep,
-  { clock, taskRunner, ...context }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner'>,
+  {
+    clock,
+    taskRunner,
+    store,
+    settings,
+    ...context
+  }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner' | 'store' | 'settings'>,
 ): Promise<ChangeResult> {
   const { vmid, node, name, upid } = item;
   const record = parseSentRecord(item.sent_json) ?? { ...unsentRecord, sentMs: item.started_at_ms };
   const { sentMs, earlierTasks } = record;
-  if (sentMs === null) return Promise.resolve(notSentResult());
+  if (sentMs === null) return notSentResult();
   const job = new OperationJob({
     ...{ operation, options, clock, context },
     subject: { vmid, node, name },
@@ -172,5 +240,15 @@ export function recoverStep(
           sent: { sentMs, earlierTasks },
         }
       : { state: 'accepted', upid: isOwnTask ? upid : null, isAdopted: false };
-  return taskRunner.finish(job, dispatch, context).then((result) => withRisks(result, record));
+  let lastUpid = upid;
+  const onTask: TaskContext['onTask'] = (task, progress) => {
+    lastUpid = task;
+    return context.onTask(task, progress);
+  };
+  const result = withRisks(await taskRunner.finish(job, dispatch, { ...context, onTask }), record);
+  const services = { clock, taskRunner, store, settings, stepId: stepIdOf(item), live: null };
+  return (
+    operation.followUp?.(result, options, { ...context, ...services, item: { ...item, upid: lastUpid } }) ??
+    result
+  );
 }

@@ -30,10 +30,19 @@ const haSettings = ['max_restart', 'max_relocate', 'group', 'failback', 'comment
 const groupSettings = ['nodes', 'restricted', 'nofailback', 'comment'];
 const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disable', 'comment'];
 
+const nicKeys = Array.from({ length: 32 }, (_, index) => `net${index}`);
+const guestConfigPath = /^\/nodes\/[^/]+\/(?:qemu|lxc)\/\d+\/config$/;
+
 /** Without `force`, Proxmox rejects a restore to a VMID that is in use. */
 const restoreSettings = [
-  ...['vmid', 'storage', 'unique', 'onboot', 'tags'],
-  ...Array.from({ length: 32 }, (_, index) => `net${index}`),
+  'vmid',
+  'storage',
+  'unique',
+  'onboot',
+  'protection',
+  'tags',
+  'description',
+  ...nicKeys,
 ];
 
 /** The paths that operations may call, each with its allowed parameters. */
@@ -41,6 +50,8 @@ const allowedCalls: readonly AllowedCall[] = [
   ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
   [/^\/nodes\/[^/]+\/qemu$/, ['archive', ...restoreSettings]],
   [/^\/nodes\/[^/]+\/lxc$/, ['ostemplate', 'restore', 'unprivileged', ...restoreSettings]],
+  // Marks and disconnects the copy of a test restore.
+  [guestConfigPath, ['digest', 'delete', 'tags', 'description', ...nicKeys]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [
@@ -68,7 +79,10 @@ export function sendOperationCall(cluster: IntentCluster, call: OperationCall): 
   if ('deletePath' in call) return sendDelete(cluster, call.deletePath);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);
+  // Deleting any other setting of a guest could detach or destroy a disk.
+  const deleted = guestConfigPath.test(path) && 'delete' in params ? String(params.delete).split(',') : [];
   if (
+    !deleted.every((key) => nicKeys.includes(key)) ||
     !allowedCalls.some(
       ([pattern, allowedNames]) => pattern.test(path) && names.every((name) => allowedNames.includes(name)),
     )

@@ -45,7 +45,7 @@ export async function previewRestore(
   const nodesWithAccess = locations.map(({ node }) => node).sort();
   const node =
     (request.overwrite === true ? original?.node : request.node) ??
-    (await suggestNode(probe, nodesWithAccess, original?.node));
+    (await suggestNodes(probe, nodesWithAccess, original?.node))[0];
   if (node === undefined)
     throw new ChangeRejectedError(
       409,
@@ -93,11 +93,11 @@ export async function previewRestore(
 }
 
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */
-async function suggestNode(
+export async function suggestNodes(
   probe: ClusterProbe,
   nodesWithAccess: readonly string[],
   originalNode: string | null | undefined,
-): Promise<string | undefined> {
+): Promise<string[]> {
   const { nodes } = await probe.facts();
   const outages = await Promise.all(nodesWithAccess.map((node) => probe.pendingOutage(node)));
   const isGoingDown = (name: string): boolean => outages[nodesWithAccess.indexOf(name)] !== null;
@@ -111,7 +111,8 @@ async function suggestNode(
         Number(a.maintenance === true) - Number(b.maintenance === true) ||
         Number(b.name === originalNode) - Number(a.name === originalNode) ||
         freeBytes(b) - freeBytes(a),
-    )[0]?.name;
+    )
+    .map(({ name }) => name);
 }
 
 /** Skips the VMIDs of other deleted guests, because retention would prune their backups in favor of the new guest's. */
@@ -125,7 +126,7 @@ async function suggestVmid(
 }
 
 /** Prefers the backup's original storages if the disks fit there, and otherwise the one with the most free space. */
-function suggestStorage(
+export function suggestStorage(
   backup: InspectedBackup,
   facts: ClusterFacts,
   destination: { readonly vmid: number; readonly node: string },

@@ -103,7 +103,7 @@ export class TaskRunner {
       if (next.state === 'accepted') current = next;
       const result = await this.#verify(job, await this.#resultOf(job, next, context), context);
       if (result !== 'retry') return result;
-      await this.#pause(context);
+      await this.pause(context);
     }
   }
 
@@ -177,7 +177,7 @@ export class TaskRunner {
             message: taskRunnerMessages.tasksUnreadable({ reason, error: error.message }),
           };
       }
-      await this.#pause(context, isInterrupted ? slowPollFactor : 1);
+      await this.pause(context, isInterrupted ? slowPollFactor : 1);
     }
   }
 
@@ -245,7 +245,7 @@ export class TaskRunner {
       });
       if (result === 'progressing') sinceMs = clock.monotonicMs();
       else if (result !== 'pending') return result;
-      await this.#pause(context);
+      await this.pause(context);
     }
   }
 
@@ -262,7 +262,8 @@ export class TaskRunner {
     await context.onPoll?.();
   }
 
-  async #pause(context: TaskContext, polls = 1): Promise<void> {
+  /** Waits for some poll intervals. Rejects with `RunInterruptedError` if this process is shutting down. */
+  async pause(context: TaskContext, polls = 1): Promise<void> {
     await this.#heartbeat(context);
     await delay(this.#options.clock, polls * this.#options.pollMs);
   }

@@ -1,4 +1,5 @@
 import { internJson } from '../../../base/interner.ts';
+import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
@@ -198,10 +199,10 @@ export class BackupCoverage {
     );
     const covered = guests.filter(({ coverage }) => coverage.jobs.some(({ state }) => state !== 'disabled'));
     const uncovered = guests.filter(
-      ({ guest, coverage }) => coverage.state === 'noJob' && guest.template !== true,
+      ({ guest, coverage }) => coverage.state === 'noJob' && needsBackup(guest),
     );
     const results = guests.flatMap(({ guest, coverage }) =>
-      guest.template === true ? [] : [hasUsableBackup(coverage)],
+      needsBackup(guest) ? [hasUsableBackup(coverage)] : [],
     );
     const tooOld = covered.filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs));
     const problems = [
@@ -228,7 +229,7 @@ export class BackupCoverage {
       uncheckedCount: results.filter((isUsable) => isUsable === null).length,
       healthCounts: countHealths(
         guests.flatMap(({ guest, coverage }) =>
-          guest.template === true ? [] : backupHealthOf({ ...coverage, copies: coverage.syncedCopies }),
+          needsBackup(guest) ? backupHealthOf({ ...coverage, copies: coverage.syncedCopies }) : [],
         ),
       ),
       ...(servers.length > 0 && { servers: [...servers] }),

@@ -1,5 +1,6 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { GuestFilesystems } from '../../../pve/guestFilesystems.ts';
@@ -78,7 +79,8 @@ export class FilesystemCheck implements BackgroundCheck {
       const { vmid } = guest;
       const isFull = this.full.byVmid.has(vmid);
       if (isFull) this.full.dropIgnored(vmid, guestThresholds(thresholds, guest));
-      if (guest.status !== 'running' || !onlineNodes.includes(guest.node ?? '')) continue;
+      if (guest.status !== 'running' || !onlineNodes.includes(guest.node ?? '') || isTestCopy(guest))
+        continue;
       const settings = guestThresholds(thresholds, guest);
       const minutes = settings.guestAgentIntervalMinutes;
       let skip: Skip | null = null;

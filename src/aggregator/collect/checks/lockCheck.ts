@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { isBlockedByLock } from '../../../domain/alarms/rules/guestLocks.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
@@ -75,7 +76,8 @@ export class LockCheck implements BackgroundCheck {
     };
     const unlisted = unlistedVmids(records.clusters[0]);
     const locks = new Map([...this.#locks].filter(([vmid, { isStale }]) => isStale && unlisted.has(vmid)));
-    for (const guest of records.guests.filter(isBlockedByLock)) locks.set(guest.vmid, observe(guest));
+    for (const guest of records.guests.filter(isBlockedByLock))
+      if (!isTestCopy(guest)) locks.set(guest.vmid, observe(guest));
     this.#locks = locks;
   }
 

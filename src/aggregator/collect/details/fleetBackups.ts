@@ -5,6 +5,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
 import type { GuestAddresses } from '../../../contract/model/guests/guestAddresses.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
@@ -139,7 +140,10 @@ export class FleetBackupReader implements Disposable {
     const isSelected = ({ vmid }: { readonly vmid: number }): boolean => vmid === (query.vmid ?? vmid);
     const savedGuests = new Map(saved?.guests.filter(isSelected).map((guest) => [guest.vmid, guest]));
     const readers = this.#readers.get(key);
-    const guests = records.guests.filter(isSelected).map((guest) =>
+    const reported = records.guests.filter((guest) =>
+      isWholeCluster ? !isTestCopy(guest) : isSelected(guest),
+    );
+    const guests = reported.map((guest) =>
       describeGuest(guest, context, {
         coverage,
         subject: tracker.inspector.evidenceOf(guest).subject,

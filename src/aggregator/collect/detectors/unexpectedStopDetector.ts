@@ -1,4 +1,5 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import {
   explainsStop,
   taskListDelayMs,
@@ -111,7 +112,8 @@ export class UnexpectedStopDetector {
     this.#readAtMs = readAtMs;
     this.#previousGuests = guests;
     guests.forEach((guest, index) => {
-      if (hasMembershipChanged || guest !== seen[index]) this.#observeGuest(guest, nodes, nowMs);
+      if ((hasMembershipChanged || guest !== seen[index]) && !isTestCopy(guest))
+        this.#observeGuest(guest, nodes, nowMs);
     });
     const mayHaveRemovals = guests.length !== seen.length || this.#hadUnlisted;
     this.#hadUnlisted = unlisted.size > 0;

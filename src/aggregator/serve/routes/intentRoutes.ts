@@ -161,6 +161,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
+    operationRoutes.testRestorePlan,
+    translateErrors(async ({ body }, request) => ({
+      tests: await intent.operate.planTestRestores(clusterOf(body, request), body),
+    })),
+  );
+
+  registrar.route(
     operationRoutes.drainPlan,
     translateErrors(async ({ params }, request) => {
       const cluster = clusterOf(params, request);

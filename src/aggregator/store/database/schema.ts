@@ -335,6 +335,15 @@ export interface TimelineEventsTable {
   actor: string | null;
 }
 
+/** The last test restore of each guest. */
+export interface RestoreTestsTable {
+  cluster: string;
+  vmid: number;
+  /** Identifies the step of the run that made the test. */
+  step_id: string;
+  result_json: string;
+}
+
 /** The last known settings of each guest, without secrets. */
 export interface GuestSettingsTable {
   cluster: string;
@@ -500,6 +509,7 @@ export interface StoreSchema {
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   guest_settings: GuestSettingsTable;
+  restore_tests: RestoreTestsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
   leases: LeasesTable;
   people: PeopleTable;

@@ -1,5 +1,6 @@
 import type { ApprovalRequestStore } from './approvalRequestRepository.ts';
 import type { PlanStore } from './planRepository.ts';
+import type { RestoreTestStore } from './restoreTestRepository.ts';
 import type { RunStore } from './runRepository.ts';
 
 /**
@@ -10,4 +11,5 @@ export interface IntentStore {
   readonly plans: PlanStore;
   readonly runs: RunStore;
   readonly approvalRequests: ApprovalRequestStore;
+  readonly restoreTests: RestoreTestStore;
 }

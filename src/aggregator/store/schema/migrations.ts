@@ -38,6 +38,7 @@ import { restoresAndRenames } from './migrations/031RestoresAndRenames.ts';
 import { guestSettings } from './migrations/032GuestSettings.ts';
 import { attentionDismissals } from './migrations/033AttentionDismissals.ts';
 import { backupInventoryTable } from './migrations/034BackupInventories.ts';
+import { restoreTests } from './migrations/035RestoreTests.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -76,6 +77,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '032GuestSettings': { up: guestSettings },
     '033AttentionDismissals': { up: attentionDismissals },
     '034BackupInventories': { up: backupInventoryTable },
+    '035RestoreTests': { up: restoreTests },
   };
 }
 

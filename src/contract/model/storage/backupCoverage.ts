@@ -3,6 +3,7 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient
 import { backupAvailabilitySchema, backupVerdictSchema } from './backupAvailability.ts';
 import { backupCopySchema, backupHealthSchema, storageSiteSchema } from './backupCopy.ts';
 import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
+import { restoreTestSchema } from './restoreTest.ts';
 
 /** The backups and snapshots of each guest. Times are epoch milliseconds. */
 
@@ -48,6 +49,10 @@ export const guestCoverageSchema = z.object({
   node: lenientText,
   kind: openEnum(['qemu', 'lxc']).optional(),
   isTemplate: z.boolean().optional().catch(undefined),
+  lastTest: restoreTestSchema
+    .optional()
+    .catch(undefined)
+    .describe('The last test restore. Omitted if there was none.'),
   /** The overall result. Omitted by older servers, like the next five fields. */
   health: backupHealthSchema.optional(),
   /** What keeps `health` from being `ok`, as one sentence each. */

@@ -2,6 +2,7 @@ import { formatAge } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
 import { plainText } from '../../../base/text.ts';
+import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
@@ -119,7 +120,7 @@ function guestsOf(
   const ids = vmid === null ? [...source.index(entry.id).guestsOn(node)] : [source.guestId(entry.id, vmid)];
   return ids.flatMap((id) => {
     const guest = source.guest(id);
-    return guest === undefined || guest.template ? [] : [{ id, ...namesOf(guest) }];
+    return guest === undefined || !needsBackup(guest) ? [] : [{ id, ...namesOf(guest) }];
   });
 }
 

@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../base/format.ts';
 import type { MessageFormat } from '../../../base/messageCatalog.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { timedText } from '../../../contract/timedText.ts';
@@ -152,6 +153,7 @@ function problemOf(
     return resource.state === 'started' ? notRunning : notStartedByHa;
   }
   const guest = source.guest(id);
+  if (guest !== undefined && isTestCopy(guest)) return null;
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
   if (stopReason === 'stoppedUnexpectedly') return stoppedUnexpectedly;
   if (stopReason === 'notStarted') return mayBeTransient(source.transitionOf(id), nowMs) ? null : notStarted;

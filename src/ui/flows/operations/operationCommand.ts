@@ -17,6 +17,7 @@ import { downloadFile } from '../downloads/downloadFile.ts';
 import { createGuest } from '../drafts/createGuest.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { restoreBackup } from '../restore/restoreBackup.ts';
+import { testRestore } from '../restore/testRestore.ts';
 import { runGuestOperation } from './guestOperations.ts';
 import { runHaConfigOperation } from './haConfigOperations.ts';
 import { runHaStackOperation } from './haStackOperations.ts';
@@ -42,6 +43,8 @@ export async function runOperationCommand(
     else await runGuestOperation(context, operation, targets);
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
+  } else if (operation === 'test_restore') {
+    await testRestore(context, argument, selection);
   } else if (isKeyOf(downloadOperations, operation)) {
     await downloadFile(context, operation, argument);
   } else if (isKeyOf(nodeOperations, operation)) {

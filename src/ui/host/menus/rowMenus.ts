@@ -199,6 +199,7 @@ export const submenus: Readonly<
     items: [
       ...guestOperations('manage'),
       item('guest.restoreBackup', '3_operate@1', rows('cluster|guest'), trusted, writes),
+      item('guest.testRestore', '3_operate@2', rows('guest'), trusted, writes),
       item('alarm.silence', '4_alarms', guests()),
       item('guest.delete', '5_delete', guests(), trusted, writes),
       item('rollingUpdate.start', '2_update', rows('cluster'), writes),

@@ -75,6 +75,7 @@ describe('the ability to destroy a guest', () => {
     const cluster = new FakeCluster();
     for (const [path, params] of [
       ['/nodes/pve1/qemu/105/config', { revert: 'cores', memory: 1 }],
+      ['/nodes/pve1/qemu/105/config', { delete: 'net0,unused0' }],
       ['/nodes/pve1/qemu/105/status/stop', { skiplock: 1 }],
       ['/nodes/pve1/qemu/105/snapshot/a/rollback', {}],
       ['/nodes/pve1/qemu/105/clone/../config', {}],

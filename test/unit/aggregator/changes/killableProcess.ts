@@ -1,8 +1,10 @@
+import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { AuditJournal } from '../../../../src/aggregator/store/audit/auditJournal.ts';
 import type { ApprovalRequestStore } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../../src/aggregator/store/repositories/intentStore.ts';
 import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/repositories/runRepository.ts';
+import type { Clock } from '../../../../src/base/clock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { type FakeClock, settle } from '../../../support/fakeClock.ts';
 import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
@@ -15,9 +17,14 @@ import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
 export class KillSwitch {
   #remaining: number;
   #isKilledAfter: boolean;
+  readonly #isCounted: (method: string) => boolean;
   isDead = false;
+  /** Settles when the call after which the process was killed has ended. */
+  lastCall: Promise<unknown> = Promise.resolve();
 
-  constructor(ioCalls: number, isKilledAfter: boolean) {
+  /** @param isCounted whether calls of a method count as I/O calls. */
+  constructor(ioCalls: number, isKilledAfter: boolean, isCounted: (method: string) => boolean = () => true) {
+    this.#isCounted = isCounted;
     this.#remaining = ioCalls;
     this.#isKilledAfter = isKilledAfter;
   }
@@ -33,7 +40,7 @@ export class KillSwitch {
     this.#remaining -= 1;
     if (this.#remaining >= 0) return ioCall();
     this.isDead = true;
-    if (this.#isKilledAfter) await ioCall().catch(() => undefined);
+    if (this.#isKilledAfter) this.lastCall = ioCall().catch(() => undefined);
     return neverResolves();
   };
 
@@ -43,8 +50,10 @@ export class KillSwitch {
       get: (target, name) => {
         const value: unknown = Reflect.get(target, name);
         if (typeof value !== 'function') return value;
-        return (...args: unknown[]) =>
-          this.intercept(() => Promise.resolve(Reflect.apply(value, target, args)));
+        return (...args: unknown[]) => {
+          const call = () => Promise.resolve(Reflect.apply(value, target, args));
+          return this.isDead || this.#isCounted(String(name)) ? this.intercept(call) : call();
+        };
       },
     });
   }
@@ -65,7 +74,7 @@ export interface World {
 /** Starts a process on the shared state. With a {@link KillSwitch}, it can be killed. */
 export function startProcess(
   owner: string,
-  world: World,
+  world: Pick<World, 'store' | 'journal'> & { readonly cluster: IntentCluster; readonly clock: Clock },
   killSwitch: KillSwitch | null = null,
   taskPollMs = 1_000,
 ): IntentService {
@@ -73,6 +82,7 @@ export function startProcess(
   const store: IntentStore = {
     plans: wrap(world.store.plans),
     runs: wrap<RunStore>(world.store.runs),
+    restoreTests: wrap(world.store.restoreTests),
     approvalRequests: wrap<ApprovalRequestStore>(world.store.approvalRequests),
   };
   const journal = wrap<AuditJournal>(world.journal);

@@ -3,6 +3,7 @@ import { AuditJournal } from '../../../../src/aggregator/store/audit/auditJourna
 import { approvalRequestRepository } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../../src/aggregator/store/repositories/intentStore.ts';
 import { planRepository } from '../../../../src/aggregator/store/repositories/planRepository.ts';
+import { restoreTestRepository } from '../../../../src/aggregator/store/repositories/restoreTestRepository.ts';
 import { rollingRepository } from '../../../../src/aggregator/store/repositories/rollingRepository.ts';
 import { runRepository } from '../../../../src/aggregator/store/repositories/runRepository.ts';
 import { migrate } from '../../../../src/aggregator/store/schema/migrations.ts';
@@ -29,6 +30,7 @@ export class MemoryStore implements IntentStore {
   readonly plans = planRepository(this.#db);
   readonly runs = runRepository(this.#db, (text) => text);
   readonly rolling = rollingRepository(this.#db);
+  readonly restoreTests = restoreTestRepository(this.#db);
   readonly approvalRequests = approvalRequestRepository(this.#db, (text) => text);
 }
 

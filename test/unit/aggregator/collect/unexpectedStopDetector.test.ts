@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { UnexpectedStopDetector } from '../../../../src/aggregator/collect/detectors/unexpectedStopDetector.ts';
 import type { ClusterTask } from '../../../../src/aggregator/store/records/historyStore.ts';
+import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
 import { buildGuest } from '../../../support/fleetBuilders.ts';
 
 const stopMs = 1_000_000_000;
@@ -39,6 +40,15 @@ describe('unexpected stops', () => {
     assert.deepEqual(stops.list, []);
     stops.evaluate([], stopMs + 20_000);
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
+  });
+
+  it('exclude the copy of a test restore', () => {
+    const stops = new UnexpectedStopDetector();
+    const tags = [testCopyTag];
+    stops.observe([buildGuest(101, { tags })], stopMs - 10_000, stopMs - 10_000);
+    stops.observe([buildGuest(101, { tags, status: 'stopped' })], stopMs, stopMs);
+    stops.evaluate([], stopMs + 20_000);
+    assert.deepEqual(stops.list, []);
   });
 
   it('are not delayed when the clock is set back', () => {

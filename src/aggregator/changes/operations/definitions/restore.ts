@@ -16,7 +16,7 @@ import type { Subject, SubjectKind } from '../subject.ts';
 /** The operation that restores a backup to a new VMID. */
 
 /** The VMID and node of a guest that an operation creates. */
-interface NewGuestSubject extends Subject {
+export interface NewGuestSubject extends Subject {
   readonly vmid: number;
   readonly node: string;
   readonly exists: boolean;

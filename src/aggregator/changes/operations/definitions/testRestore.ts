@@ -1,0 +1,31 @@
+import type { TestRestoreOptions } from '../../../../contract/operate/testRestore.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { inspectBackup } from '../../restore/inspectBackup.ts';
+import { testRestoreBlocker, testRestoreCall } from '../../restore/testRestoreFindings.ts';
+import type { Operation } from '../operation.ts';
+import { finishRestoreTest } from '../testRestore/finishRestoreTest.ts';
+import { type NewGuestSubject, restore } from './restore.ts';
+
+/** Restores a backup as a disconnected copy, which it then starts and stops. The original guest gets no call. */
+export const testRestore: Operation<NewGuestSubject, TestRestoreOptions> = {
+  ...restore,
+  recoveryHint: () => null,
+  async blocker({ vmid, node }, options, api, users = []) {
+    const probe = new ClusterProbe(api);
+    const backup = await inspectBackup(api, probe, node, options.backup);
+    if ('code' in backup) return backup;
+    return testRestoreBlocker({
+      backup,
+      target: { vmid, node, storage: options.storage ?? null },
+      probe,
+      users,
+    });
+  },
+  async call({ vmid, node }, options, { api, stepId }) {
+    const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);
+    if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
+    return testRestoreCall(backup, { vmid, node, storage: options.storage ?? null }, stepId);
+  },
+  followUp: finishRestoreTest,
+};

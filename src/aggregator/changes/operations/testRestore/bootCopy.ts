@@ -1,0 +1,130 @@
+import { formatDuration } from '../../../../base/format.ts';
+import { parsePropertyString } from '../../../../base/propertyString.ts';
+import type { RestoreTest } from '../../../../contract/model/storage/restoreTest.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { connectedNics, startRefusal } from '../../restore/copySafety.ts';
+import { memoryBlocker } from '../../restore/testRestoreFindings.ts';
+import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
+import { start } from '../definitions/power.ts';
+import type { FollowUpContext, Operation } from '../operation.ts';
+import type { Subject } from '../subject.ts';
+import { type CopyState, TestAbortedError, type TestCopy } from './testCopy.ts';
+
+/** Disconnects a restored copy, starts it if that is safe, and watches it boot. */
+
+/** How far a test got, and when. */
+export interface TestProgress extends Pick<RestoreTest, 'stage' | 'hasFailed' | 'problem'> {
+  /** `null` if the time is unknown. */
+  readonly reachedAtMs: number | null;
+}
+
+type LiveContext = FollowUpContext & { readonly live: NonNullable<FollowUpContext['live']> };
+
+/** For how many polls a copy without an agent must keep running. */
+const minRunningPolls = 10;
+
+/** Returns how far the copy got. It may leave the copy running. */
+export async function bootCopy(
+  copy: TestCopy,
+  agentTimeoutMs: number,
+  context: LiveContext,
+): Promise<TestProgress> {
+  const { clock, live } = context;
+  let progress: TestProgress = {
+    stage: 'restored',
+    hasFailed: false,
+    problem: null,
+    reachedAtMs: clock.now(),
+  };
+  try {
+    await live.report(messages.disconnecting());
+    await copy.disconnect(await copy.read());
+    const obstacle = await findObstacle(await copy.read(), context);
+    if (obstacle !== null) return { ...progress, problem: obstacle };
+
+    await live.report(messages.starting());
+    // The checks above took time, so read the configuration back once more, right before the start.
+    const state = await copy.read();
+    const hazard = findHazard(state);
+    if (hazard !== null) return { ...progress, problem: hazard };
+    const { status, message } = await copy.changePower(state, start, {});
+    if (status !== 'succeeded')
+      return { ...progress, hasFailed: true, problem: messages.startFailed({ reason: message }) };
+
+    progress = { ...progress, stage: 'started', reachedAtMs: clock.now() };
+    return { ...progress, ...(await watch(copy, hasAgent(state) ? agentTimeoutMs : null, context)) };
+  } catch (error) {
+    if (!(error instanceof HttpFailure || error instanceof TestAbortedError)) throw error;
+    return { ...progress, problem: messages.stepFailed({ reason: error.message }) };
+  }
+}
+
+/** Returns how the running copy could affect anything but itself. */
+function findHazard({ guest, settings }: CopyState): string | null {
+  const keys = connectedNics(guest.kind, settings);
+  if (keys.length > 0) return messages.stillConnected({ keys: keys.join(', ') });
+  return startRefusal(settings, guest.vmid) ?? (guest.isManaged === true ? messages.haManaged() : null);
+}
+
+async function findObstacle(
+  state: CopyState,
+  { cluster, live, isCancelled }: LiveContext,
+): Promise<string | null> {
+  const { guest, settings } = state;
+  const hazard = findHazard(state);
+  if (hazard !== null) return hazard;
+  if ((await isCancelled?.()) === true) return messages.canceled();
+  const reason =
+    (await memoryBlocker(new ClusterProbe(cluster.api), guest.node, guest.kind, settings))?.message ??
+    (await live.findRefusal('start', start as unknown as Operation<Subject, unknown>));
+  return reason === null ? null : messages.stepFailed({ reason });
+}
+
+function hasAgent({ guest, settings }: CopyState): boolean {
+  const { head, pairs } = parsePropertyString(settings.agent ?? '');
+  return guest.kind === 'qemu' && /^(?:1|on|yes|true)$/.test(head ?? pairs.get('enabled') ?? '');
+}
+
+/** @param agentTimeoutMs `null` if the copy has no agent. */
+async function watch(
+  copy: TestCopy,
+  agentTimeoutMs: number | null,
+  context: LiveContext,
+): Promise<Partial<TestProgress>> {
+  const { clock, taskRunner, live, isCancelled } = context;
+  const sinceMs = clock.monotonicMs();
+  if (agentTimeoutMs !== null) await live.report(messages.waitingForAgent());
+  for (let poll = 0; ; poll += 1) {
+    const { guest } = await copy.read();
+    if (guest.status !== 'running') return { hasFailed: true, problem: messages.stoppedByItself() };
+    if (agentTimeoutMs === null) {
+      if (poll >= minRunningPolls) return {};
+    } else {
+      const answer = await askAgent(guest, context);
+      if (answer === 'answered') return { stage: 'agentAnswered', reachedAtMs: clock.now() };
+      if (answer === 'forbidden') return { problem: messages.agentForbidden() };
+      if (clock.monotonicMs() - sinceMs >= agentTimeoutMs)
+        return { problem: messages.agentSilent({ duration: formatDuration(agentTimeoutMs) }) };
+    }
+    if ((await isCancelled?.()) === true) return { problem: messages.canceled() };
+    await taskRunner.pause(context);
+  }
+}
+
+async function askAgent(
+  { node, vmid }: CopyState['guest'],
+  { cluster: { api } }: LiveContext,
+): Promise<'answered' | 'forbidden' | 'silent'> {
+  try {
+    await pveApi.agentOsName.read((path) => (api.getWithoutFailover ?? api.get).call(api, path), {
+      node,
+      vmid,
+    });
+    return 'answered';
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    return error.httpStatus === 403 ? 'forbidden' : 'silent';
+  }
+}

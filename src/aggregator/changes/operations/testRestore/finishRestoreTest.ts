@@ -1,0 +1,190 @@
+import { formatDuration } from '../../../../base/format.ts';
+import { redactText } from '../../../../base/redact.ts';
+import { joinSentences } from '../../../../base/text.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import {
+  defaultAgentTimeoutSeconds,
+  type TestRestoreOptions,
+} from '../../../../contract/operate/testRestore.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { parseBackupName } from '../../../collect/backups/backupListing.ts';
+import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import { type ChangeResult, changeResult } from '../../changeResult.ts';
+import { findGuest } from '../../probe/guestState.ts';
+import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
+import { listRunningTasks } from '../../tasks/listTasks.ts';
+import { stop } from '../definitions/power.ts';
+import type { FollowUpContext } from '../operation.ts';
+import { bootCopy, type TestProgress } from './bootCopy.ts';
+import { type CopyState, TestAbortedError, TestCopy } from './testCopy.ts';
+
+/** Continues a test restore after its restore task: boots the copy, stops it, stores the result, and requests the deletion. */
+
+/** How many polls to wait for a start that was interrupted, and how often to try to stop the copy. */
+const maxStartPolls = 120;
+const maxStopAttempts = 5;
+
+/** Returns the result of the whole test. After a restart, it never starts the copy, but stops it. */
+export async function finishRestoreTest(
+  restoreResult: ChangeResult,
+  options: TestRestoreOptions,
+  context: FollowUpContext,
+): Promise<ChangeResult> {
+  const { item, live } = context;
+  const isRestored = restoreResult.status === 'succeeded';
+  // Without a task of its own, this step may not have created the guest that has the VMID.
+  if (item.vmid === null || (!isRestored && item.upid === null) || restoreResult.status === 'outcome_unknown')
+    return restoreResult;
+  const copy = new TestCopy(item.vmid, context);
+  let progress: TestProgress;
+  if (!isRestored) {
+    await attempt(() => copy.markEmptyVm(options.backup));
+    progress = { stage: 'failed', hasFailed: true, problem: restoreResult.message, reachedAtMs: null };
+  } else if (live === null)
+    progress = { stage: 'restored', hasFailed: false, problem: messages.interrupted(), reachedAtMs: null };
+  else {
+    const timeoutMs = (options.agent_timeout_seconds ?? defaultAgentTimeoutSeconds) * 1000;
+    progress = await bootCopy(copy, timeoutMs, { ...context, live });
+  }
+
+  const stopFailure = await stopCopy(copy, context);
+  const state = await orNull(copy.find());
+  const original = await describeOriginal(options.backup, state, context);
+  const { reachedAtMs, stage, problem } = progress;
+  const durationMs =
+    reachedAtMs === null || item.started_at_ms === null ? null : reachedAtMs - item.started_at_ms;
+  const storeFailure =
+    restoreResult.status === 'cancelled'
+      ? null
+      : await saveResult(
+          { ...progress, durationMs, backup: options.backup, copyVmid: item.vmid },
+          original,
+          context,
+        );
+  const label = guestLabel({ kind: item.kind, vmid: item.vmid });
+  const cleanup =
+    stopFailure === null
+      ? state && (await requestDeletion(state, original.label, context))
+      : messages.notStopped({ copy: label, reason: stopFailure });
+  if (stage === 'failed' || stage === 'unknown')
+    return { ...restoreResult, message: joinSentences(restoreResult.message, cleanup) };
+
+  const guest = original.label;
+  const summary =
+    durationMs === null
+      ? messages.restoredWithoutDuration({ guest })
+      : messages[stage]({ guest, duration: formatDuration(durationMs) });
+  const message = joinSentences(summary, problem, storeFailure, cleanup);
+  if (progress.hasFailed || live === null || stopFailure !== null)
+    return changeResult('partial', 'error', message, 'test_incomplete');
+  return problem === null
+    ? changeResult('all', 'success', message)
+    : changeResult('all', 'warnings', message, 'test_incomplete');
+}
+
+/** Returns the message of an expected error, or `null` if the work succeeded. */
+async function attempt(work: () => Promise<unknown>): Promise<string | null> {
+  try {
+    await work();
+    return null;
+  } catch (error) {
+    if (error instanceof HttpFailure || error instanceof TestAbortedError) return error.message;
+    throw error;
+  }
+}
+
+/** Returns why the copy may still be running; `null` if it is not. */
+async function stopCopy(copy: TestCopy, context: FollowUpContext): Promise<string | null> {
+  const { cluster, taskRunner, live } = context;
+  const stopOnce = async (): Promise<void> => {
+    let state = await copy.find();
+    // A start whose result is unknown may still be in progress.
+    for (let poll = 0; state !== null && poll < maxStartPolls; poll += 1) {
+      const starts = await listRunningTasks(cluster.api, { ...state.guest, types: ['qmstart', 'vzstart'] });
+      if (starts.length > 0) await taskRunner.pause(context);
+      state = await copy.find();
+      if (starts.length === 0) break;
+    }
+    if (state === null || state.guest.status === 'stopped') return;
+    await live?.report(messages.stopping());
+    const { status, message } = await copy.changePower(state, stop, {});
+    if (status !== 'succeeded' && status !== 'skipped') throw new TestAbortedError(message);
+  };
+  for (let count = 1; ; count += 1) {
+    const failure = await attempt(stopOnce);
+    if (failure === null || count === maxStopAttempts) return failure;
+    await taskRunner.pause(context, count);
+  }
+}
+
+interface Original {
+  readonly vmid: number | null;
+  readonly name: string | null;
+  readonly label: string;
+}
+
+/** The name comes from the backup, so that a later guest with the same VMID does not inherit the result. */
+async function describeOriginal(
+  backup: string,
+  copy: CopyState | null,
+  { cluster }: FollowUpContext,
+): Promise<Original> {
+  const { vmid = null, kind = null } = parseBackupName(backup) ?? {};
+  if (vmid === null) return { vmid, name: null, label: backup };
+  const name =
+    copy?.settings.name ??
+    copy?.settings.hostname ??
+    (await orNull(findGuest(cluster.api, vmid)))?.name ??
+    null;
+  return { vmid, name, label: guestLabel({ kind, vmid, name }) };
+}
+
+/** Returns a sentence if the result could not be stored. */
+async function saveResult(
+  {
+    reachedAtMs: _,
+    problem,
+    ...result
+  }: TestProgress & { durationMs: number | null; backup: string; copyVmid: number },
+  { vmid, name }: Original,
+  { store, cluster, stepId, item, clock }: FollowUpContext,
+): Promise<string | null> {
+  if (vmid === null) return null;
+  try {
+    const actor = (await store.runs.find(item.run_uuid))?.run.actor ?? null;
+    const test = {
+      ...result,
+      vmid,
+      name,
+      actor,
+      problem: problem && redactText(problem),
+      endedAtMs: clock.now(),
+    };
+    await store.restoreTests.save(cluster.key, stepId, test);
+    return null;
+  } catch {
+    return messages.resultNotStored();
+  }
+}
+
+/** Only an approved request deletes the copy. Returns a sentence about the next step. */
+async function requestDeletion(
+  { guest }: CopyState,
+  original: string,
+  { live }: FollowUpContext,
+): Promise<string> {
+  const { vmid, kind, node } = guest;
+  const copy = guestLabel({ kind, vmid });
+  try {
+    const id = await live?.requestDeletion(
+      { vmid, kind, node },
+      messages.deletionReason({ guest: original }).slice(0, 255),
+    );
+    if (id !== undefined) return messages.deletionRequested({ id, copy });
+  } catch (error) {
+    // The user may lack the permission to request a deletion.
+    if (!(error instanceof ChangeRejectedError)) throw error;
+  }
+  return messages.deleteCopy({ copy });
+}

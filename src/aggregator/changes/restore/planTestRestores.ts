@@ -1,0 +1,122 @@
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import type { BackupList, ListedBackup } from '../../../contract/operate/restore.ts';
+import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
+import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import { parseTags } from '../guest/tags.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { listBackups, usableLocations } from './backupList.ts';
+import { type InspectedBackup, inspectBackup, judgeForGuest } from './inspectBackup.ts';
+import { suggestNodes, suggestStorage } from './previewRestore.ts';
+import { readRestoreFacts } from './restoreFindings.ts';
+import { predictStartRefusal, testRestoreBlocker } from './testRestoreFindings.ts';
+import { testRestoreMessages as messages } from './testRestoreMessages.ts';
+
+/** Chooses the backup, VMID, node and storage of test restores. */
+
+/** How many of a guest's newest backups are inspected to find a usable one. */
+const maxCandidates = 3;
+
+interface PlanContext extends TestRestorePlanRequest {
+  readonly intentCluster: IntentCluster;
+  readonly probe: ClusterProbe;
+  readonly list: BackupList;
+  /** The VMIDs that no copy may get. */
+  readonly reserved: Set<number | null>;
+}
+
+/** Plans one test for each guest. Rejects with `HttpFailure` when the cluster cannot be read. */
+export async function planTestRestores(
+  intentCluster: IntentCluster,
+  request: TestRestorePlanRequest,
+): Promise<PlannedTest[]> {
+  const list = await listBackups(intentCluster.api, {});
+  // A job for all guests backs up the copy too, and would then prune the backups of a deleted guest with its VMID.
+  const reserved = new Set(list.backups.map(({ vmid }) => vmid));
+  const context = { ...request, intentCluster, probe: new ClusterProbe(intentCluster.api), list, reserved };
+  const tests: PlannedTest[] = [];
+  for (const vmid of new Set(request.vmids)) {
+    const copy = await planTest(context, vmid).catch((error: unknown) => {
+      if (error instanceof HttpFailure) return error.message;
+      throw error;
+    });
+    tests.push(
+      typeof copy === 'string' ? { vmid, refusal: copy, copy: null } : { vmid, refusal: null, copy },
+    );
+  }
+  return tests;
+}
+
+/** Returns the copy to create, or why there can be none. */
+async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest['copy'] | string> {
+  const { intentCluster, probe, list } = context;
+  const facts = await probe.facts();
+  const guest = facts.guests.get(vmid);
+  if (guest?.node == null) return messages.guestUnknown();
+  const address = { vmid, kind: guest.kind, node: guest.node };
+  const { values } = await probe.guestConfig(guest.node, guest.kind, vmid);
+  if (isTestCopy({ tags: parseTags(values.tags ?? '') })) return messages.isCopy();
+
+  const reasons = list.problems.map(({ message }) => message);
+  const candidates = list.backups.filter(
+    (backup) =>
+      backup.vmid === vmid &&
+      backup.kind === guest.kind &&
+      backup.verdict !== 'damaged' &&
+      isOwnBackup(backup),
+  );
+  for (const listed of candidates.slice(0, maxCandidates)) {
+    const nodes = await nodesFor(context, listed, guest.node);
+    const backup = await inspectBackup(intentCluster.api, probe, nodes[0] ?? guest.node, listed.volume);
+    if ('code' in backup) reasons.unshift(backup.message);
+    else if (isOwnBackup((await judgeForGuest(intentCluster.api, backup, address, values)) ?? listed))
+      return placeCopy(context, backup, nodes);
+  }
+  return reasons[0] === undefined ? messages.noBackup() : messages.noVisibleBackup({ reason: reasons[0] });
+}
+
+/** Returns the nodes that can restore a backup, best first. */
+async function nodesFor(
+  { probe, node }: PlanContext,
+  backup: ListedBackup,
+  guestNode: string,
+): Promise<string[]> {
+  const only = node ?? backup.node;
+  if (only !== null) return [only];
+  const readers = usableLocations(await probe.facts(), backup.storage).map((location) => location.node);
+  return suggestNodes(probe, readers, guestNode);
+}
+
+async function placeCopy(
+  { probe, intentCluster, reserved, storage: chosenStorage }: PlanContext,
+  backup: InspectedBackup,
+  nodes: readonly string[],
+): Promise<PlannedTest['copy'] | string> {
+  const vmid = await probe.nextVmid(reserved);
+  let refusal: string | undefined;
+  for (const node of nodes) {
+    const storage =
+      chosenStorage ?? suggestStorage(backup, await readRestoreFacts(probe, node), { vmid, node });
+    const blocker = await testRestoreBlocker({
+      backup,
+      target: { vmid, node, storage },
+      probe,
+      users: intentCluster.users,
+    });
+    if (blocker === null) {
+      reserved.add(vmid);
+      const { volume, taken_at: takenAtSeconds } = backup.listEntry;
+      return {
+        vmid,
+        node,
+        storage,
+        backup: volume,
+        takenAtSeconds,
+        notStartedReason: predictStartRefusal(backup),
+      };
+    }
+    refusal ??= blocker.message;
+  }
+  return refusal ?? messages.noBackup();
+}

@@ -1,0 +1,67 @@
+import { joinSentences } from '../../base/text.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
+import { defaultAgentTimeoutSeconds, maxTestedGuests } from '../../contract/operate/testRestore.ts';
+import { readServerProtection } from '../../ui/flows/protection.ts';
+import { clusterConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import { describeTests, toTestSteps } from '../../ui/restore/testRestorePlan.ts';
+import { testRestoreViewMessages } from '../../ui/restore/testRestoreViewMessages.ts';
+import { CommandError, printNotes, UsageError } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { executeRun } from './executeRun.ts';
+import { resolveGuests } from './guestCommands.ts';
+import { defineCommand, parseId, withCluster, withYes } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+interface Options {
+  readonly node?: string;
+  readonly storage?: string;
+  readonly agentTimeout?: string;
+}
+
+/** Tests the newest backup of each guest. It exits with 0 only if every guest got as far as it can. */
+export const testRestoreCommand = defineCommand<Options>(
+  messages.testRestore(),
+  (command) =>
+    withYes(withCluster(command))
+      .argument('<GUEST...>', messages.guestArgument())
+      .option('--node <NAME>', messages.copyNodeOption())
+      .option('--storage <NAME>', messages.copyStorageOption())
+      .option(
+        '--agent-timeout <SECONDS>',
+        messages.agentTimeoutOption({ seconds: defaultAgentTimeoutSeconds }),
+      ),
+  async (server, names, options) => {
+    if (names.length > maxTestedGuests)
+      throw new UsageError(testRestoreViewMessages.tooMany({ count: maxTestedGuests }));
+    const timeoutSeconds = options.agentTimeout === undefined ? undefined : parseId(options.agentTimeout);
+    const { cluster, guests } = await resolveGuests(server, names, options.cluster);
+    const body = {
+      cluster,
+      vmids: guests.map(({ vmid }) => vmid),
+      node: options.node,
+      storage: options.storage,
+    };
+    const timeoutMs = longTimeoutMs * Math.ceil(guests.length / 10);
+    const { tests } = await server.call(operationRoutes.testRestorePlan, { body, timeoutMs });
+    const lines = describeTests(tests, guests);
+    const steps = toTestSteps(tests, timeoutSeconds);
+    if (steps.length === 0) throw new CommandError(joinSentences(...lines));
+    const action = testRestoreViewMessages.action({ count: steps.length });
+    const dialog = {
+      action,
+      lines: [testRestoreViewMessages.explanation()],
+      button: testRestoreViewMessages.confirm(),
+    };
+    printNotes(...lines);
+    await confirm(clusterConfirmation(dialog, cluster, await readServerProtection(server, cluster)), options);
+    let isComplete = steps.length === tests.length;
+    const code = await executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }), {
+      onEnd({ results }) {
+        isComplete &&= results.every(({ reason }) => reason === null);
+      },
+    });
+    return code === exitCodes.ok && !isComplete ? exitCodes.incomplete : code;
+  },
+);

@@ -1,0 +1,94 @@
+import { z } from 'zod';
+import { vmidSchema } from '../intent/guestPayload.ts';
+import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { restoreTestSchema } from '../model/storage/restoreTest.ts';
+import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
+import { backupVolumeSchema, storageNameSchema } from './restore.ts';
+
+/** Schemas and routes of test restores. */
+
+export const defaultAgentTimeoutSeconds = 180;
+
+/** The maximum number of guests in one test. */
+export const maxTestedGuests = 100;
+
+const optionsSchema = z.strictObject({
+  backup: backupVolumeSchema,
+  /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
+  storage: storageNameSchema.optional(),
+  agent_timeout_seconds: z.number().int().min(1).max(3_600).optional(),
+});
+export type TestRestoreOptions = z.output<typeof optionsSchema>;
+
+/** The operation that restores a backup as a disconnected copy, starts it and stops it. Its step needs a free `vmid` and a `node`. */
+export const testRestoreOperations = { test_restore: optionsSchema } as const;
+
+const planRequestSchema = z.strictObject({
+  cluster: z.string().min(1).max(63),
+  vmids: z.array(vmidSchema).min(1).max(maxTestedGuests),
+  node: z
+    .string()
+    .min(1)
+    .max(63)
+    .optional()
+    .describe("Default: the guest's node, or another with enough memory."),
+  storage: storageNameSchema
+    .optional()
+    .describe("Default: the guest's storage, or another with enough space."),
+});
+export type TestRestorePlanRequest = z.output<typeof planRequestSchema>;
+
+const plannedTestSchema = z.object({
+  vmid: z.number().describe('The guest to test.'),
+  refusal: lenientText.describe('Why it cannot be tested. If this is set, `copy` is `null`.'),
+  copy: z
+    .object({
+      vmid: z.number(),
+      node: z.string(),
+      storage: lenientText.describe('`null` if each disk returns to the storage that it was on.'),
+      backup: z.string().describe("The guest's newest usable backup."),
+      takenAtSeconds: lenientNumber,
+      notStartedReason: lenientText.describe('Why the copy will only be restored.'),
+    })
+    .nullable()
+    .catch(null),
+});
+export type PlannedTest = z.infer<typeof plannedTestSchema>;
+
+const leftoverSchema = z.object({
+  cluster: z.string(),
+  vmid: z.number(),
+  name: lenientText,
+  node: lenientText,
+  status: lenientText,
+});
+
+export const testRestoreRoutes = {
+  testRestorePlan: route({
+    method: 'POST',
+    path: '/operate/test-restore-plan',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    permission: 'operate_guests',
+    summary:
+      'Chooses the backup, VMID, node and storage for a test restore of each guest, without changing anything',
+    params: noParams,
+    query: noQuery,
+    body: planRequestSchema,
+    reply: z.object({ tests: lenientRows(plannedTestSchema) }),
+  }),
+  restoreTests: route({
+    method: 'GET',
+    path: '/fleet/restore-tests',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Lists the last test restore of each guest, and the copies that have not been deleted',
+    params: noParams,
+    query: z.strictObject({ cluster: segment.optional() }),
+    reply: z.object({
+      tests: lenientRows(restoreTestSchema.extend({ cluster: z.string() })),
+      leftovers: lenientRows(leftoverSchema),
+    }),
+  }),
+} as const;

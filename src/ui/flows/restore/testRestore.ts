@@ -1,0 +1,82 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { plainText } from '../../../base/text.ts';
+import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { maxTestedGuests } from '../../../contract/operate/testRestore.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { describeTests, toTestSteps } from '../../restore/testRestorePlan.ts';
+import { testRestoreViewMessages as messages } from '../../restore/testRestoreViewMessages.ts';
+import { chooseGuests } from '../chooseGuests.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { checkClusterAccess, confirmOnCluster } from '../operations/clusterAccess.ts';
+import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
+import { type RunRequest, startAndTrackRun } from '../operations/trackRun.ts';
+
+/** The Test Restore command. */
+
+const maxListedTests = 12;
+
+/** Tests the newest backup of each selected guest, with one confirmation and one run per cluster. */
+export async function testRestore(
+  context: FlowContext,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
+  const { model } = context;
+  const ids = await chooseGuests(context, [argument, selection], 'is:guest', messages.selectGuest());
+  if (ids.length > maxTestedGuests) throw new UserFacingError(messages.tooMany({ count: maxTestedGuests }));
+  const requests: RunRequest[] = [];
+  for (const [clusterId, ofCluster] of groupBy(ids, (id) => model.clusterIdOf(id))) {
+    const guests = ofCluster.flatMap((id) => model.guest(id) ?? []);
+    if (clusterId === undefined || guests.length === 0) continue;
+    const request = await confirmTests(context, clusterId, guests);
+    if (request !== null) requests.push(request);
+  }
+  await Promise.all(requests.map((request) => startAndTrackRun(context, request)));
+}
+
+async function confirmTests(
+  context: FlowContext,
+  clusterId: string,
+  guests: readonly Guest[],
+): Promise<RunRequest | null> {
+  const { title, progressTitle } = operationLabels.test_restore;
+  const access = await checkClusterAccess(context, clusterId, title, 'operate_guests');
+  if (access === null) return null;
+  const { active, connection, cluster } = access;
+  const tests = await context.host
+    .progress(messages.planning(), () =>
+      active.intent.planTestRestores({ cluster, vmids: guests.map(({ vmid }) => vmid) }),
+    )
+    .catch((error: unknown) => {
+      const name = plainText(connection.name, 60);
+      throw new UserFacingError(
+        isUnsupportedRoute(error) ? messages.unsupported({ name }) : formatIntentError(error, name),
+      );
+    });
+  const steps = toTestSteps(tests);
+  const lines = describeTests(tests, guests);
+  const omitted = lines.splice(maxListedTests).length;
+  if (omitted > 0) lines.push(messages.more({ count: omitted }));
+  if (steps.length === 0) {
+    void context.host.notify('warning', lines.join(' '));
+    return null;
+  }
+  const only =
+    steps.length === 1
+      ? guests.find(({ vmid }) => tests.some((test) => test.vmid === vmid && test.copy))
+      : undefined;
+  const targetLabel =
+    only === undefined ? operationCommandMessages.guestCount({ count: steps.length }) : guestLabel(only);
+  const dialog = {
+    title: messages.title({ target: targetLabel, cluster: plainText(cluster, 63) }),
+    lines: [...lines, '', messages.explanation()],
+  };
+  const choice = await confirmOnCluster(context, clusterId, dialog, { confirm: messages.confirm() });
+  return choice === undefined
+    ? null
+    : { connection, cluster, steps, progressTitle, targetLabel, isCancellable: true };
+}
