@@ -19,6 +19,8 @@ export interface ClusterApi {
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
   /** Like `get`, for a request whose failure says nothing about the endpoint, such as one for Ceph. Default: `get`. */
   getWithoutFailover?(path: string, timeoutMs?: number): Promise<unknown>;
+  /** Reports the status that a guest has at the end of an operation, which the cluster's list shows only later. */
+  confirmStatus?(vmid: number, status: string): void;
   /** Returns the MAC addresses of the aggregator's machine, which may be a guest of this cluster. */
   localMacAddresses?(): Promise<readonly string[]>;
   /** Returns `null` without a store. Rejects if the store fails. */

@@ -30,6 +30,7 @@ import { Inventory, type SavedInventory } from './inventory/inventory.ts';
 import { LevelTracker } from './levelTracker.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { buildRecords } from './model/buildRecords.ts';
+import { ConfirmedStatuses } from './model/confirmedStatuses.ts';
 import { sharedStorages, withLocalResources } from './model/localResourceRecords.ts';
 import { shiftBy, shiftRecords } from './model/shiftTimestamps.ts';
 import type { LastSync } from './replicationPoller.ts';
@@ -89,6 +90,7 @@ export class ClusterCollector {
   readonly #events: CollectorEvents;
   readonly #checks: ClusterChecks;
   readonly #inventory: Inventory;
+  readonly #confirmedStatuses = new ConfirmedStatuses();
   readonly #levels = new LevelTracker();
   #thresholds: ClusterThresholds = defaultThresholds;
   #records: FleetRecords;
@@ -192,6 +194,10 @@ export class ClusterCollector {
       this.#rounds.shutdowns.recordTasks(tasks, clock.now());
       this.#checks.locks.recordTasks(tasks);
       this.#checks.crashes.recordTasks(tasks);
+    });
+    reader.endpoints.onDidConfirmStatus(({ vmid, status }) => {
+      if (this.#confirmedStatuses.record(this.#rounds.parts, vmid, status, clock.now()))
+        this.#scheduleRebuild();
     });
     reader.endpoints.onDidWrite((path) => {
       this.guestConfigs.recordWrite(path);
@@ -511,7 +517,7 @@ export class ClusterCollector {
     const conflictingViews = this.#rounds.conflictingViews;
     this.#inventory.observe(this.#rounds.parts, hiddenRetentionMs(this.#thresholds));
     const records = buildRecords(
-      this.#rounds.parts,
+      this.#confirmedStatuses.apply(this.#rounds.parts, this.#clock.now()),
       {
         key: this.reader.key,
         nowMs: this.#clock.now(),

@@ -118,9 +118,9 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     if (await operation.isInDesiredState(current, options, api, sent)) {
       this.#firstCompletedSubject ??= current;
       const isSettled = operation.isSettled?.(current, this.#firstCompletedSubject, options) ?? true;
-      return isSettled || waitState.hasTimedOut
-        ? successResult(operation.successMessage(options), call, this.#wasOverruled)
-        : 'pending';
+      if (!isSettled && !waitState.hasTimedOut) return 'pending';
+      if (current.vmid !== null && current.status != null) api.confirmStatus?.(current.vmid, current.status);
+      return successResult(operation.successMessage(options), call, this.#wasOverruled);
     }
     const recoveryHint = operation.recoveryHint?.(current, options, sent) ?? null;
     const isRecorded = operation.isRecorded?.(current, options, sent) ?? null;

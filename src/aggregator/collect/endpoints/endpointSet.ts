@@ -76,12 +76,17 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   readonly #writeEvents = new Emitter<string>();
   /** Fires with the path of each write that Proxmox has accepted. */
   readonly onDidWrite = this.#writeEvents.event;
+  readonly #confirmedStatuses = new Emitter<{ readonly vmid: number; readonly status: string }>();
+  /** Fires with the status that a guest's node has reported at the end of an operation. */
+  readonly onDidConfirmStatus = this.#confirmedStatuses.event;
   /**
    * The client for code that changes the cluster. That code polls until its change completes, so each read
    * invalidates cached responses. Unlike other responses, these are not redacted, because a change must compare and
    * preserve the original notes and comments.
    */
-  readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> & Pick<EndpointSet, 'getWithoutFailover'> = {
+  readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> &
+    Pick<EndpointSet, 'getWithoutFailover'> & { confirmStatus(vmid: number, status: string): void } = {
+    confirmStatus: (vmid, status) => this.#confirmedStatuses.fire({ vmid, status }),
     getWithoutFailover: (path, timeoutMs) => this.getWithoutFailover(path, timeoutMs),
     get: (path, timeoutMs) => this.#getUnredacted(path, timeoutMs).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),

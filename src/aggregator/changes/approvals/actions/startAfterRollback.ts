@@ -33,7 +33,10 @@ export async function restartWarnings(
     if (guest === null) return [approvedActionMessages.guestNoLongerExists()];
     const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
     const state = status === 'running' ? (qmpstatus ?? status) : status;
-    if (state === 'running') return [];
+    if (state === 'running') {
+      api.confirmStatus?.(guest.vmid, state);
+      return [];
+    }
     const failed = await findFailedHaTask(api, guest, startTaskTypes, success);
     // HA retries automatically.
     if (!hasTimedOut && (failed === null || ha === null || ha.managed === true)) return null;
