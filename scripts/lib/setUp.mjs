@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
+import { setUpAnsible } from './ansible.mjs';
 import {
   announce,
   cacheDir,
@@ -56,6 +57,7 @@ const defaultComponents = [
   'proxies',
   'sshd',
   'receivers',
+  'ansible',
 ];
 export const allComponents = [
   'dependencies',
@@ -67,6 +69,7 @@ export const allComponents = [
   'proxies',
   'sshd',
   'receivers',
+  'ansible',
   'netbox',
 ];
 
@@ -330,6 +333,7 @@ const steps = {
   proxies: setUpProxies,
   sshd: setUpSshd,
   receivers: setUpReceivers,
+  ansible: setUpAnsible,
   netbox: setUpNetBox,
 };
 

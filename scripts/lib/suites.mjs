@@ -8,7 +8,7 @@ export const suiteComponents = {
   released: ['postgres'],
   webview: ['browser'],
   browser: ['browser', 'other-browsers'],
-  service: ['proxies', 'sshd', 'receivers'],
+  service: ['proxies', 'sshd', 'receivers', 'ansible'],
   'pve-simulated': [],
   smoke: ['editor-host', 'browser'],
   host: ['editor-host', 'browser'],

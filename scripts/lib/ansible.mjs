@@ -1,0 +1,28 @@
+// Installs Ansible, which runs the playbook of the manual in a test.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { cacheDir, isWindows, runStep } from './base.mjs';
+
+const venvDir = path.join(cacheDir, 'ansible');
+const program = path.join(venvDir, 'bin', 'ansible-playbook');
+
+/** Returns the path of `ansible-playbook`, if setup has installed it. */
+export function findAnsible() {
+  return existsSync(program) ? program : undefined;
+}
+
+/** Installs ansible-core from PyPI. Without Python 3.11 and its venv module, the test is reported as skipped. */
+export async function setUpAnsible() {
+  if (isWindows || findAnsible() !== undefined) return;
+  if (
+    spawnSync('python3', ['-c', 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))']).status !== 0
+  )
+    return;
+  await runStep('Python environment for Ansible', 'python3', ['-m', 'venv', '--clear', venvDir]);
+  await runStep('Ansible', path.join(venvDir, 'bin', 'pip'), [
+    'install',
+    '--no-compile',
+    'ansible-core~=2.19.0',
+  ]);
+}
