@@ -1,16 +1,23 @@
-// Builds the VSIX, the npm archive and, where possible, the Debian package in the project folder.
+// Builds the VSIX, the npm archive and, where possible, the Debian package in the project folder, with their checksums.
+// With --release, it first checks that the checkout is ready to be released.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { announce, cleanNpmEnv, npmCommand, rootDir, withLock } from './lib/base.mjs';
 import { buildDeb, missingDebPrerequisite } from './lib/deb.ts';
+import { releaseProblems, writeChecksums } from './lib/release.ts';
 import { buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
 
-function printSize(file: string): void {
+const packages: string[] = [];
+
+function addPackage(file: string): void {
+  packages.push(file);
   process.stdout.write(`${sizeText(statSync(file).size)} ${path.basename(file)}\n`);
 }
 
 try {
+  const problems = process.argv.includes('--release') ? releaseProblems() : [];
+  if (problems.length > 0) throw new Error(`release: Nothing was built. ${problems.join(' ')}`);
   const built = await withLock('package', () => buildVsix({ strict: true }));
   const target = path.join(rootDir, path.basename(built.file));
   copyFileSync(built.file, target);
@@ -28,11 +35,12 @@ try {
       env: cleanNpmEnv(),
       encoding: 'utf8',
     });
-    printSize(path.join(rootDir, archive.trim().split('\n').at(-1) ?? ''));
+    addPackage(path.join(rootDir, archive.trim().split('\n').at(-1) ?? ''));
     const missing = missingDebPrerequisite();
-    if (missing === null) printSize(await buildDeb());
+    if (missing === null) addPackage(await buildDeb());
     else announce(`package: The Debian package was not built, because it requires ${missing}.`);
   });
+  writeChecksums([target, ...packages]);
 } catch (error) {
   announce(error instanceof Error ? error.message : String(error));
   process.exit(1);

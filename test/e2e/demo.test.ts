@@ -67,6 +67,10 @@ describe('the demo in a workbench', function () {
     await workbench
       .tree('Clusters')
       .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
+    // A restarted demo would have this node online again.
+    await workbench.runCommand('Proxbox: Pull the Plug…');
+    await workbench.choose(/px-04/);
+    await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
   });
   cleanUpAfterFailure(() => workbench);
   after(async () => {
@@ -79,8 +83,6 @@ describe('the demo in a workbench', function () {
   it('keeps a run, a powered-off node and the selected identity across a reload', async () => {
     const { page } = workbench;
     const applyButton = changeTextMessages.applyButton({ count: 6 });
-    await workbench.runCommand('Proxbox: Pull the Plug…');
-    await workbench.choose(/px-04/);
     await workbench.runCommand('Proxbox: Switch Identity…');
     await workbench.choose(/tom/);
     await workbench.turnOnWrites('lab');
@@ -140,14 +142,12 @@ describe('the demo in a workbench', function () {
     );
   });
 
-  it('is shared with a second browser tab', async () => {
+  // This test removes the demo, so it comes last.
+  it('is shared with a second browser tab, and stops all of its processes when it is removed', async () => {
     const second = await workbench.page.context().newPage();
     await second.goto(workbench.url);
     await second.locator('.statusbar-item[id*="proxbox.quorum"]', { hasText: 'px-04' }).waitFor();
     assert.deepEqual(runningProcesses(), ['aggregator', 'demo', 'simulator']);
-  });
-
-  it('stops all of its processes when it is removed, even with a second tab open', async () => {
     await workbench.page.bringToFront();
     await workbench.runCommand('Proxbox: Remove Demo…');
     await workbench.page

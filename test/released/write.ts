@@ -20,7 +20,7 @@ const target = path.join(process.argv[2] ?? import.meta.dirname, productVersion)
 const shownTarget = path.relative(process.cwd(), target);
 if (existsSync(target)) {
   process.stderr.write(
-    `Release ${productVersion} is already recorded in ${shownTarget}, and a recorded release is never overwritten. Set a new version in package.json and src/base/productVersion.ts.\n`,
+    `Release ${productVersion} is already recorded in ${shownTarget}, and a recorded release is never overwritten. Set a new version with npm version.\n`,
   );
   process.exit(1);
 }
