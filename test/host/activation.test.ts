@@ -15,7 +15,8 @@ describe('the extension in a real extension host', () => {
       | undefined;
     const contributed = manifest?.contributes.commands.map(({ command }) => command).sort();
     // VS Code adds a few commands for each view, such as proxbox.clusters.focus.
-    const ofViews = /^proxbox\.((clusters|deletions|activity)\.|netbox\.(focus|resetViewLocation)$)/;
+    const ofViews =
+      /^proxbox\.((clusters|backupServers|deletions|activity)\.|netbox\.(focus|resetViewLocation)$)/;
     const registered = (await vscode.commands.getCommands(true))
       .filter((command) => command.startsWith('proxbox.') && !ofViews.test(command))
       .sort();
