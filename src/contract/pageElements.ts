@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CountdownMilestone } from './countdown.ts';
+import { maxFieldLength } from './fieldLength.ts';
 import { operationNames } from './operate/operationNames.ts';
 import type { StateView, Tone } from './stateView.ts';
 import type { TimedText } from './timedText.ts';
@@ -8,9 +9,6 @@ import type { TimedText } from './timedText.ts';
  * Building blocks of pages: actions, banners, tables and cards. The host sends the final text, and a page only
  * renders it. The messages are in `page.ts`.
  */
-
-/** The longest value of an input, which is enough for an RSA public key. */
-export const maxFieldLength = 4_000;
 
 /** The actions that a page can request. IDs are the extension's record IDs (`guest:<connection>.<cluster>/105`). */
 export const pageActionSchema = z.discriminatedUnion('kind', [
