@@ -193,7 +193,7 @@ describe('pages and searching in a real extension host', () => {
       () =>
         pick.shown.items.map(({ label }) => label).join() ===
         searchMessages.noResults({
-          filters: 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+          filters: 'state: cluster: node: tag: pool: snapshot: is:ha is:problem is:down is:stopped',
         })
           ? true
           : undefined,
