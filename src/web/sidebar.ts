@@ -138,7 +138,11 @@ function clusterLinks({ model, clock }: FlowContext, current: PageAddress | null
       return {
         address: { type: 'proxbox.haStatus', pageKey: clusterPageKey({ clusterId: entry.id, tab: 'nodes' }) },
         label: clusterDisplayName(model, entry),
-        symbol: html`<span class="codicon codicon-${toneIcons[tone]} tone-${tone}" role="img" aria-label=${toneLabels[tone] || (state?.shortLabel ?? '')}></span>`,
+        // A check mark would contradict the Overview, which also judges backups and failure tolerance.
+        symbol:
+          tone === 'ok'
+            ? icon('server')
+            : html`<span class="codicon codicon-${toneIcons[tone]} tone-${tone}" role="img" aria-label=${toneLabels[tone] || (state?.shortLabel ?? '')}></span>`,
         isCurrent: entry.id === currentId,
       };
     })

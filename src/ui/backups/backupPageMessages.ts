@@ -31,6 +31,7 @@ export const backupPageMessages = defineMessages('backupPage', {
   copies: 'Copies',
   excludedDisks: 'Excluded disks',
   problems: 'Problems',
+  templateNotCounted: 'Template, not in the totals',
   sameReason: 'Same reason as above.',
   excludes: 'Excludes {disks}',
   excludesExplanation: 'Backups do not contain these disks.',

@@ -115,9 +115,10 @@ function toListRow(
 function guestCell({ entry, guest }: GuestBackupRow, model: FleetModel): Line {
   const id = model.guestId(entry.id, guest.vmid);
   const label = coveredGuestLabel(guest);
-  return model.guest(id) === undefined
-    ? label
-    : [{ link: label, action: { kind: 'open', id, tab: 'backups' } }];
+  return [
+    model.guest(id) === undefined ? label : { link: label, action: { kind: 'open', id, tab: 'backups' } },
+    ...(guest.isTemplate === true ? [{ note: messages.templateNotCounted() }] : []),
+  ];
 }
 
 function resultCell(
