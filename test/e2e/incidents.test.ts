@@ -36,7 +36,8 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     const broken = { id: 'frankfurt', name: 'Frankfurt', kind: 'proxmox', enabled: true, clusters };
     workbench = await launchWorkbench({
       viewport: { width: 1024, height: 768 },
-      settings: { 'proxbox.connections': [broken] },
+      // The summary at startup would repeat an alarm that starts in the first seconds.
+      settings: { 'proxbox.connections': [broken], 'proxbox.notifications.start': false },
     });
     await workbench.openViewContainer('Proxbox');
     await connectNodes(workbench, simulator, 'prod');
