@@ -226,13 +226,30 @@ describe('test restores', function () {
     }
   });
 
+  const cli = (line: string) =>
+    runCommand(
+      line.split(' '),
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
+
+  it('finds a guest by its name although the copy from an earlier test has that name', async () => {
+    const { vmid } = backedUp({ name: 'tested-twice' });
+    await eventually(
+      () => cli(`show ${vmid}`),
+      ({ code }) => code === exitCodes.ok,
+    );
+    assert.equal((await cli('test-restore tested-twice --yes')).code, exitCodes.ok);
+    await eventually(
+      () => cli('guests tested-twice tag:proxbox-test-restore --json'),
+      ({ stdout }) => JSON.parse(stdout).guests.length === 1,
+    );
+    assert.equal((await cli('show tested-twice')).code, exitCodes.failed);
+    const again = await cli('test-restore tested-twice --yes');
+    assert.equal(again.code, exitCodes.ok, again.stderr);
+  });
+
   it('exits with 0 only if every guest passed', async () => {
-    const cli = (line: string) =>
-      runCommand(
-        line.split(' '),
-        { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
-        runOperatorCommandLine,
-      );
     const good = backedUp().vmid;
     const bare = putGuest(world, { vmid: nextVmid++, node }).vmid;
     await eventually(

@@ -27,15 +27,22 @@ export async function readGuests(
   }
 }
 
-/** Returns the one guest that has this VMID or this exact name. */
+/**
+ * Returns the one guest that has this VMID or this exact name.
+ *
+ * @param ignoresName whether a guest can be selected only by its VMID.
+ */
 export async function resolveGuest(
   server: ServerConnection,
   name: string,
   cluster: string | undefined,
+  ignoresName: (guest: GuestState) => boolean = () => false,
 ): Promise<GuestState> {
   const { guests, clusters } = await readGuests(server, `"${name.split('"')[0]}"`, cluster);
   const matches = guests.filter(
-    (guest) => String(guest.vmid) === name || guest.name?.toLowerCase() === name.toLowerCase(),
+    (guest) =>
+      String(guest.vmid) === name ||
+      (guest.name?.toLowerCase() === name.toLowerCase() && !ignoresName(guest)),
   );
   if (matches.length === 0 && clusters.every(({ error }) => error === null)) {
     const names = (await readGuests(server, '', cluster)).guests.flatMap((guest) => guest.name ?? []);
