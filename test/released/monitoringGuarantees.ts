@@ -8,8 +8,8 @@ import { fieldsOf } from './currentGuarantees.ts';
 import { type MonitoringStore, switchNode } from './monitoringStore.ts';
 import { aggregatorProgram, runNode } from './runningStore.ts';
 
-/** The simulated clusters have no series of this metric. */
-const unsimulatedMetric = 'proxbox_thin_pool_metadata_used_ratio';
+/** The simulated clusters have no series of thin pool metadata, and the recorded configuration has no backup server. */
+const unsimulatedMetrics = /^proxbox_(?:thin_pool_metadata_used_ratio$|backup_server_|datastore_)/;
 
 /** Returns the sorted list of guarantees. It powers a node of `prod` off and on. */
 export async function monitoringGuarantees(running: MonitoringStore, key: string): Promise<string[]> {
@@ -24,12 +24,12 @@ export async function monitoringGuarantees(running: MonitoringStore, key: string
 
 async function metricGuarantees(running: MonitoringStore, key: string): Promise<string[]> {
   const reference = readFileSync(path.join(rootDir, 'docs/reference/metrics.md'), 'utf8');
-  const names = [...reference.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
+  const names = [...reference.matchAll(/^\| `(\w+)`/gm)].map(([, name = '']) => name);
   const scrape = await waitUntil(
     'a series of every metric',
     async () => {
       const { text } = await running.request(key, 'GET', '/metrics');
-      return names.every((name) => name === unsimulatedMetric || text.includes(`# TYPE ${name} `))
+      return names.every((name) => unsimulatedMetrics.test(name) || text.includes(`# TYPE ${name} `))
         ? text
         : undefined;
     },

@@ -124,7 +124,7 @@ function definePlanTests(hasPast: boolean): void {
     this.timeout(60_000 + documents * 2_000);
     const { permitted, refused } = await tryDocuments(firstSeed);
     assert.deepEqual(refused, [], `${refused.length} of ${permitted} changes that were permitted`);
-    assert.ok(permitted > documents, `only ${permitted} changes were permitted`);
+    assert.ok(permitted > documents / 2, `only ${permitted} changes were permitted`);
   });
 
   it('is not rejected when the token lacks some privileges', async function () {

@@ -91,6 +91,7 @@ export class RandomGuests {
       node: this.#value(this.#known.nodes, ['pve9']),
       name: this.#value([`n${vmid}`, `n${vmid}.example.org`], [`n_${vmid}`, `n ${vmid}`, '-n', '']),
       ...this.#common(kind, []),
+      ...this.#randomFields({ start: [0.15, () => this.#value([true, false], ['yes'])] }),
       ...(isClone
         ? this.#randomFields({
             template_vmid: [1, () => this.#value([template.vmid], [101, 9999])],

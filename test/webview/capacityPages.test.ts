@@ -51,6 +51,7 @@ const answers: Readonly<Record<string, unknown>> = {
       totalBytes: 1000 * gib,
     })),
     growthTimeframe: 'week',
+    forecast: { trend: 'growing', bytesPerDay: 24 * gib, daysLeft: 3, reason: null },
     guests: [{ vmid: 101, sizeBytes: 32 * gib }],
     totalGuests: 3,
     loadedGuests: 2,
