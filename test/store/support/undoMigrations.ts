@@ -9,6 +9,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'live_marker',
     'backup_inventories',
     'cluster_addresses',
+    'restore_tests',
     'guest_settings',
     'kernel_observations',
     'attention_dismissals',
