@@ -14,7 +14,6 @@ import { cp } from 'node:fs/promises';
 import path from 'node:path';
 import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs';
 import { marketplacePage } from './marketplacePage.ts';
-import { shippedManifest } from './npmArchive.ts';
 
 /** Builds the VSIX and checks its contents and size. */
 
@@ -164,8 +163,15 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
   const stageDir = path.join(cacheDir, 'package', 'stage');
   rmSync(stageDir, { recursive: true, force: true });
   mkdirSync(stageDir, { recursive: true });
-  const { bin: _bin, files: _files, ...manifest } = shippedManifest();
-  writeFileSync(path.join(stageDir, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  const manifest = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
+  const {
+    scripts: _scripts,
+    devDependencies: _devDependencies,
+    bin: _bin,
+    files: _files,
+    ...shippedManifest
+  } = manifest;
+  writeFileSync(path.join(stageDir, 'package.json'), `${JSON.stringify(shippedManifest, null, 2)}\n`);
   for (const name of shipped) {
     if (existsSync(path.join(rootDir, name))) {
       // On Windows, Node 22 crashes in `cpSync` if the path of a folder is not ASCII.
@@ -210,7 +216,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
     entries: readZipEntries(tempFile),
   };
   const problems = [
-    ...problemsOf(built, manifest),
+    ...problemsOf(built, shippedManifest),
     ...['README.md', 'CHANGELOG.md'].flatMap((name) => fileLinks(path.join(stageDir, name))),
   ];
   if (strict && problems.length > 0) {

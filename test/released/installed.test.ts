@@ -15,17 +15,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { cacheDir, cleanNpmEnv, rootDir } from '../../scripts/lib/base.mjs';
 import { setUpNode } from '../../scripts/lib/node.mjs';
-import { buildNpmArchive } from '../../scripts/lib/npmArchive.ts';
 import type { GuestQueryResult } from '../../src/contract/model/fleetQueries.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { startProgram } from '../support/processes.ts';
 
-const {
-  dependencies: _runtime,
-  devDependencies: _tools,
-  ...manifest
-} = createRequire(import.meta.url)('../../package.json');
+const { devDependencies: _, ...manifest } = createRequire(import.meta.url)('../../package.json');
 const { version } = manifest;
 
 function run(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): string {
@@ -106,7 +101,8 @@ describe('the npm package, installed in an empty folder', () => {
 
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-installed-'));
-    const archive = path.basename(buildNpmArchive(folder));
+    run('npm', ['pack', '--silent', '--pack-destination', folder], rootDir);
+    const [archive = ''] = readdirSync(folder);
     writeFileSync(path.join(folder, 'package.json'), '{}');
     run('npm', ['install', '--offline', '--ignore-scripts', '--silent', `./${archive}`], folder);
     server = await startPostgres();
