@@ -1,10 +1,11 @@
 // Builds the VSIX, the npm archive and, where possible, the Debian package in the project folder, with their checksums.
 // With --release, it first checks that the checkout is ready to be released.
-import { execFileSync } from 'node:child_process';
+
 import { copyFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { announce, cleanNpmEnv, npmCommand, rootDir, withLock } from './lib/base.mjs';
+import { announce, rootDir, withLock } from './lib/base.mjs';
 import { buildDeb, missingDebPrerequisite } from './lib/deb.ts';
+import { buildNpmArchive } from './lib/npmArchive.ts';
 import { releaseProblems, writeChecksums } from './lib/release.ts';
 import { buildVsix, sizeText, vsixLimitBytes } from './lib/vsix.ts';
 
@@ -30,12 +31,7 @@ try {
   );
   await withLock('package', async () => {
     // This also builds dist/programs, which the Debian package needs.
-    const archive = execFileSync(...npmCommand(['pack', '--loglevel=error', '--ignore-scripts=false']), {
-      cwd: rootDir,
-      env: cleanNpmEnv(),
-      encoding: 'utf8',
-    });
-    addPackage(path.join(rootDir, archive.trim().split('\n').at(-1) ?? ''));
+    addPackage(await buildNpmArchive(rootDir));
     const missing = missingDebPrerequisite();
     if (missing === null) addPackage(await buildDeb());
     else announce(`package: The Debian package was not built, because it requires ${missing}.`);

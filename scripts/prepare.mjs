@@ -4,6 +4,7 @@ import { lstatSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:f
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { cleanNpmEnv, npmCommand, rootDir } from './lib/base.mjs';
+import { writeShippedManifest } from './lib/shippedManifest.mjs';
 
 function hasBundler() {
   try {
@@ -17,6 +18,8 @@ function hasBundler() {
 /**
  * Works around `npm install --global git+…` in npm 11, which also runs the build's own install globally. The build
  * copy then gets no dependencies, and the package's folder becomes a link to that copy, which npm later deletes.
+ * Making that link also deletes everything that the outer npm has put into the folder. `bundleDependencies` in
+ * `package.json` keeps npm from installing the libraries there.
  */
 function unlinkGlobalCopy() {
   const { name } = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
@@ -51,6 +54,12 @@ function installBuildTools() {
   });
 }
 
+/** Whether this folder is the temporary clone in which npm builds a Git dependency, and not a user's checkout. */
+function isNpmClone() {
+  const { _PACOTE_NO_PREPARE_: gitSources, INIT_CWD: startDir } = process.env;
+  return Boolean(gitSources) && startDir !== undefined && realpathSync(startDir) === realpathSync(rootDir);
+}
+
 const isGlobal = process.env.npm_config_global === 'true';
 // A checkout can be installed without development dependencies, but a package must contain its programs.
 const needsPrograms = isGlobal || /^(pack|publish)$/.test(process.env.npm_command ?? '');
@@ -62,6 +71,8 @@ if (needsPrograms && !hasBundler()) {
 if (hasBundler()) {
   const { buildPrograms } = await import('../esbuild.mjs');
   await buildPrograms(path.join(rootDir, 'dist', 'programs'));
+  // Otherwise npm would pack a second copy of the libraries, and run their install scripts.
+  if (isNpmClone()) writeShippedManifest(rootDir);
 } else {
   process.stderr.write(
     'prepare: nothing was built, because the build tools are missing. Run npm ci first.\n',

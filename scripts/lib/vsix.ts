@@ -14,6 +14,7 @@ import { cp } from 'node:fs/promises';
 import path from 'node:path';
 import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs';
 import { marketplacePage } from './marketplacePage.ts';
+import { shippedManifest } from './shippedManifest.mjs';
 
 /** Builds the VSIX and checks its contents and size. */
 
@@ -163,15 +164,8 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
   const stageDir = path.join(cacheDir, 'package', 'stage');
   rmSync(stageDir, { recursive: true, force: true });
   mkdirSync(stageDir, { recursive: true });
-  const manifest = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
-  const {
-    scripts: _scripts,
-    devDependencies: _devDependencies,
-    bin: _bin,
-    files: _files,
-    ...shippedManifest
-  } = manifest;
-  writeFileSync(path.join(stageDir, 'package.json'), `${JSON.stringify(shippedManifest, null, 2)}\n`);
+  const { bin: _bin, files: _files, ...manifest } = shippedManifest();
+  writeFileSync(path.join(stageDir, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
   for (const name of shipped) {
     if (existsSync(path.join(rootDir, name))) {
       // On Windows, Node 22 crashes in `cpSync` if the path of a folder is not ASCII.
@@ -216,7 +210,7 @@ export async function buildVsix({ strict }: { strict: boolean }): Promise<BuiltV
     entries: readZipEntries(tempFile),
   };
   const problems = [
-    ...problemsOf(built, shippedManifest),
+    ...problemsOf(built, manifest),
     ...['README.md', 'CHANGELOG.md'].flatMap((name) => fileLinks(path.join(stageDir, name))),
   ];
   if (strict && problems.length > 0) {

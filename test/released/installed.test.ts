@@ -1,26 +1,24 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { cacheDir, cleanNpmEnv, rootDir } from '../../scripts/lib/base.mjs';
+import { cacheDir, cleanNpmEnv } from '../../scripts/lib/base.mjs';
 import { setUpNode } from '../../scripts/lib/node.mjs';
+import { buildNpmArchive } from '../../scripts/lib/npmArchive.ts';
 import type { GuestQueryResult } from '../../src/contract/model/fleetQueries.ts';
+import { copyAsRepository } from '../support/copyAsRepository.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { startProgram } from '../support/processes.ts';
 
-const { devDependencies: _, ...manifest } = createRequire(import.meta.url)('../../package.json');
+const {
+  dependencies: _runtime,
+  bundleDependencies: _bundled,
+  devDependencies: _tools,
+  ...manifest
+} = createRequire(import.meta.url)('../../package.json');
 const { version } = manifest;
 
 function run(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): string {
@@ -101,8 +99,7 @@ describe('the npm package, installed in an empty folder', () => {
 
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-installed-'));
-    run('npm', ['pack', '--silent', '--pack-destination', folder], rootDir);
-    const [archive = ''] = readdirSync(folder);
+    const archive = path.basename(await buildNpmArchive(folder));
     writeFileSync(path.join(folder, 'package.json'), '{}');
     run('npm', ['install', '--offline', '--ignore-scripts', '--silent', `./${archive}`], folder);
     server = await startPostgres();
@@ -135,6 +132,20 @@ describe('the npm package, installed in an empty folder', () => {
     assert.deepEqual(JSON.parse(read('schemas/proxbox-aggregator.schema.json')).required, ['clusters']);
     for (const name of ['fastify', 'pg', '@modelcontextprotocol/server', '@novnc/novnc', '@vscode/codicons'])
       assert.match(read('dist/programs/THIRD-PARTY-NOTICES.txt'), new RegExp(`^${name} \\d`, 'm'));
+  });
+
+  it('bundles only libraries that a production audit sees', () => {
+    const { packages } = createRequire(import.meta.url)('../../package-lock.json');
+    const audited = Object.entries<{ version: string; dev?: boolean }>(packages)
+      .filter(([, entry]) => entry.dev !== true)
+      .map(([location, entry]) => `${location.split('node_modules/').at(-1)} ${entry.version}`);
+    const notices = path.join(folder, 'node_modules', manifest.name, 'dist/programs/THIRD-PARTY-NOTICES.txt');
+    const bundled = readFileSync(notices, 'utf8').match(/(?<=^=+\n)\S+ \d\S*(?=\nLicense: )/gm) ?? [];
+    assert.ok(bundled.length > 0);
+    assert.deepEqual(
+      bundled.filter((library) => !audited.includes(library)),
+      [],
+    );
   });
 
   it('runs on the oldest supported Node', async () => {
@@ -183,24 +194,11 @@ describe('the npm package, installed from a Git repository', () => {
 
   before(() => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-from-git-'));
-    const repository = path.join(folder, 'repository');
-    const files = run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], rootDir)
-      .split('\0')
-      .filter((file) => file !== '' && !/^(?:test|docs)\/|^package-lock/.test(file));
-    for (const file of files)
-      if (existsSync(path.join(rootDir, file))) cpSync(path.join(rootDir, file), path.join(repository, file));
-    writeFileSync(path.join(repository, 'package.json'), JSON.stringify(manifest));
-    const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.org'];
-    for (const args of [
-      ['init', '-q'],
-      ['add', '-A'],
-      [...author, 'commit', '-qm', 'as it is'],
-    ])
-      run('git', args, repository);
+    const url = copyAsRepository(path.join(folder, 'repository'), manifest);
     const installDir = path.join(folder, 'place');
     mkdirSync(installDir);
     writeFileSync(path.join(installDir, 'package.json'), '{}');
-    run('npm', ['install', '--offline', '--silent', `git+file://${repository}`], installDir, {
+    run('npm', ['install', '--offline', '--silent', url], installDir, {
       npm_config_cache: npmCache,
       // Required by npm 12.
       npm_config_allow_git: 'root',
