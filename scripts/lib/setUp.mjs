@@ -12,7 +12,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { setUpAnsible } from './ansible.mjs';
 import {
   announce,
   cacheDir,
@@ -57,7 +56,6 @@ const defaultComponents = [
   'proxies',
   'sshd',
   'receivers',
-  'ansible',
 ];
 export const allComponents = [
   'dependencies',
@@ -69,7 +67,6 @@ export const allComponents = [
   'proxies',
   'sshd',
   'receivers',
-  'ansible',
   'netbox',
 ];
 
@@ -333,7 +330,6 @@ const steps = {
   proxies: setUpProxies,
   sshd: setUpSshd,
   receivers: setUpReceivers,
-  ansible: setUpAnsible,
   netbox: setUpNetBox,
 };
 

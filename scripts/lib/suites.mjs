@@ -8,7 +8,7 @@ export const suiteComponents = {
   released: ['postgres'],
   webview: ['browser'],
   browser: ['browser', 'other-browsers'],
-  service: ['proxies', 'sshd', 'receivers', 'ansible'],
+  service: ['proxies', 'sshd', 'receivers'],
   'pve-simulated': [],
   smoke: ['editor-host', 'browser'],
   host: ['editor-host', 'browser'],

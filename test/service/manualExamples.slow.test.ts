@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { findAnsible } from '../../scripts/lib/ansible.mjs';
+import { setUpAnsible } from '../../scripts/lib/ansible.mjs';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
@@ -77,8 +77,15 @@ describe('the examples in the manual', function () {
   });
 
   describe('of a playbook', () => {
-    beforeEach(function () {
-      if (findAnsible() === undefined) this.skip();
+    let ansible: string | undefined;
+
+    before(async function () {
+      this.timeout(600_000);
+      ansible = await setUpAnsible();
+      if (ansible === undefined) this.skip();
+    });
+
+    beforeEach(() => {
       const { url, token } = service.simulator.admin;
       write(
         'ha-manager',
@@ -106,7 +113,7 @@ describe('the examples in the manual', function () {
           .replaceAll('delay: 10', 'delay: 1')
           .replaceAll('retries: 60', `retries: ${retries}`),
       );
-      return shell(`'${findAnsible()}' -i hosts playbook.yml`);
+      return shell(`'${ansible}' -i hosts playbook.yml`);
     }
     const maintenanceEnds = () =>
       eventually(
