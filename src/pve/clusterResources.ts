@@ -33,6 +33,8 @@ export interface PveGuestRow {
   readonly maxdisk: number | null;
   /** The usage of a container's root disk in whole percent. `null` for VMs and stopped containers. */
   readonly diskPercent: number | null;
+  /** Whether it reports that it has neither read from a disk nor sent a packet since its process started. */
+  readonly hasNoIo: boolean;
 }
 
 const mib = 1024 ** 2;
@@ -73,6 +75,7 @@ function parseGuestValues(row: RowValues): PveGuestRow | null {
     maxmem: readNumber(row[column.maxmem]),
     maxdisk,
     diskPercent: type === 'lxc' && disk && maxdisk ? rootDiskPercent(disk, maxdisk) : null,
+    hasNoIo: readNumber(row[column.diskread]) === 0 && readNumber(row[column.netout]) === 0,
   };
 }
 
@@ -102,7 +105,8 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     previous.maxcpu === row.maxcpu &&
     previous.maxmem === row.maxmem &&
     previous.maxdisk === row.maxdisk &&
-    previous.diskPercent === row.diskPercent;
+    previous.diskPercent === row.diskPercent &&
+    previous.hasNoIo === row.hasNoIo;
   if (isSame) return previous;
   // The fields are listed explicitly, because an object that is created with a spread uses more memory.
   const { type, vmid, node, name, status, hastate, template, lock, tags, pool, maxcpu, maxmem, maxdisk } =
@@ -124,6 +128,7 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     maxmem,
     maxdisk,
     diskPercent: row.diskPercent,
+    hasNoIo: row.hasNoIo,
   };
 }
 
@@ -214,7 +219,9 @@ export interface PveResources {
 }
 
 const allFields: Record<
-  | Exclude<keyof PveGuestRow, 'diskPercent'>
+  | Exclude<keyof PveGuestRow, 'diskPercent' | 'hasNoIo'>
+  | 'diskread'
+  | 'netout'
   | keyof PveNodeRow
   | 'storage'
   | 'shared'
@@ -238,6 +245,8 @@ const allFields: Record<
   maxmem: true,
   disk: true,
   maxdisk: true,
+  diskread: true,
+  netout: true,
   uptime: true,
   level: true,
   ssl_fingerprint: true,

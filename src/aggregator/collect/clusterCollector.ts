@@ -29,6 +29,7 @@ import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { Inventory, type SavedInventory } from './inventory/inventory.ts';
 import { LevelTracker } from './levelTracker.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
+import { BackupProcesses } from './model/backupProcesses.ts';
 import { buildRecords } from './model/buildRecords.ts';
 import { ConfirmedStatuses } from './model/confirmedStatuses.ts';
 import { sharedStorages, withLocalResources } from './model/localResourceRecords.ts';
@@ -90,6 +91,7 @@ export class ClusterCollector {
   readonly #events: CollectorEvents;
   readonly #checks: ClusterChecks;
   readonly #inventory: Inventory;
+  readonly #backupProcesses = new BackupProcesses();
   readonly #confirmedStatuses = new ConfirmedStatuses();
   readonly #levels = new LevelTracker();
   #thresholds: ClusterThresholds = defaultThresholds;
@@ -516,8 +518,9 @@ export class ClusterCollector {
     const { endpoints } = this.reader;
     const conflictingViews = this.#rounds.conflictingViews;
     this.#inventory.observe(this.#rounds.parts, hiddenRetentionMs(this.#thresholds));
+    const parts = this.#backupProcesses.apply(this.#rounds.parts, this.#records.guests);
     const records = buildRecords(
-      this.#confirmedStatuses.apply(this.#rounds.parts, this.#clock.now()),
+      this.#confirmedStatuses.apply(parts, this.#clock.now()),
       {
         key: this.reader.key,
         nowMs: this.#clock.now(),

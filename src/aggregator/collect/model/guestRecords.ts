@@ -236,7 +236,7 @@ export function buildGuests(
             kind: row.type,
             name: resolveGuestName(row, known),
             node: row.node,
-            status: runStatusOf(row),
+            status: row.status,
             haManaged,
             haState: row.hastate ?? null,
             template: row.template ?? false,
@@ -271,7 +271,7 @@ function matchesRow(known: Guest, row: PveGuestRow): boolean {
   return (
     known.kind === row.type &&
     known.node === row.node &&
-    known.status === runStatusOf(row) &&
+    known.status === row.status &&
     known.name === resolveGuestName(row, known) &&
     known.haState === (row.hastate ?? null) &&
     known.template === (row.template ?? false) &&
@@ -288,7 +288,7 @@ function matchesRow(known: Guest, row: PveGuestRow): boolean {
 
 /** Keeps the last known name of a guest on an unresponsive node, for which Proxmox omits it. */
 function resolveGuestName(row: PveGuestRow, known: Guest | undefined): string | null {
-  return row.name ?? (runStatusOf(row) === 'unknown' ? (known?.name ?? null) : null);
+  return row.name ?? (row.status === 'unknown' ? (known?.name ?? null) : null);
 }
 
 /** Looks up guests by VMID. It checks the expected index first and builds a map only after a miss. */
@@ -333,9 +333,4 @@ function splitTags(tags: string | null): string[] {
 function tagsMatch(known: readonly string[], tags: string | null): boolean {
   if (known.length < 2 && (known[0] ?? '') === (tags ?? '')) return true;
   return known.join(';') === tags || deepEqual(known, splitTags(tags));
-}
-
-/** To back up a stopped VM, Proxmox starts a QEMU process that never runs the guest. That is no recovery. */
-function runStatusOf({ status, lock }: Pick<Guest, 'status' | 'lock'>): string | null {
-  return status === 'prelaunch' && lock === 'backup' ? 'stopped' : status;
 }
