@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -79,7 +80,10 @@ async function measure(snapshotsPerGuest: number) {
   }
 }
 
-/** Gives the cluster a storage on the server, and each guest verified daily backups there. */
+/**
+ * Gives the cluster a storage on the server, and each guest verified backups there, two a day. A backup from before a
+ * guest's creation would not count as its own.
+ */
 function attach(server: SimBackupServer, cluster: SimCluster, snapshotsPerGuest: number): void {
   const storage: SimStorage = {
     storage: 'pbs',
@@ -97,13 +101,16 @@ function attach(server: SimBackupServer, cluster: SimCluster, snapshotsPerGuest:
     },
   };
   Object.assign(cluster, { storages: [...cluster.storages, storage] });
-  for (const { vmid, type } of cluster.guests.values())
-    server.group('main', `${type === 'qemu' ? 'vm' : 'ct'}/${vmid}`).snapshots = Array.from(
-      { length: snapshotsPerGuest },
-      (_, index) => ({
-        time: server.now - (snapshotsPerGuest - index) * 86_400 + vmid,
-        size: 2 ** 35 + index,
-      }),
+  for (const { vmid, type, createdAtMs } of cluster.guests.values()) {
+    const snapshots = Array.from({ length: snapshotsPerGuest }, (_, index) => ({
+      time: server.now - (snapshotsPerGuest - index) * 43_200 + vmid,
+      size: 2 ** 35 + index,
+    }));
+    assert.ok(
+      snapshots.every(({ time }) => time * 1000 > createdAtMs),
+      `guest ${vmid} is newer than a backup`,
     );
+    server.group('main', `${type === 'qemu' ? 'vm' : 'ct'}/${vmid}`).snapshots = snapshots;
+  }
   server.verifyAll('main', server.now - 60);
 }
