@@ -90,14 +90,9 @@ for (const cluster of ['lab', 'prod'])
 
     it('refuse a comment that Proxmox would store as another text', async () => {
       const [guest] = preferring(nodeAt(0)).guests;
-      const documents = [
-        { guests: [{ ...guest, ha: { comment: '5 €' } }] },
-        ...(world().release.haRules ? ['für', '50%41'] : []).map((comment) =>
-          preferring(nodeAt(0), { comment }),
-        ),
-      ];
-      for (const document of documents)
-        assert.equal((await plan(document)).verdicts.at(-1)?.reason, 'comment_invalid');
+      const { verdicts } = await plan({ guests: [{ ...guest, ha: { comment: '5 €' } }] });
+      assert.equal(verdicts.at(-1)?.reason, 'comment_invalid');
+      assert.ok((await plan(preferring(nodeAt(0), { comment: 'für 50%41' }))).permitted);
       assert.ok((await plan({ guests: [{ ...guest, ha: { comment: 'für 50%41' } }] })).permitted);
     });
 

@@ -187,13 +187,19 @@ describe('the result of an operation', () => {
       assert.match(task?.log.join() ?? '', new RegExp(`--compress ${expected}`));
     });
 
-  it('is success for a rule whose comment Proxmox alters', async () => {
+  it('is success for a rule with any text as its comment, which Proxmox then has unchanged', async () => {
     const { vmid } = await haGuest();
-    const options = {
-      ...{ type: 'node-affinity', nodes: [{ name: 'px-01' }], resources: [`vm:${vmid}`] },
-      comment: ' Zähler: a, b ',
-    };
-    assert.equal((await only({ verb: 'create_ha_rule', name: 'counter', options })).status, 'succeeded');
+    const rule = { type: 'node-affinity', nodes: [{ name: 'px-01' }], resources: [`vm:${vmid}`] };
+    for (const [verb, comment] of [
+      ['create_ha_rule', ' Zähler: a, b '],
+      ['change_ha_rule', '5 € 木 😀, 50%41 of 100%'],
+    ] as const) {
+      assert.equal(
+        (await only({ verb, name: 'counter', options: { ...rule, comment } })).status,
+        'succeeded',
+      );
+      assert.equal(world().store.rules.get('counter')?.comment, comment.trim());
+    }
   });
 
   it('can be checked before its options are chosen', async () => {
@@ -208,6 +214,13 @@ describe('the result of an operation', () => {
   });
 
   describe('is a rejection, with nothing sent,', () => {
+    it('for a comment of an HA resource that would corrupt those of the others', async () => {
+      const options = { comment: '5 €' };
+      assert.equal(await rejectionOf({ verb: 'add_to_ha', vmid: guest().vmid, options }), 'comment_invalid');
+      const { vmid } = await haGuest();
+      assert.equal(await rejectionOf({ verb: 'change_ha_resource', vmid, options }), 'comment_invalid');
+    });
+
     it('for a clone of a running container', async () => {
       const step = { verb: 'clone', vmid: guest({ type: 'lxc' }).vmid, options: { name: 'copy' } };
       assert.equal(await rejectionOf(step), 'guest_running');

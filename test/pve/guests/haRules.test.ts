@@ -43,16 +43,12 @@ function defineTests(lab: Lab): void {
     assert.equal(await readRule(name), undefined);
   });
 
-  it('saves a rule whose comment Proxmox alters', async function () {
+  it('saves any text as the comment of a rule', async function () {
     const rule = { type: 'resource-affinity', affinity: 'negative', resources: await resources(this) };
     const name = `${lab.tag}-apart`;
-    await aggregator.expectSuccess({
-      operation: 'create_ha_rule',
-      name,
-      options: { ...rule, comment: 'Zähler: a, b' },
-    });
-    const comment = String((await readRule(name))?.comment);
-    assert.match(comment, /^Z.+hler: a, b$/);
+    const comment = 'Zähler: 5 €, 50%41';
+    await aggregator.expectSuccess({ operation: 'create_ha_rule', name, options: { ...rule, comment } });
+    assert.equal((await readRule(name))?.comment, comment);
     await aggregator.expectSuccess({
       operation: 'change_ha_rule',
       name,

@@ -20,8 +20,6 @@ export const documentMessages = defineMessages('intentDocument', {
     'The HA configuration could not be read. Check that the API token has Sys.Audit on /, and try again.',
   sectionNotEditable:
     '{section} has a type or settings that this entry cannot change. Delete it first, or use another name.',
-  commentAltered:
-    'Proxmox cannot store this comment unchanged. Use only ASCII characters, and no escapes such as %20.',
   sectionRepeated: '{section} appears twice. Remove one entry.',
   groupUnknown: 'HA group {group} does not exist. Add it to ha_groups, or correct the name.',
   failbackUnsupported: 'Before Proxmox VE 9, failback is a setting of the HA group. Use nofailback there.',

@@ -9,7 +9,7 @@ import { operationOptionsSchema } from '../../../contract/operate/operationNames
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { isAlteredComment } from '../operations/definitions/haComment.ts';
+import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import { blocked } from '../preflight/findings.ts';
@@ -147,8 +147,8 @@ export function planHaResource(
     );
   if (settings.failback !== undefined && hasRules === false)
     return refusal(reasonCodes.unsupported, documentMessages.failbackUnsupported(), 'ha.failback');
-  if (hasChanged('comment') && isAlteredComment('resource', settings.comment ?? ''))
-    return refusal('comment_invalid', documentMessages.commentAltered(), 'ha.comment');
+  const commentBlocker = hasChanged('comment') ? resourceCommentBlocker(settings.comment) : null;
+  if (commentBlocker !== null) return refusal(commentBlocker.code, commentBlocker.message, 'ha.comment');
   if (resource === undefined) {
     const adding = planned({ operation: 'add_to_ha', vmid, options: desired });
     return state !== undefined
@@ -195,12 +195,6 @@ export function planSection(
       'name',
     );
   if (found.changes.length === 0) return noOperations;
-  if (
-    isRule &&
-    found.changes.some(({ key }) => key === 'comment') &&
-    isAlteredComment('rule', desired.comment ?? '')
-  )
-    return refusal('comment_invalid', documentMessages.commentAltered(), 'comment');
   const node =
     'nodes' in desired
       ? desired.nodes.find(({ name }) => !facts.nodes.some((known) => known.name === name))

@@ -21,6 +21,8 @@ export const haStepMessages = defineMessages('haStep', {
   stateAlreadySet: 'The HA state is already "{state}".',
   settingsChanged: 'HA settings updated.',
   settingsUnchanged: 'The HA settings already have these values.',
+  commentUnsupported:
+    'Proxmox cannot store "{character}" in the comment of an HA resource, and would corrupt the comments of other resources. Use only Latin-1 characters.',
   guestNotManaged: '{guest} is not managed by HA. Add it to HA first.',
   resourceNotManaged: '{sid} is not managed by HA. Add it to HA first.',
   notRunning: 'The guest is not running.',

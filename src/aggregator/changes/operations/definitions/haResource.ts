@@ -12,7 +12,7 @@ import { disarmStateOf } from '../haStatusSnapshot.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { findMoveFailure } from '../moveResult.ts';
 import type { Operation, SentOperation, StepBlocker } from '../operation.ts';
-import { hasComment } from './haComment.ts';
+import { hasComment, resourceCommentBlocker } from './haComment.ts';
 import { migrate, migrationNotes } from './migrate.ts';
 import { withPreservedSecrets } from './preserveSecrets.ts';
 
@@ -92,13 +92,13 @@ export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'a
   findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
   isInDesiredState: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isInRequestedState(resource, api),
-  blocker: (resource) =>
+  blocker: (resource, { comment }) =>
     resource.isTemplate
       ? {
           code: 'guest_is_template',
           message: haStepMessages.templateNotAllowed({ guest: guestLabel(resource) }),
         }
-      : null,
+      : resourceCommentBlocker(comment),
   async call({ sid, vmid }, { state, ...settings }, { api }) {
     // Default to the current power state, because HA would otherwise start or stop the guest.
     const isRunning = state === undefined && (await readGuestSubject(api, vmid))?.status !== 'stopped';
@@ -175,7 +175,7 @@ export const changeHaResource: Operation<HaResourceSubject, Settings> = withPres
   noOpMessage: () => haStepMessages.settingsUnchanged(),
   isRecorded: hasSettings,
   isInDesiredState: (resource, options, _api, sent) => hasSettings(resource, options, sent),
-  blocker: notManagedBlocker,
+  blocker: (resource, { comment }) => notManagedBlocker(resource) ?? resourceCommentBlocker(comment),
   call({ sid, entry }, options) {
     const clearedKeys = (['group', 'comment'] as const).filter(
       (key) => options[key]?.trim() === '' && entry?.[key] != null,

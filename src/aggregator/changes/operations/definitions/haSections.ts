@@ -11,6 +11,7 @@ import { type HaSectionSubject, haGroups, haRules } from '../haSectionSubject.ts
 import { haStepMessages } from '../haStepMessages.ts';
 import type { StepBlocker } from '../operation.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
+import { encodeRuleComment } from './haComment.ts';
 import { withPreservedSecrets } from './preserveSecrets.ts';
 import { type SectionOperations, sectionOperations } from './sectionOperations.ts';
 
@@ -43,7 +44,7 @@ function optionalParams(
   const clearedKeys = Object.keys(desired).filter(
     (key) => !isSet(desired[key]) && isSet(entry?.[key]) && entry?.[key] !== null,
   );
-  // Proxmox rejects a comment that it has corrupted itself, so an unchanged one is not sent back.
+  // Proxmox may reject a comment that it has corrupted itself, so an unchanged one is not sent back.
   const isKept = (key: string): boolean => key === 'comment' && desired[key] === entry?.[key];
   return {
     ...Object.fromEntries(
@@ -113,7 +114,7 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
       : entry.affinity === options.affinity),
   params(options, entry) {
     const { type, resources, disabled: disable } = options;
-    const comment = options.comment?.trim();
+    const comment = options.comment && encodeRuleComment(options.comment.trim());
     return {
       type,
       resources: resources.join(','),
