@@ -25,8 +25,6 @@ export const pveNodeStatus = z.object({
   'boot-info': optionalObject({ mode: pveText, secureboot: pveFlag }),
   cpuinfo: optionalObject({ vendor: pveText, model: pveText, flags: pveText, sockets: pveNumber }),
   loadavg: numberList,
-  /** The share of CPU time spent waiting for I/O. */
-  wait: pveNumber,
   swap: optionalObject({ used: pveNumber, total: pveNumber }),
   rootfs: optionalObject({ avail: pveNumber }),
   ksm: optionalObject({ shared: pveNumber }),
@@ -37,7 +35,12 @@ export type PveNodeStatus = z.infer<typeof pveNodeStatus>;
 export const pveNodeRrdPoint = z.object({
   time: pvePositiveInteger,
   cpu: pveNumber,
+  /**
+   * The share of CPU time spent waiting for I/O. `wait` in the node's status is no substitute: it covers the time since
+   * the same worker's previous response, and is 0 in its first.
+   */
   iowait: pveNumber,
+  swapused: pveNumber,
   /** The size of the ZFS cache, since Proxmox VE 9. */
   arcsize: pveNumber,
   memused: pveNumber,

@@ -43,13 +43,17 @@ export async function readGuestDetail(
       ? Promise.resolve(emptyPart)
       : nodes.read(node, (get) => request(get, { node, kind: guest.kind === 'lxc' ? 'lxc' : 'qemu', vmid }));
   const isRunning = guest?.status === 'running';
-  const [config, status, load, snapshots, tasks, nodeStatus, backups] = await Promise.all([
+  const [config, status, load, snapshots, tasks, nodeLoad, backups] = await Promise.all([
     readPart(pveApi.guestPending.read),
     readPart(pveApi.guestStatus.read),
     readPart((get, address) => pveApi.guestLoad.read(get, { ...address, timeframe, cf: 'AVERAGE' })),
     readPart(pveApi.snapshots.read),
     node === null ? emptyPart : readTasks(nodes, vmid, node),
-    isRunning ? readPart((get, address) => pveApi.nodeStatus.read(get, { node: address.node })) : emptyPart,
+    isRunning
+      ? readPart((get, address) =>
+          pveApi.nodeLoad.read(get, { node: address.node, timeframe: 'hour', cf: 'AVERAGE' }),
+        )
+      : emptyPart,
     isRunning
       ? readPart((get, address) =>
           pveApi.nodeTasks.readAll(get, { node: address.node, source: 'active', typefilter: 'vzdump' }),
@@ -57,6 +61,8 @@ export async function readGuestDetail(
       : emptyPart,
   ]);
   const settings = config.data;
+  // The newest minutes can still be empty.
+  const nodePoint = nodeLoad.data?.rows.slice(-3).findLast(({ iowait }) => iowait !== null);
   return {
     serverTimeMs: clock.now(),
     cluster: reader.key,
@@ -87,8 +93,8 @@ export async function readGuestDetail(
         cpuPressure: toRatio(status.data?.pressurecpusome),
         ioPressure: toRatio(status.data?.pressureiosome),
         memoryPressure: toRatio(status.data?.pressurememorysome),
-        nodeIoDelay: nodeStatus.data?.wait ?? null,
-        nodeSwapBytes: nodeStatus.data?.swap?.used ?? null,
+        nodeIoDelay: nodePoint?.iowait ?? null,
+        nodeSwapBytes: nodePoint?.swapused ?? null,
         isNodeBackingUp: backups.data?.some(({ endtime }) => endtime === null) ?? null,
       },
     }),

@@ -29,5 +29,5 @@ export const slownessMessages = defineMessages('slowness', {
   noEvidenceOnNode: 'No sign of a bottleneck on {node}. Proxmox does not report how long this guest waits.',
   unreadable: 'A bottleneck cannot be ruled out, because the load of {node} could not be read.',
   explanation:
-    'Based on the last 10 seconds. Problems inside the guest and in the network are not visible here.',
+    'Based on the last 10 seconds of the guest, and on the latest load of its node. Problems inside the guest and in the network are not visible here.',
 });

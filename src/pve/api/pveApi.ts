@@ -56,7 +56,7 @@ import { pveClusterLogRow, pveTaskRow, pveTaskStatus } from '../tasks.ts';
 import { readExpirations } from '../userExpiry.ts';
 import type { RawRow } from '../values.ts';
 import { isJsonObject, readFlag, readObject, readPositiveInteger, readText } from '../values.ts';
-import { defineListReader, defineReader } from './reader.ts';
+import { defineListReader, defineReader, defineSeriesReader } from './reader.ts';
 
 /**
  * One reader for each GET endpoint of Proxmox that the product uses. Code outside `src/pve` builds no path for reading,
@@ -100,7 +100,7 @@ export const pveApi = {
   nodeStatus: defineReader('/nodes/{node}/status', pveNodeStatus),
   nodeVersion: defineReader('/nodes/{node}/version', pveVersion),
   nodeTime: defineReader('/nodes/{node}/time', pveNodeTime),
-  nodeLoad: defineListReader('/nodes/{node}/rrddata', pveNodeRrdPoint, ['timeframe', 'cf']),
+  nodeLoad: defineSeriesReader('/nodes/{node}/rrddata', pveNodeRrdPoint),
   certificates: defineReader('/nodes/{node}/certificates/info', parseNodeCertificates),
   /** Includes changes that have not been applied. SDN VNets are listed only with the type `any_bridge`. */
   network: defineListReader('/nodes/{node}/network', pveInterfaceRow, ['type']),
@@ -138,10 +138,7 @@ export const pveApi = {
   storageStatus: defineReader('/nodes/{node}/storage/{storage}/status', pveStorageUsage),
   /** The ID of a backup server. Since pve-storage 9.1.3. */
   storageIdentity: defineReader('/nodes/{node}/storage/{storage}/identity', pveStorageIdentity),
-  storageLoad: defineListReader('/nodes/{node}/storage/{storage}/rrddata', pveStorageUsage, [
-    'timeframe',
-    'cf',
-  ]),
+  storageLoad: defineSeriesReader('/nodes/{node}/storage/{storage}/rrddata', pveStorageUsage),
   /** Omits the volumes that the token may not use. For backups, see `canSeeBackups`. */
   storageContent: defineListReader('/nodes/{node}/storage/{storage}/content', pveVolume, ['content', 'vmid']),
   backupDefaults: defineReader('/nodes/{node}/vzdump/defaults', pveBackupDefaults, ['storage']),
@@ -153,7 +150,7 @@ export const pveApi = {
   guestConfig: defineReader('/nodes/{node}/{kind}/{vmid}/config', readObject, ['current', 'snapshot']),
   guestPending: defineReader('/nodes/{node}/{kind}/{vmid}/pending', parsePending),
   guestStatus: defineReader('/nodes/{node}/{kind}/{vmid}/status/current', pveGuestStatus),
-  guestLoad: defineListReader('/nodes/{node}/{kind}/{vmid}/rrddata', pveRrdPoint, ['timeframe', 'cf']),
+  guestLoad: defineSeriesReader('/nodes/{node}/{kind}/{vmid}/rrddata', pveRrdPoint),
   guestFeature: defineReader(
     '/nodes/{node}/{kind}/{vmid}/feature',
     (data) => readFlag(readObject(data)?.hasFeature),

@@ -102,6 +102,27 @@ export function defineListReader<Template extends string, Row, const Query exten
   };
 }
 
+/**
+ * Defines the reader of an RRD series, whose points are in order. After an upgrade from Proxmox VE 8, the response has
+ * the old archive first. That ends with an empty point, which is later than the first points of the new archive.
+ */
+export function defineSeriesReader<Template extends string, Point extends { readonly time: number | null }>(
+  template: Template,
+  point: z.ZodType<Point>,
+): Reader<Params<Template, 'timeframe' | 'cf'>, PveRows<Point>> {
+  const parse = (data: unknown): PveRows<Point> | null => {
+    if (!Array.isArray(data)) return null;
+    const list = parsePveRows(point, data);
+    const rows: Point[] = [];
+    for (const row of list.rows) {
+      while (row.time !== null && (rows.at(-1)?.time ?? 0) >= row.time && rows.length > 0) rows.pop();
+      rows.push(row);
+    }
+    return { ...list, rows };
+  };
+  return defineReader(template, parse, ['timeframe', 'cf']);
+}
+
 type ParamValues = Readonly<Record<string, string | number | undefined>>;
 
 function buildPath(template: string, query: readonly string[], params: ParamValues): string {

@@ -180,6 +180,8 @@ function guestSummary(guest: SimGuest, view: ClusterView): Row {
       const nodeCpu = view.cluster.nodes.get(view.nodeOf(guest))?.cpu ?? 0;
       row.pressurecpusome = Math.round(Math.max(0, nodeCpu - 0.8) * 20_000) / 100;
       if (guest.lock === 'backup') row.pressureiosome = 34.5;
+      // Proxmox sends those of a container as text.
+      if (guest.type === 'lxc') for (const key of pressures) row[key] = Number(row[key]).toFixed(2);
     }
   }
   if (isRunning) row.pid = guest.pid;

@@ -28,7 +28,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'QEMU counts thirty things per disk; only bytes read and written are simulated.',
   },
   {
-    difference: /pressure\w+: number in place of null$/,
+    difference: /pressure\w+: string in place of null$/,
     reason: 'The recorded node had no pressure figures for containers; a usual one has.',
   },
   {

@@ -64,6 +64,48 @@ describe('guest details', () => {
     assert.equal(detail.tasks.length, 1);
   });
 
+  const nodeLoad = '/nodes/n1/rrddata?timeframe=hour&cf=AVERAGE';
+
+  it("convert pressure from percent, and take the node's I/O delay from its last full minute", async () => {
+    const { detail } = await guestOn({
+      // Proxmox sends the pressure of a VM as a number, and that of a container as text or null.
+      '/nodes/n1/qemu/100/status/current': {
+        pressurecpusome: 25,
+        pressureiosome: '50.00',
+        pressurememorysome: null,
+      },
+      '/nodes/n1/status': { cpu: 0, wait: 0 },
+      [nodeLoad]: [{ time: 60, iowait: 0.1 }, { time: 120, iowait: 0.3, swapused: 512 }, { time: 180 }],
+    });
+    assert.deepEqual(detail.contention, {
+      ...{ cpuPressure: 0.25, ioPressure: 0.5, memoryPressure: null },
+      ...{ nodeIoDelay: 0.3, nodeSwapBytes: 512, isNodeBackingUp: null },
+    });
+  });
+
+  it('have no I/O delay for a node whose statistics have stopped', async () => {
+    const { detail } = await guestOn({
+      [nodeLoad]: [{ time: 60, iowait: 0 }, { time: 120 }, { time: 180 }, { time: 240 }],
+    });
+    assert.equal(detail.contention?.nodeIoDelay, null);
+  });
+
+  it('have their load in order, without a gap, where the archives of Proxmox VE 8 and 9 overlap', async () => {
+    const times = [1_797_595_200, 1_797_638_400, 1_797_645_600, 1_797_647_400];
+    const points = times.map((time) => ({ time, cpu: 0.5 }));
+    const { detail } = await guestOn({
+      '/nodes/n1/qemu/100/rrddata?timeframe=hour&cf=AVERAGE': [
+        ...points.slice(0, 2),
+        { time: 1_797_681_600 },
+        ...points.slice(2),
+      ],
+    });
+    assert.deepEqual(
+      detail.load.map(({ timeSeconds }) => timeSeconds),
+      times,
+    );
+  });
+
   it('include the current and the pending settings', async () => {
     const { detail } = await guestOn({
       '/nodes/n1/qemu/100/pending': [
