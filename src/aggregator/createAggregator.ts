@@ -416,7 +416,14 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
     if (alarms !== undefined && options.suppressions !== undefined) {
-      const routeOptions = { store, publisher: options.suppressions, alarms, collector, clock };
+      const routeOptions = {
+        store,
+        publisher: options.suppressions,
+        alarms,
+        collector,
+        backupServers,
+        clock,
+      };
       registerAcknowledgementRoutes(registrar, routeOptions);
       registerSilenceRoutes(registrar, routeOptions);
       registerIntentionallyOffRoutes(registrar, routeOptions);

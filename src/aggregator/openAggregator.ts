@@ -293,10 +293,8 @@ async function startAlarms(
   });
   const alarms = alarmService.engine;
   const storeWatch = writeServices && watchStore(writeServices.storeHealth, alarms, collector, clock);
-  alarms.setServerAcknowledgements(suppressions.forCluster(null).acknowledgements);
-  suppressions.onDidPublishServerAcknowledgements((acknowledgements) =>
-    alarms.setServerAcknowledgements(acknowledgements),
-  );
+  alarms.setServerSuppressions(suppressions.forCluster(null));
+  suppressions.onDidPublishServerSuppressions((current) => alarms.setServerSuppressions(current));
   const cleaner =
     store === null
       ? null

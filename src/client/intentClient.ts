@@ -2,6 +2,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 import {
   type AcknowledgeRequest,
   acknowledgementRoutes,
+  type BackupServerSilenceRequest,
   type IntentionallyOffRequest,
   type SilenceRequest,
 } from '../contract/acknowledgementRoutes.ts';
@@ -114,7 +115,9 @@ export interface IntentClient {
     acknowledgement: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>,
   ): Promise<void>;
   silence(cluster: string, request: SilenceRequest): Promise<Silence>;
-  removeSilence(cluster: string, id: string): Promise<void>;
+  silenceBackupServer(request: BackupServerSilenceRequest): Promise<Silence>;
+  /** `cluster` is `null` for a silence of a backup server. */
+  removeSilence(cluster: string | null, id: string): Promise<void>;
   /** Marks a node or a storage as intentionally off. */
   markIntentionallyOff(cluster: string, request: IntentionallyOffRequest): Promise<IntentionallyOffMark>;
   unmarkIntentionallyOff(cluster: string, mark: Pick<IntentionallyOffMark, 'type' | 'name'>): Promise<void>;
@@ -225,8 +228,10 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       else await call(acknowledgementRoutes.removeAcknowledgement, { params: { cluster }, body });
     },
     silence: (cluster, body) => call(acknowledgementRoutes.silence, { params: { cluster }, body }),
+    silenceBackupServer: (body) => call(acknowledgementRoutes.silenceBackupServer, { body }),
     async removeSilence(cluster, id) {
-      await call(acknowledgementRoutes.removeSilence, { params: { cluster }, body: { id } });
+      if (cluster === null) await call(acknowledgementRoutes.removeBackupServerSilence, { body: { id } });
+      else await call(acknowledgementRoutes.removeSilence, { params: { cluster }, body: { id } });
     },
     markIntentionallyOff: (cluster, body) =>
       call(acknowledgementRoutes.markIntentionallyOff, { params: { cluster }, body }),

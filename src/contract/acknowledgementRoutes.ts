@@ -77,6 +77,14 @@ const silenceRequestSchema = z.strictObject({
 });
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
 
+const backupServerSilenceRequestSchema = silenceRequestSchema
+  .omit({ node: true, vmid: true, storage: true })
+  .extend({ backupServer: objectNameSchema });
+export type BackupServerSilenceRequest = z.infer<typeof backupServerSilenceRequestSchema>;
+
+const silenceList = z.object({ silences: lenientRows(silenceSchema) });
+const removeSilenceRequestSchema = z.strictObject({ id: z.uuid() });
+
 const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...commentAndExpiryFields });
 export type IntentionallyOffRequest = z.infer<typeof intentionallyOffRequestSchema>;
 
@@ -132,7 +140,7 @@ export const acknowledgementRoutes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/silences',
     summary: 'Lists the active and scheduled silences of a cluster',
-    reply: z.object({ silences: lenientRows(silenceSchema) }),
+    reply: silenceList,
   }),
   silence: route({
     ...clusterRouteDefaults,
@@ -149,7 +157,32 @@ export const acknowledgementRoutes = {
     path: '/fleet/clusters/{cluster}/silences/end',
     oneOf: silencePermissions,
     summary: 'Removes a silence',
-    body: z.strictObject({ id: z.uuid() }),
+    body: removeSilenceRequestSchema,
+    reply: endedReplySchema,
+  }),
+  listBackupServerSilences: route({
+    ...aggregatorRouteDefaults,
+    method: 'GET',
+    path: '/fleet/silences',
+    summary: 'Lists the active and scheduled silences of backup servers',
+    reply: silenceList,
+  }),
+  silenceBackupServer: route({
+    ...aggregatorRouteDefaults,
+    method: 'POST',
+    path: '/fleet/silences',
+    oneOf: silencePermissions,
+    summary: 'Stops the notifications of the matching alarms of a backup server, including future ones',
+    body: backupServerSilenceRequestSchema,
+    reply: silenceSchema,
+  }),
+  removeBackupServerSilence: route({
+    ...aggregatorRouteDefaults,
+    method: 'POST',
+    path: '/fleet/silences/end',
+    oneOf: silencePermissions,
+    summary: 'Removes a silence of a backup server',
+    body: removeSilenceRequestSchema,
     reply: endedReplySchema,
   }),
   listIntentionallyOff: route({

@@ -89,6 +89,7 @@ describe('proxbox', function () {
       'guests is:dwon',
       'silence --for 1h',
       'silence --node pve1 --for soon',
+      'silence --backup-server pbs --node pve1 --for 1h',
     ])
       assert.equal((await exits(failed, line)).stdout, '');
     assert.deepEqual((await service.request('mira', 'GET', '/intent/runs')).body.runs, []);

@@ -37,6 +37,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   ...{ mode: 'reboot', executor_id: 'executor', preview_id: anyUuid, step: 'update' },
   console_id: anyUuid,
   server: 'pbs',
+  backupServer: 'pbs',
   backup: 'local:backup/any',
   type: 'node',
   id: path.startsWith('/auth/')

@@ -1,8 +1,10 @@
+import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { createHash } from 'node:crypto';
 import { type Command, Option } from 'commander';
 import { systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
+import { isUnsupportedRoute, ServerRejectionError } from '../../client/apiCaller.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
@@ -98,9 +100,10 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
   },
 );
 
-export const silenceCommand = defineCommand<
-  SuppressionOptions & Partial<Record<'node' | 'guest' | 'storage' | 'kind', string>>
->(
+type SilenceOptions = SuppressionOptions &
+  Partial<Record<'node' | 'guest' | 'storage' | 'backupServer' | 'kind', string>>;
+
+export const silenceCommand = defineCommand<SilenceOptions>(
   messages.silence(),
   (command) =>
     withComment(command)
@@ -108,26 +111,37 @@ export const silenceCommand = defineCommand<
       .option('--node <NAME>', messages.silenceNodeOption())
       .option('--guest <GUEST>', messages.silenceGuestOption())
       .option('--storage <NAME>', messages.silenceStorageOption())
+      .addOption(
+        new Option('--backup-server <NAME>', messages.silenceBackupServerOption()).conflicts([
+          'node',
+          'guest',
+          'storage',
+        ]),
+      )
       .option('--kind <KIND>', messages.silenceKindOption()),
   async (server, _args, options) => {
-    const { node, storage, kind } = options;
-    const guest =
-      options.guest === undefined ? undefined : await resolveGuest(server, options.guest, options.cluster);
-    const cluster =
-      guest?.cluster ??
-      (node === undefined ? options.cluster : await clusterOfNodes(server, [node], options.cluster));
-    if (cluster === undefined) throw new UsageError(messages.silenceScopeRequired());
-    const silence = await server.silence(cluster, {
-      node,
-      vmid: guest?.vmid,
-      storage,
-      kind,
-      ...commentAndExpiry(options),
-    });
+    const { backupServer, kind } = options;
+    const silence = await (backupServer === undefined
+      ? silenceInCluster(server, options)
+      : server.silenceBackupServer({ backupServer, kind, ...commentAndExpiry(options) }));
     printResult(options, toWire(silenceSchema, silence), () => [silence.id]);
     return exitCodes.ok;
   },
 );
+
+async function silenceInCluster(
+  server: ServerConnection,
+  options: SilenceOptions & { readonly cluster?: string | undefined },
+) {
+  const { node, storage, kind } = options;
+  const guest =
+    options.guest === undefined ? undefined : await resolveGuest(server, options.guest, options.cluster);
+  const cluster =
+    guest?.cluster ??
+    (node === undefined ? options.cluster : await clusterOfNodes(server, [node], options.cluster));
+  if (cluster === undefined) throw new UsageError(messages.silenceScopeRequired());
+  return server.silence(cluster, { node, vmid: guest?.vmid, storage, kind, ...commentAndExpiry(options) });
+}
 
 export const silencesCommand = defineCommand(
   messages.silences(),
@@ -140,7 +154,7 @@ export const silencesCommand = defineCommand(
         silences.map((silence) => [
           silence.id,
           silence.cluster,
-          silence.node ?? silence.vmid ?? silence.storage,
+          silence.node ?? silence.vmid ?? silence.storage ?? silence.backupServer ?? null,
           silence.kind,
           silence.expiresAtMs && formatDayAndTime(silence.expiresAtMs),
           silence.by,
@@ -170,5 +184,21 @@ async function readSilences({ call }: ServerConnection, key: string | undefined)
     const { silences } = await call(acknowledgementRoutes.listSilences, { params: { cluster } });
     return silences.map((silence) => ({ cluster, ...silence }));
   });
-  return (await Promise.all(lists)).flat();
+  const [ofClusters, ofServers] = await Promise.all([
+    Promise.all(lists),
+    key === undefined ? readBackupServerSilences(call) : [],
+  ]);
+  return [...ofClusters.flat(), ...ofServers];
+}
+
+/** An older aggregator has no such silences, and a key that is limited to clusters sees none. */
+async function readBackupServerSilences(call: ServerConnection['call']) {
+  try {
+    const { silences } = await call(acknowledgementRoutes.listBackupServerSilences);
+    return silences.map((silence) => ({ cluster: null, ...silence }));
+  } catch (error) {
+    const isLimited = error instanceof ServerRejectionError && error.reason === limitedKeyReason;
+    if (isLimited || isUnsupportedRoute(error)) return [];
+    throw error;
+  }
 }

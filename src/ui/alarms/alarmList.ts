@@ -6,6 +6,7 @@ import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { checkAvailability } from '../operations/availability.ts';
@@ -157,11 +158,11 @@ function recentChangesButton({ clusterId, recordId, guests, actions }: Alarm): A
 
 /** Returns the actions of an alarm, followed by Acknowledge and Silence. */
 export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
-  const { id, clusterId, actions, acknowledged } = alarm;
+  const { id, actions, acknowledged } = alarm;
   const list = actions.map((button) => withAvailability(model, button));
   if (acknowledged === null)
     list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
-  if (clusterId !== null)
+  if (canBeSilenced(alarm))
     list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value: id } });
   return list;
 }

@@ -55,6 +55,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
 
   node: 'node {name}',
   storage: 'storage {name}',
+  backupServer: 'backup server {name}',
   allAlarms: 'all alarms',
   scope: '{cluster}: {criteria}',
   acknowledgementType: 'Acknowledgment',
@@ -73,6 +74,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
     'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator with a store configured.',
   selectAlarmToSilence: 'Select the alarm to silence',
   customSilence: 'Other Alarms or Times…',
-  customSilenceDetail: 'Silence a cluster, node, storage or guest, now or later, with a comment.',
+  customSilenceDetail:
+    'Silence a cluster, node, storage, guest or backup server, now or later, with a comment.',
   alarmCleared: 'There is nothing to silence because the alarm has cleared.',
 });

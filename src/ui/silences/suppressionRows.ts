@@ -1,3 +1,4 @@
+import { backupServerKinds } from '../../domain/alarms/kinds/serverKinds.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type {
@@ -24,8 +25,8 @@ import { silenceUiMessages as messages } from './silenceUiMessages.ts';
 
 /** Lists and describes acknowledgments, silences and "intentionally off" marks. */
 
-/** What a silence applies to within its cluster. */
-export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' | 'kind'>>;
+/** What a silence applies to within its cluster, or the backup server that it applies to. */
+export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' | 'backupServer' | 'kind'>>;
 
 /** An acknowledgment, a silence or a mark that the user can remove. */
 export type SuppressionTarget =
@@ -37,6 +38,7 @@ export type SuppressionTarget =
       readonly item: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>;
     }
   | { readonly type: 'silence'; readonly entry: ClusterEntry; readonly item: Silence }
+  | { readonly type: 'backupServer'; readonly connection: ModelConnection; readonly item: Silence }
   | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: IntentionallyOffMark };
 
 /** A row of the list, as plain text. */
@@ -50,6 +52,7 @@ export interface SuppressionRow {
 
 /** Describes what a silence or a mark applies to: "prod: node pve3, kind nodeLost". */
 export function scopeText(model: FleetModel, entry: ClusterEntry, criteria: SilenceCriteria): string {
+  if (criteria.backupServer !== undefined) return criteriaText(criteria);
   const guest = criteria.vmid == null ? undefined : model.guest(model.guestId(entry.id, criteria.vmid));
   return messages.scope({
     cluster: clusterDisplayName(model, entry),
@@ -58,14 +61,23 @@ export function scopeText(model: FleetModel, entry: ClusterEntry, criteria: Sile
 }
 
 /** Describes the criteria of a silence without its cluster. */
-export function criteriaText({ node, vmid, storage, kind }: SilenceCriteria, guest?: NamedGuest): string {
+export function criteriaText(
+  { node, vmid, storage, backupServer, kind }: SilenceCriteria,
+  guest?: NamedGuest,
+): string {
   const parts = [
     ...(node == null ? [] : [messages.node({ name: nameText(node) })]),
     ...(vmid == null ? [] : [guestLabel(guest ?? { vmid })]),
     ...(storage == null ? [] : [messages.storage({ name: nameText(storage) })]),
-    ...(kind == null ? [] : [isAlarmKind(kind) ? alarmKind(kind).name : nameText(kind)]),
+    ...(backupServer === undefined ? [] : [messages.backupServer({ name: nameText(backupServer) })]),
+    ...(kind == null ? [] : [kindName(kind)]),
   ];
   return parts.length === 0 ? messages.allAlarms() : parts.join(', ');
+}
+
+function kindName(kind: string): string {
+  if (isAlarmKind(kind)) return alarmKind(kind).name;
+  return Object.entries(backupServerKinds).find(([key]) => key === kind)?.[1].name ?? nameText(kind);
 }
 
 /** Lists the acknowledgments, silences and marks of one cluster, or of all clusters and connections. */
@@ -93,24 +105,47 @@ export function suppressionRows(
     },
   );
   const serverRows =
-    clusterId === null ? model.connections.flatMap((item) => aggregatorRows(model, item)) : [];
+    clusterId === null ? model.connections.flatMap((item) => aggregatorRows(model, item, nowMs)) : [];
   return [...local, ...serverRows, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
 }
 
-/** Lists the acknowledgments of the alarms that a server has raised about itself. */
-function aggregatorRows(model: FleetModel, connection: ModelConnection): SuppressionRow[] {
-  const alarms = connection.connection.store.alarmsOf(null)?.alarms ?? [];
-  return alarms.flatMap(({ id: alarm, summary, acknowledgement }) =>
-    acknowledgement === null
-      ? []
-      : {
-          id: `acknowledgement ${connection.id} ${alarm}`,
-          label: messages.scope({ cluster: nameText(connection.name), criteria: plainText(summary, 100) }),
-          description: messages.acknowledgementType(),
-          detail: acknowledgementText(toLocalAcknowledgement(model, connection, acknowledgement)),
-          target: { type: 'aggregator', connection, item: { alarm, atMs: acknowledgement.atMs } },
-        },
+/** Lists the acknowledgments and silences of a server that belong to no cluster. */
+function aggregatorRows(model: FleetModel, connection: ModelConnection, nowMs: number): SuppressionRow[] {
+  const { alarms = [], silences = [] } = connection.connection.store.alarmsOf(null) ?? {};
+  const acknowledgements = alarms.flatMap(
+    ({ id: alarm, summary, acknowledgement }): SuppressionRow | never[] =>
+      acknowledgement === null || acknowledgement.silenceId !== undefined
+        ? []
+        : {
+            id: `acknowledgement ${connection.id} ${alarm}`,
+            label: messages.scope({ cluster: nameText(connection.name), criteria: plainText(summary, 100) }),
+            description: messages.acknowledgementType(),
+            detail: acknowledgementText(toLocalAcknowledgement(model, connection, acknowledgement)),
+            target: { type: 'aggregator', connection, item: { alarm, atMs: acknowledgement.atMs } },
+          },
   );
+  const silenceRows = silences.map(
+    (item): SuppressionRow => ({
+      id: `silence ${connection.id} ${item.id}`,
+      label: messages.scope({ cluster: nameText(connection.name), criteria: criteriaText(item) }),
+      ...describeSilence(model, connection, item, nowMs),
+      target: { type: 'backupServer', connection, item },
+    }),
+  );
+  return [...acknowledgements, ...silenceRows];
+}
+
+function describeSilence(
+  model: FleetModel,
+  connection: ModelConnection,
+  item: Silence,
+  nowMs: number,
+): Pick<SuppressionRow, 'description' | 'detail'> {
+  const whole = item.repeat ? { ...item, expiresAtMs: item.repeat.untilMs } : item;
+  return {
+    description: silenceType(item, model.toLocalTime(connection.id, item.startsAtMs), nowMs),
+    detail: acknowledgementText({ ...toLocalAcknowledgement(model, connection, whole), silenceId: item.id }),
+  };
 }
 
 function toLocalAcknowledgement(
@@ -146,15 +181,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
     (item): SuppressionRow => ({
       id: `silence ${entry.id} ${item.id}`,
       label: scopeText(model, entry, item),
-      description: silenceType(item, toLocal(item.startsAtMs), nowMs),
-      detail: acknowledgementText({
-        ...toLocalAcknowledgement(
-          model,
-          connection,
-          item.repeat ? { ...item, expiresAtMs: item.repeat.untilMs } : item,
-        ),
-        silenceId: item.id,
-      }),
+      ...describeSilence(model, connection, item, nowMs),
       target: { type: 'silence', entry, item },
     }),
   );

@@ -3,7 +3,7 @@ import { Emitter, type Event } from '../../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { SharedAcknowledgement } from '../../../contract/model/alarms/acknowledgement.ts';
+import type { Suppressions } from '../../../contract/model/alarms/acknowledgement.ts';
 import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
@@ -151,9 +151,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#evaluateServerAlarms();
   }
 
-  /** Replaces the acknowledgements of the alarms about the aggregator. */
-  setServerAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
+  /** Replaces the acknowledgements and silences of the alarms that belong to no cluster. */
+  setServerSuppressions({ acknowledgements, silences }: Suppressions): void {
     this.#serverAlarms.acknowledgements = acknowledgements;
+    this.#serverAlarms.silences = silences;
     this.#evaluateServerAlarms();
   }
 

@@ -40,9 +40,9 @@ const reloadIntervalMs = 2_000;
 
 /** Publishes acknowledgments, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
-  readonly #publishEmitter = new Emitter<readonly SharedAcknowledgement[]>();
-  /** Fires with the acknowledgments of the alarms about the aggregator, which belong to no cluster record. */
-  readonly onDidPublishServerAcknowledgements = this.#publishEmitter.event;
+  readonly #publishEmitter = new Emitter<Suppressions>();
+  /** Fires with the suppressions of the alarms about the aggregator and backup servers, which belong to no cluster record. */
+  readonly onDidPublishServerSuppressions = this.#publishEmitter.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
   #configured: readonly ConfiguredCluster[];
@@ -145,7 +145,7 @@ export class SuppressionPublisher implements Disposable {
 
   #publishFor(cluster: string | null): void {
     const suppressions = this.forCluster(cluster);
-    if (cluster === null) this.#publishEmitter.fire(suppressions.acknowledgements);
+    if (cluster === null) this.#publishEmitter.fire(suppressions);
     else this.#options.collector.setSuppressions(cluster, suppressions);
   }
 

@@ -63,6 +63,11 @@ export class BackupServers implements Disposable {
     return this.#described;
   }
 
+  /** Whether a server with this name is configured. */
+  has(name: string): boolean {
+    return this.#pollers.some(({ access }) => access.name === name);
+  }
+
   /** Replaces the servers. One that keeps its name and address keeps its state. */
   async configure(servers: readonly BackupServerAccess[]): Promise<void> {
     const previous = this.#pollers;

@@ -17,6 +17,10 @@ export const silenceMessages = defineMessages('silenceApi', {
     'The silence was not created because repeat.timeZone is unknown. Use a name such as Europe/Vienna or UTC.',
   unknownNode: 'The request was rejected because {cluster} has no node named {name}. Check the name.',
   unknownStorage: 'The request was rejected because {cluster} has no storage named {name}. Check the name.',
+  unknownBackupServer:
+    'The silence was not created because no backup server is named {name}. Check the name.',
+  tooManyBackupServerSilences:
+    'The silence was not created because the backup servers have reached the limit of {limit} silences. Remove one first.',
   tooManySilences:
     'The silence was not created because {cluster} has reached the limit of {limit} silences. Remove one first.',
   tooManyMarks:

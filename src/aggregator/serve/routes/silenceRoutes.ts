@@ -7,6 +7,7 @@ import {
 } from '../../../contract/acknowledgementRoutes.ts';
 import type { IntentionallyOffMark, Silence } from '../../../contract/model/alarms/acknowledgement.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
+import { backupServerKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import { maxSilences, retentionMs } from '../../alarms/silences/acknowledgementLimits.ts';
 import { withCurrentWindow } from '../../alarms/silences/silenceWindow.ts';
@@ -26,53 +27,83 @@ import {
 
 /** Registers the routes that list, create and remove silences. */
 export function registerSilenceRoutes(registrar: RouteRegistrar, options: SuppressionRoutesOptions): void {
-  const { store, clock } = options;
-
-  registrar.route(routes.listSilences, async ({ params: { cluster } }) => ({
+  const list = async (cluster: string | null) => ({
     silences: (await readSuppressions(options, cluster)).silences,
-  }));
+  });
+  registrar.route(routes.listSilences, ({ params }) => list(params.cluster));
+  registrar.route(routes.silence, ({ params, body }, request) =>
+    addSilence(options, request, params.cluster, body),
+  );
+  registrar.route(routes.removeSilence, ({ params, body }, request) =>
+    removeSilence(options, request, params.cluster, body.id),
+  );
+  registrar.route(routes.listBackupServerSilences, () => list(null));
+  registrar.route(routes.silenceBackupServer, ({ body }, request) =>
+    addSilence(options, request, null, body),
+  );
+  registrar.route(routes.removeBackupServerSilence, ({ body }, request) =>
+    removeSilence(options, request, null, body.id),
+  );
+}
 
-  registrar.route(routes.silence, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request, cluster);
-    const { silences } = await readSuppressions(options, cluster);
-    const silence = toSilence(options, body, auditActorOf(request).actor, clock.now());
-    const firstWindow = withCurrentWindow(silence, silence.atMs);
-    if (firstWindow === null) throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
-    // The guest is not checked, so that one can be silenced before it is created or restored.
-    if (silence.node !== null)
-      await requireNodeOrStorage(options, cluster, { type: 'node', name: silence.node });
-    if (silence.storage !== null)
-      await requireNodeOrStorage(options, cluster, { type: 'storage', name: silence.storage });
-    if (silences.length >= maxSilences)
-      throw ReplyError.rejection(
-        409,
-        'too_many_silences',
-        messages.tooManySilences({ cluster, limit: maxSilences }),
-      );
-    await applyWithAuditEntry(
-      options,
-      request,
-      silenceAction('alarm_silence', cluster, silence),
-      async () => {
-        await store.silences.deleteExpired(clock.now() - retentionMs);
-        await store.silences.addSilence(cluster, silence);
-        return true;
-      },
+type AnySilenceRequest = SilenceRequest & Pick<Silence, 'backupServer'>;
+
+/** @param cluster `null` for a silence of a backup server. */
+async function addSilence(
+  options: SuppressionRoutesOptions,
+  request: FastifyRequest,
+  cluster: string | null,
+  body: AnySilenceRequest,
+): Promise<Silence> {
+  const { store, clock } = options;
+  requirePermission(request, cluster);
+  const { silences } = await readSuppressions(options, cluster);
+  const silence = toSilence(options, body, auditActorOf(request).actor, clock.now());
+  const firstWindow = withCurrentWindow(silence, silence.atMs);
+  if (firstWindow === null) throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
+  await requireSubject(options, cluster, silence);
+  if (silences.length >= maxSilences)
+    throw ReplyError.rejection(
+      409,
+      'too_many_silences',
+      cluster === null
+        ? messages.tooManyBackupServerSilences({ limit: maxSilences })
+        : messages.tooManySilences({ cluster, limit: maxSilences }),
     );
-    return firstWindow;
+  await applyWithAuditEntry(options, request, silenceAction('alarm_silence', cluster, silence), async () => {
+    await store.silences.deleteExpired(clock.now() - retentionMs);
+    await store.silences.addSilence(cluster, silence);
+    return true;
   });
+  return firstWindow;
+}
 
-  registrar.route(routes.removeSilence, async ({ params: { cluster }, body }, request) => {
-    requirePermission(request, cluster);
-    const silence = (await readSuppressions(options, cluster)).silences.find(({ id }) => id === body.id);
-    if (silence === undefined) return { ended: false };
-    const action = silenceAction('alarm_silence_end', cluster, silence);
-    return {
-      ended: await applyWithAuditEntry(options, request, action, () =>
-        store.silences.deleteSilence(cluster, silence.id),
-      ),
-    };
-  });
+async function removeSilence(
+  options: SuppressionRoutesOptions,
+  request: FastifyRequest,
+  cluster: string | null,
+  id: string,
+): Promise<{ ended: boolean }> {
+  requirePermission(request, cluster);
+  const silence = (await readSuppressions(options, cluster)).silences.find((item) => item.id === id);
+  if (silence === undefined) return { ended: false };
+  const action = silenceAction('alarm_silence_end', cluster, silence);
+  const remove = (): Promise<boolean> => options.store.silences.deleteSilence(cluster, id);
+  return { ended: await applyWithAuditEntry(options, request, action, remove) };
+}
+
+/** The guest is not checked, so that one can be silenced before it is created or restored. */
+async function requireSubject(
+  options: SuppressionRoutesOptions,
+  cluster: string | null,
+  { node, storage, backupServer: name = '' }: Silence,
+): Promise<void> {
+  if (cluster === null) {
+    if (options.backupServers?.has(name) === true) return;
+    throw ReplyError.rejection(422, 'unknown_backup_server', messages.unknownBackupServer({ name }));
+  }
+  if (node !== null) await requireNodeOrStorage(options, cluster, { type: 'node', name: node });
+  if (storage !== null) await requireNodeOrStorage(options, cluster, { type: 'storage', name: storage });
 }
 
 /** Registers the routes that mark nodes and storages as intentionally off. */
@@ -131,7 +162,7 @@ export function registerIntentionallyOffRoutes(
   });
 }
 
-function requirePermission(request: FastifyRequest, cluster: string): void {
+function requirePermission(request: FastifyRequest, cluster: string | null): void {
   if (silencePermissions.some((permission) => authorize(identityOf(request), permission, { cluster })))
     return;
   const detail = messages.permissionMissing({ permissions: silencePermissions.join(', ') });
@@ -141,23 +172,25 @@ function requirePermission(request: FastifyRequest, cluster: string): void {
 /** Builds a silence, and rejects one that could never match. */
 function toSilence(
   options: SuppressionRoutesOptions,
-  body: SilenceRequest,
+  body: AnySilenceRequest,
   actor: string,
   atMs: number,
 ): Silence {
-  const { node = null, vmid = null, storage = null, kind = null } = body;
+  const { node = null, vmid = null, storage = null, kind = null, backupServer } = body;
   const note = parseCommentAndExpiry(options, body, atMs);
   const startsAtMs = Math.max(body.startsAtMs ?? atMs, atMs);
   if (note.expiresAtMs !== null && note.expiresAtMs <= startsAtMs)
     throw ReplyError.rejection(422, 'invalid_expiry', messages.expiryBeforeStart());
   if (vmid !== null && storage !== null)
     throw ReplyError.rejection(422, 'invalid_silence', messages.guestAndStorage());
-  if (kind !== null && !alarmKinds.some((known) => known === kind))
-    throw ReplyError.rejection(422, 'unknown_kind', messages.unknownKind({ kinds: alarmKinds.join(', ') }));
+  const kinds: readonly string[] = backupServer === undefined ? alarmKinds : Object.keys(backupServerKinds);
+  if (kind !== null && !kinds.includes(kind))
+    throw ReplyError.rejection(422, 'unknown_kind', messages.unknownKind({ kinds: kinds.join(', ') }));
   if (body.repeat != null && !isTimeZone(body.repeat.timeZone))
     throw ReplyError.rejection(422, 'unknown_time_zone', messages.unknownTimeZone());
   const series = body.repeat && { repeat: { ...body.repeat, untilMs: note.expiresAtMs } };
-  return { id: randomUUID(), node, vmid, storage, kind, by: actor, atMs, startsAtMs, ...note, ...series };
+  const criteria = { node, vmid, storage, ...(backupServer !== undefined && { backupServer }), kind };
+  return { id: randomUUID(), ...criteria, by: actor, atMs, startsAtMs, ...note, ...series };
 }
 
 /** Rejects a misspelled name, which would have no effect. Any name is accepted if the list has not been loaded yet. */
@@ -186,9 +219,9 @@ function findEditableMark(
   return found;
 }
 
-function silenceAction(action: string, cluster: string, silence: Silence) {
-  const { id, node, vmid, storage, kind, comment, repeat } = silence;
-  const target = Object.entries({ node, vmid, storage, kind })
+function silenceAction(action: string, cluster: string | null, silence: Silence) {
+  const { id, node, vmid, storage, backupServer = null, kind, comment, repeat } = silence;
+  const target = Object.entries({ node, vmid, storage, backupServer, kind })
     .flatMap(([field, value]) => (value === null ? [] : `${field}:${value}`))
     .join(' ');
   const times = { starts_at_ms: silence.startsAtMs, expires_at_ms: silence.expiresAtMs };

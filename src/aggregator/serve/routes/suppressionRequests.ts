@@ -3,6 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Silence, Suppressions } from '../../../contract/model/alarms/acknowledgement.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { SuppressionPublisher } from '../../alarms/silences/suppressionPublisher.ts';
+import type { BackupServers } from '../../collect/backupServers/backupServers.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { AuditAction } from '../../store/audit/auditJournal.ts';
 import type { Store } from '../../store/store.ts';
@@ -17,6 +18,7 @@ export interface SuppressionRoutesOptions {
   readonly publisher: SuppressionPublisher;
   readonly alarms: Pick<AlarmEngine, 'all' | 'read'>;
   readonly collector: FleetCollector;
+  readonly backupServers?: Pick<BackupServers, 'has'> | undefined;
   readonly clock: Clock;
 }
 

@@ -15,11 +15,11 @@ export type StoredIntentionallyOffMark = IntentionallyOffMark & {
 
 /** Stores silences, and the marks of nodes and storages as intentionally off. */
 export interface SilenceRepository {
-  /** Returns the silences by cluster key, oldest first. */
-  listSilences(): Promise<ReadonlyMap<string, readonly Silence[]>>;
-  addSilence(cluster: string, silence: Silence): Promise<void>;
+  /** Returns the silences by cluster key, oldest first. Those of backup servers have the key `null`. */
+  listSilences(): Promise<ReadonlyMap<string | null, readonly Silence[]>>;
+  addSilence(cluster: string | null, silence: Silence): Promise<void>;
   /** Returns whether the silence existed. */
-  deleteSilence(cluster: string, id: string): Promise<boolean>;
+  deleteSilence(cluster: string | null, id: string): Promise<boolean>;
   /** Returns the marks by cluster key, oldest first. */
   listMarks(): Promise<ReadonlyMap<string, readonly StoredIntentionallyOffMark[]>>;
   /** Replaces an existing mark of the same object. */
@@ -31,6 +31,8 @@ export interface SilenceRepository {
 }
 
 const storedScheduleSchema = silenceScheduleSchema.extend({ startsAtMs: z.number() });
+/** The `cluster` value for a silence of a backup server, whose name is then in `node`. No cluster has an empty key. */
+const noCluster = '';
 const farFutureMs = Date.UTC(9999, 0);
 
 /** Creates the repository for a database. */
@@ -38,21 +40,25 @@ export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
   return {
     async listSilences() {
       const rows = await db.selectFrom('silences').selectAll().orderBy('at_ms').orderBy('id').execute();
-      return byCluster(rows, ({ id, node, vmid, storage, kind, comment, ...row }) => ({
-        id,
-        node,
-        vmid,
-        storage,
-        kind,
-        by: row.actor,
-        atMs: row.at_ms,
-        comment,
-        startsAtMs: row.starts_at_ms,
-        expiresAtMs: row.expires_at_ms,
-        ...toSeries(row),
-      }));
+      const owned = rows.map((row) => ({ ...row, cluster: row.cluster === noCluster ? null : row.cluster }));
+      return byCluster(
+        owned,
+        ({ id, node, vmid, storage, kind, comment, ...row }): Silence => ({
+          id,
+          ...(row.cluster === null ? { node: null, backupServer: node ?? '' } : { node }),
+          vmid,
+          storage,
+          kind,
+          by: row.actor,
+          atMs: row.at_ms,
+          comment,
+          startsAtMs: row.starts_at_ms,
+          expiresAtMs: row.expires_at_ms,
+          ...toSeries(row),
+        }),
+      );
     },
-    async addSilence(cluster, { by, atMs, startsAtMs, expiresAtMs, repeat, ...columns }) {
+    async addSilence(cluster, { by, atMs, startsAtMs, expiresAtMs, repeat, backupServer, ...columns }) {
       const times = { at_ms: atMs, starts_at_ms: startsAtMs, expires_at_ms: expiresAtMs };
       const series = repeat && {
         starts_at_ms: farFutureMs,
@@ -60,13 +66,20 @@ export function silenceRepository(db: Kysely<StoreSchema>): SilenceRepository {
       };
       await db
         .insertInto('silences')
-        .values({ cluster, actor: by, ...times, ...series, ...columns })
+        .values({
+          cluster: cluster ?? noCluster,
+          actor: by,
+          ...times,
+          ...series,
+          ...columns,
+          node: backupServer ?? columns.node,
+        })
         .execute();
     },
     async deleteSilence(cluster, id) {
       const { numDeletedRows } = await db
         .deleteFrom('silences')
-        .where('cluster', '=', cluster)
+        .where('cluster', '=', cluster ?? noCluster)
         .where('id', '=', id)
         .executeTakeFirst();
       return numDeletedRows > 0n;
@@ -116,11 +129,11 @@ function toSeries(
   return { startsAtMs, repeat: { ...schedule, untilMs: row.expires_at_ms } };
 }
 
-function byCluster<Row extends { cluster: string }, Item>(
+function byCluster<Row extends { cluster: string | null }, Item>(
   rows: readonly Row[],
   toItem: (row: Row) => Item,
-): Map<string, Item[]> {
-  const lists = new Map<string, Item[]>();
+): Map<Row['cluster'], Item[]> {
+  const lists = new Map<Row['cluster'], Item[]>();
   for (const row of rows) {
     const list = lists.get(row.cluster) ?? [];
     list.push(toItem(row));

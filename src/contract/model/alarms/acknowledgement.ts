@@ -30,6 +30,11 @@ export const silenceSchema = z.object({
   node: lenientText,
   vmid: lenientNumber,
   storage: lenientText.describe('The silenced storage, if any.'),
+  backupServer: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('The silenced backup server. Such a silence belongs to no cluster.'),
   kind: lenientText.describe('An alarm kind.'),
   by: z.string().describe('The actor of the API key.'),
   atMs: z.number().describe('When it was created, in epoch milliseconds.'),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { pageActionSchema } from '../../pageElements.ts';
+import { silenceSchema } from './acknowledgement.ts';
 import { fleetAlarmSchema } from './fleetAlarm.ts';
 
 /** Alarms in the fleet stream, with the fields that the extension needs to display them. */
@@ -51,5 +52,7 @@ export const alarmUpdateSchema = z.object({
   utcOffsetMinutes: lenientNumber,
   /** One invalid row invalidates the update, because a shorter list would hide an alarm. */
   alarms: z.array(streamedAlarmSchema),
+  /** The silences of backup servers, if there are any. Those of a cluster are in its record. */
+  silences: lenientRows(silenceSchema).optional(),
 });
 export type AlarmUpdate = z.infer<typeof alarmUpdateSchema>;

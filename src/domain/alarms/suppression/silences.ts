@@ -1,9 +1,11 @@
 import type { Silence } from '../../../contract/model/alarms/acknowledgement.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { hasExpired } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { ClusterEntry, FleetRecordLookup } from '../../model/fleetRecordLookup.ts';
 import { actorName } from '../../text/actorName.ts';
 import type { Alarm } from '../alarm.ts';
 import { alarmKind } from '../alarmKinds.ts';
+import { backupServerKinds } from '../kinds/serverKinds.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 
 /** Matches silences against alarms. */
@@ -23,13 +25,7 @@ export function findSilence(
 ): Acknowledgement | null {
   const toLocal = (ms: number): number => source.toLocalTime(connection.id, ms);
   const serverNowMs = nowMs - toLocal(0);
-  const active = record.silences.filter(
-    (silence) =>
-      // A silence that was not scheduled for later applies immediately, even if the clocks differ slightly.
-      (silence.startsAtMs <= silence.atMs || silence.startsAtMs <= serverNowMs) &&
-      !hasExpired(silence, serverNowMs) &&
-      (silence.kind === null || silence.kind === alarm.kind),
-  );
+  const active = record.silences.filter((silence) => appliesToKind(silence, alarm.kind, serverNowMs));
   if (active.length === 0) return null;
   const silenceOf = (target: Target): Silence | undefined => active.find((item) => matches(item, target));
   const guestSilences = guestTargets(source, alarm).map(silenceOf);
@@ -44,6 +40,41 @@ export function findSilence(
     expiresAtMs: silence.expiresAtMs === null ? null : toLocal(silence.expiresAtMs),
     silenceId: silence.id,
   };
+}
+
+/**
+ * Returns the backup server and the kind in an alarm's ID, or `null` if it is about something else. Clients give all
+ * alarms without a cluster the kind `aggregator`.
+ */
+export function backupServerCriteria(id: string): { readonly backupServer: string; readonly kind: string } | null {
+  const [, kind = '', backupServer = ''] = /(?:^| )(\w+) backupServer:(\S+)/.exec(id) ?? [];
+  return Object.hasOwn(backupServerKinds, kind) ? { backupServer, kind } : null;
+}
+
+/** Returns the silence that covers an alarm of a backup server. */
+export function findBackupServerSilence(
+  silences: readonly Silence[],
+  alarm: FleetAlarm,
+  nowMs: number,
+): Silence | undefined {
+  const server = backupServerCriteria(alarm.id)?.backupServer ?? null;
+  return silences.find(
+    (silence) => silence.backupServer === server && appliesToKind(silence, alarm.kind, nowMs),
+  );
+}
+
+/** Whether an alarm can be silenced. Those about the aggregator itself cannot. */
+export function canBeSilenced(alarm: Alarm): boolean {
+  return alarm.clusterId !== null || backupServerCriteria(alarm.id) !== null;
+}
+
+function appliesToKind(silence: Silence, kind: string, serverNowMs: number): boolean {
+  return (
+    // A silence that was not scheduled for later applies immediately, even if the clocks differ slightly.
+    (silence.startsAtMs <= silence.atMs || silence.startsAtMs <= serverNowMs) &&
+    !hasExpired(silence, serverNowMs) &&
+    (silence.kind === null || silence.kind === kind)
+  );
 }
 
 /** Above this number of guests, an alarm is silenced by its subject instead of guest by guest. */

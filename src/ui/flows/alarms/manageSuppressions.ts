@@ -70,6 +70,8 @@ async function remove(context: FlowContext, target: SuppressionTarget): Promise<
   if (target.type === 'local') return context.model.alarms.acknowledgements.remove(target.alarm.id);
   if (target.type === 'aggregator')
     return callClusterServer(context, target, (client) => client.removeAcknowledgement(null, target.item));
+  if (target.type === 'backupServer')
+    return callClusterServer(context, target, (client) => client.removeSilence(null, target.item.id));
   if (target.type === 'mark' && target.item.by === null) throw new UserFacingError(messages.configuredMark());
   const cluster = target.entry.record.key;
   await callClusterServer(context, target.entry, (client) => {

@@ -2,11 +2,12 @@ import type { SilenceSchedule } from '../../../contract/model/alarms/silenceSche
 import { alarmKind, alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../../domain/alarms/guestNames.ts';
+import { backupServerKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { parseSchedule } from '../../silences/scheduleText.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { parseStartTime } from '../../silences/startTime.ts';
-import { type SilenceCriteria, scopeText } from '../../silences/suppressionRows.ts';
+import { criteriaText, type SilenceCriteria, scopeText } from '../../silences/suppressionRows.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -30,7 +31,7 @@ export async function silenceAlarms(context: FlowContext, argument: unknown): Pr
   const subject =
     (rowId === null ? null : criteriaOfRecord(model, rowId)) ?? (await pickSubject(context, entry));
   if (subject === undefined) return;
-  const kind = await pickKind(context, entry);
+  const kind = await pickKind(context, entry, subject);
   if (kind === undefined) return;
   const criteria = { ...subject, kind };
   const scope = scopeText(model, entry, criteria);
@@ -44,13 +45,17 @@ export async function silenceAlarms(context: FlowContext, argument: unknown): Pr
   });
   if (options === undefined) return;
   const connectionId = entry.connection.id;
+  const request = {
+    ...criteria,
+    ...(repeat && { repeat }),
+    startsAtMs: startMs === null ? null : toServerTime(context, connectionId, startMs),
+    ...toSuppressionFields(context, connectionId, options, startMs ?? undefined),
+  };
+  const { backupServer } = criteria;
   await callClusterServer(context, entry, (client) =>
-    client.silence(entry.record.key, {
-      ...criteria,
-      ...(repeat && { repeat }),
-      startsAtMs: startMs === null ? null : toServerTime(context, connectionId, startMs),
-      ...toSuppressionFields(context, connectionId, options, startMs ?? undefined),
-    }),
+    backupServer === undefined
+      ? client.silence(entry.record.key, request)
+      : client.silenceBackupServer({ ...request, backupServer }),
   );
   void context.host.notify('info', messages.silenced({ scope }));
 }
@@ -68,23 +73,34 @@ async function pickSubject(context: FlowContext, entry: ClusterEntry): Promise<S
   const items: { label: string; criteria: SilenceCriteria }[] = [
     { label: `$(layers) ${messages.wholeCluster()}`, criteria: {} },
     ...nodeAndStorageItems(model, entry),
+    ...(entry.record.backups?.servers ?? []).map((backupServer) => ({
+      label: `$(archive) ${escapeIcons(criteriaText({ backupServer }))}`,
+      criteria: { backupServer },
+    })),
     ...guests,
   ];
   return (await context.host.pick(items, { placeHolder: messages.selectScope() }))?.criteria;
 }
 
 /** Resolves to `null` for all kinds. The kinds of the cluster's current alarms come first. */
-async function pickKind(context: FlowContext, entry: ClusterEntry): Promise<string | null | undefined> {
+async function pickKind(
+  context: FlowContext,
+  entry: ClusterEntry,
+  { backupServer }: SilenceCriteria,
+): Promise<string | null | undefined> {
   const { model } = context;
   const alarms = model.alarms.forCluster(entry.id);
-  const items = [...new Set([...alarms.map(({ kind }) => kind), ...alarmKinds])].map((value) => {
-    const example = alarms.find(({ kind }) => kind === value);
-    return {
-      label: alarmKind(value).name,
-      description: example === undefined ? '' : escapeIcons(staticHeadline(example)),
-      value,
-    };
-  });
+  const items =
+    backupServer === undefined
+      ? [...new Set([...alarms.map(({ kind }) => kind), ...alarmKinds])].map((value) => {
+          const example = alarms.find(({ kind }) => kind === value);
+          return {
+            label: alarmKind(value).name,
+            description: example === undefined ? '' : escapeIcons(staticHeadline(example)),
+            value,
+          };
+        })
+      : Object.entries(backupServerKinds).map(([value, { name }]) => ({ label: name, value }));
   const chosen = await context.host.pick<{ label: string; value: string | null }>(
     [{ label: messages.allKinds(), value: null }, ...items],
     { placeHolder: messages.selectKind(), matchOnDescription: true },

@@ -1,7 +1,13 @@
+import type { IntentClient } from '../../../client/intentClient.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
-import { silencesCovering } from '../../../domain/alarms/suppression/silences.ts';
+import {
+  backupServerCriteria,
+  canBeSilenced,
+  silencesCovering,
+} from '../../../domain/alarms/suppression/silences.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
-import { scopeText } from '../../silences/suppressionRows.ts';
+import { criteriaText, scopeText } from '../../silences/suppressionRows.ts';
 import { argumentText } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { alarmItem, alarmLabel } from './acknowledge.ts';
@@ -16,7 +22,7 @@ import { silenceAlarms } from './silenceAlarms.ts';
  */
 export async function silence(context: FlowContext, argument: unknown): Promise<void> {
   const { model, host } = context;
-  const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null);
+  const alarms = model.alarms.all().filter(canBeSilenced);
   const alarmId = argumentText(argument, 'alarm');
   if (alarmId !== undefined) {
     const alarm = alarms.find(({ id }) => id === alarmId);
@@ -42,12 +48,10 @@ async function silenceAlarm(
   prompts: { readonly asksForComment: boolean },
 ): Promise<void> {
   const { model, host } = context;
-  const entry = model.clusterEntry(alarm.clusterId ?? '');
-  if (entry === undefined) return;
-  const silences = silencesCovering(model, alarm);
-  const [only, ...others] = silences;
-  const scope =
-    only === undefined || others.length > 0 ? alarmLabel(model, alarm) : scopeText(model, entry, only);
+  const connection = model.connection(alarm.connectionId);
+  const planned = planSilences(model, alarm);
+  if (connection === undefined || planned === null) return;
+  const { scope, save } = planned;
   const unlimited = { label: messages.untilRemoved(), isDefault: false };
   const options = await promptForSuppressionOptions(
     context,
@@ -56,9 +60,32 @@ async function silenceAlarm(
     prompts,
   );
   if (options === undefined) return;
-  const fields = toSuppressionFields(context, entry.connection.id, options);
-  await callClusterServer(context, entry, async (client) => {
-    for (const criteria of silences) await client.silence(entry.record.key, { ...criteria, ...fields });
-  });
+  const fields = toSuppressionFields(context, connection.id, options);
+  await callClusterServer(context, { connection }, (client) => save(client, fields));
   void host.notify('info', messages.silenced({ scope }));
+}
+
+interface PlannedSilences {
+  readonly scope: string;
+  save(client: IntentClient, fields: ReturnType<typeof toSuppressionFields>): Promise<unknown>;
+}
+
+/** Returns the narrowest silences that cover an alarm. */
+function planSilences(model: FleetModel, alarm: Alarm): PlannedSilences | null {
+  const ofServer = backupServerCriteria(alarm.id);
+  if (ofServer !== null)
+    return {
+      scope: criteriaText(ofServer),
+      save: (client, fields) => client.silenceBackupServer({ ...ofServer, ...fields }),
+    };
+  const entry = model.clusterEntry(alarm.clusterId ?? '');
+  if (entry === undefined) return null;
+  const silences = silencesCovering(model, alarm);
+  const [only, ...others] = silences;
+  return {
+    scope: only === undefined || others.length > 0 ? alarmLabel(model, alarm) : scopeText(model, entry, only),
+    async save(client, fields) {
+      for (const criteria of silences) await client.silence(entry.record.key, { ...criteria, ...fields });
+    },
+  };
 }
