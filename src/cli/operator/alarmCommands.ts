@@ -1,4 +1,3 @@
-import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { createHash } from 'node:crypto';
 import { type Command, Option } from 'commander';
 import { systemClock } from '../../base/clock.ts';
@@ -6,6 +5,7 @@ import { formatDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { isUnsupportedRoute, ServerRejectionError } from '../../client/apiCaller.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
+import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';

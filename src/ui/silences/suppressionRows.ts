@@ -1,4 +1,3 @@
-import { backupServerKinds } from '../../domain/alarms/kinds/serverKinds.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type {
@@ -12,6 +11,7 @@ import { alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { alarmStatusMessages } from '../../domain/alarms/alarmMessages.ts';
 import { acknowledgementText, formatDayAndTime } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { backupServerKinds } from '../../domain/alarms/kinds/serverKinds.ts';
 import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
 import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

@@ -5,7 +5,7 @@ export const sessionMessages = defineMessages('session', {
   notSignedIn: 'You are not signed in. Sign in to continue.',
   ended: 'Your session has ended. Sign in again.',
   unconfirmed:
-    'The aggregator cannot confirm your account, because the identity provider or the store is unavailable. Your session will resume automatically when it can. API keys still work.',
+    'The aggregator cannot confirm your account, because the identity provider or the store is unavailable. Your session will resume automatically when it can. If it does not, sign out and sign in again. API keys still work.',
   headerRequired: 'A request with a session cookie must have the header X-Proxbox-Request: 1.',
   invalidCode: 'This code has expired, was already used, or belongs to another sign-in. Sign in again.',
   unknownSession: 'No session with this ID was found. It may have already ended.',

@@ -46,7 +46,9 @@ export function findSilence(
  * Returns the backup server and the kind in an alarm's ID, or `null` if it is about something else. Clients give all
  * alarms without a cluster the kind `aggregator`.
  */
-export function backupServerCriteria(id: string): { readonly backupServer: string; readonly kind: string } | null {
+export function backupServerCriteria(
+  id: string,
+): { readonly backupServer: string; readonly kind: string } | null {
   const [, kind = '', backupServer = ''] = /(?:^| )(\w+) backupServer:(\S+)/.exec(id) ?? [];
   return Object.hasOwn(backupServerKinds, kind) ? { backupServer, kind } : null;
 }

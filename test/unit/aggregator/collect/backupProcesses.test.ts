@@ -19,7 +19,10 @@ describe('a VM during its backup', () => {
   async function report([name, lock]: Step, rounds = 5): Promise<void> {
     const row = rowsOf(cluster.lists['/cluster/resources']).find(({ vmid }) => vmid === 101);
     Object.assign(row ?? assert.fail(), reports[name], { lock });
-    for (let count = 0; count < rounds; count++) await cluster.round();
+    for (let count = 0; count < rounds; count++) {
+      await cluster.round();
+      cluster.collector.metadata.stops.evaluate([], cluster.clock.now());
+    }
   }
 
   async function crash(): Promise<void> {
