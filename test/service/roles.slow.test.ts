@@ -106,7 +106,12 @@ describe('roles on every route', function () {
   }
 
   function buildRequest({ method, path, operation }: (typeof operations)[number], cluster: string) {
-    if (operation['x-cluster-scope'] === 'fleet' || operation['x-permission'] === 'netbox_plugin')
+    // A route that accepts one of several permissions checks them after its body.
+    const hasOneOf = 'x-permission-one-of' in operation;
+    if (
+      (operation['x-cluster-scope'] === 'fleet' && !hasOneOf) ||
+      operation['x-permission'] === 'netbox_plugin'
+    )
       return { url: path.replace(/\{\w+\}/g, '1'), body: undefined };
     const target = { ...targets.get(cluster), ...(path.startsWith('/proxmox/') ? { verb: 'start' } : {}) };
     const { url, body } = requestFor(path, operation, target, 'cluster', { vmid: 9_999, node: 'absent' });
