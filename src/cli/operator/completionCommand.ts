@@ -28,17 +28,42 @@ const bash = (commands: Words): string[] => [
   'complete -o default -F _proxbox proxbox',
 ];
 
-const scripts: Readonly<Record<string, (commands: Words) => string[]>> = {
-  bash,
-  zsh: (commands) => ['autoload -U +X bashcompinit && bashcompinit', ...bash(commands)],
-  fish: (commands) => [
-    ...commands.flatMap(([name, words]) => [
-      `complete -c proxbox -f -n __fish_use_subcommand -a ${name}`,
-      `complete -c proxbox -n '__fish_seen_subcommand_from ${name}' -a '${words.join(' ')}'`,
-    ]),
-    `complete -c proxbox -n 'not __fish_use_subcommand' -a '(proxbox completion ${namesAction} -- (commandline -opc)[2..-1])'`,
-  ],
-};
+const zsh = (commands: Words): string[] => [
+  '(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }',
+  '_proxbox() {',
+  '  local -a candidates',
+  '  case "$CURRENT:$words[2]" in',
+  `    2:*) candidates=(${commands.map(([name]) => name).join(' ')}) ;;`,
+  ...commands.map(([name, words]) => `    *:${name}) candidates=(${words.join(' ')}) ;;`),
+  '  esac',
+  '  if [[ $CURRENT -gt 2 && $PREFIX != -* ]]; then',
+  `    candidates=($(proxbox completion ${namesAction} -- $words[2,CURRENT-1] 2>/dev/null))`,
+  '  fi',
+  '  compadd -a candidates || _files',
+  '}',
+  'compdef _proxbox proxbox',
+];
+
+const fish = (commands: Words): string[] => [
+  'function __proxbox_candidates',
+  '  set -l words (commandline -opc)',
+  '  set -e words[1]',
+  '  set -l current (commandline -ct)',
+  '  if not set -q words[1]',
+  `    string join \\n -- ${commands.map(([name]) => name).join(' ')}`,
+  `  else if string match -q -- '-*' "$current"`,
+  '    switch $words[1]',
+  ...commands.map(([name, words]) => `      case ${name}; string join \\n -- ${words.join(' ')}`),
+  '    end',
+  '  else',
+  `    proxbox completion ${namesAction} -- $words 2>/dev/null | string match '*'`,
+  '    or __fish_complete_path "$current"',
+  '  end',
+  'end',
+  `complete -c proxbox -f -a '(__proxbox_candidates)'`,
+];
+
+const scripts: Readonly<Record<string, (commands: Words) => string[]>> = { bash, zsh, fish };
 
 /** Creates the `completion` command for a table that includes it. */
 export function createCompletionCommand(
