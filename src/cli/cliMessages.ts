@@ -122,7 +122,7 @@ export const testNotificationMessages = defineMessages('testNotification', {
   channelOption: 'test only this channel (repeatable)',
   exitCodes:
     'Exit codes:\n  0  every receiver accepted the message\n  1  at least one channel failed\n  2  invalid arguments or configuration',
-  noChannels: '{file} has no notification channels. Add one under notifications.channels.',
+  noChannels: '{file} has no notification channels. Add one with "proxbox-aggregator add-channel".',
   unknownChannel: '{file} has no channel named {name}. Use one of {known}.',
   sent: '{name} ({type}): The test message was sent.',
   failed: '{name} ({type}): The test failed. {reason}',

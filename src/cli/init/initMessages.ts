@@ -108,7 +108,7 @@ export const initMessages = defineMessages('cliInit', {
   listIsAlias: 'Nothing was changed, because {key} is a YAML alias. Add the entry in an editor.',
   exists:
     '{file} already exists, so nothing was changed. Use add-cluster or add-channel, or choose another path with --config or --store.',
-  canceled: 'Setup was canceled. No files were changed.',
+  canceled: 'The command was canceled. No files were changed.',
   notUtf8: 'Nothing was changed, because {file} has characters that are not valid UTF-8. Save it as UTF-8.',
   cannotSave:
     'Cannot save {file} ({code}). Run the command as the owner of the configuration, and check that the disk has free space.',
