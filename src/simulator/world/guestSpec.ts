@@ -3,7 +3,7 @@ import { broadcastOf } from './broadcast.ts';
 import { refreshDerivedFields } from './guestConfig.ts';
 import { uuidOf } from './guestLifecycle.ts';
 import type { GuestType } from './guestType.ts';
-import { refreshGuest } from './load.ts';
+import { bootReadBytes, refreshGuest } from './load.ts';
 import type { HaResource, SimCluster, SimGuest } from './model.ts';
 import { formatSize } from './propertyString.ts';
 import type { Random } from './random.ts';
@@ -105,7 +105,7 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
     usedDiskBytes: type === 'lxc' && isRunning ? Math.floor(diskBytes * (0.1 + 0.5 * random.next())) : 0,
     netInBytes: 0,
     netOutBytes: 0,
-    diskReadBytes: 0,
+    diskReadBytes: isRunning ? bootReadBytes : 0,
     diskWriteBytes: 0,
     broadcast: null,
   };

@@ -36,6 +36,9 @@ export function guestLoadAt(guest: SimGuest, timeMs: number): GuestLoad {
   };
 }
 
+/** What a guest reads as soon as it runs. Only a VM that has never run reports no I/O at all. */
+export const bootReadBytes = 10_752;
+
 /** Recomputes a running guest's usage and advances its counters by `elapsedMs`. */
 export function refreshGuest(guest: SimGuest, nowMs: number, elapsedMs: number): void {
   if (guest.startedAtMs === null) {
@@ -48,6 +51,7 @@ export function refreshGuest(guest: SimGuest, nowMs: number, elapsedMs: number):
   guest.usedMemoryBytes = load.memoryBytes;
   guest.netInBytes += Math.floor(load.netInBytesPerSecond * seconds);
   guest.netOutBytes += Math.floor(load.netOutBytesPerSecond * seconds);
+  guest.diskReadBytes ||= bootReadBytes;
   guest.diskReadBytes += Math.floor(load.diskReadBytesPerSecond * seconds);
   guest.diskWriteBytes += Math.floor(load.diskWriteBytesPerSecond * seconds);
 }
