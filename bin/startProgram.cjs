@@ -12,7 +12,7 @@ module.exports = function startProgram(name) {
   if (!fs.existsSync(file)) {
     process.stderr.write(
       `${name}: This installation was not built because npm scripts are disabled (ignore-scripts). ` +
-        'Reinstall it with --ignore-scripts=false, or install the archive created by `npm pack`.\n',
+        'Reinstall it with --ignore-scripts=false, or install the archive created by `npm run package`.\n',
     );
     process.exit(1);
   }
