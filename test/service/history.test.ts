@@ -90,6 +90,18 @@ describe('GET /fleet/history', () => {
     assert.doesNotMatch(JSON.stringify([events, stored, csv]), /hunter2x/);
   });
 
+  it('credits the tag of a deletion request to the requester, and not to the token', async () => {
+    const node = lab().store.guestNodes.get(vm);
+    const request = { cluster: 'lab', vmid: vm, kind: 'qemu', node, action: 'destroy', reason: 'Unused' };
+    await service.request('mira', 'POST', '/intent/deletion-requests', request);
+    edit(vm, 'sockets', '2', 'dba@pve');
+    await waitFor(vm, changes('sockets'));
+    assert.deepEqual(
+      (await read(`vmid=${vm}`)).events.filter(changes('tags')).map(({ actor }) => actor),
+      ['mira'],
+    );
+  });
+
   it('lists an operation as its task, under the user who ran it', async () => {
     const steps = [{ verb: 'snapshot', vmid: 103, options: { name: 'history' } }];
     await service.request('mira', 'POST', '/operate', { run_uuid: randomUUID(), cluster: 'lab', steps });

@@ -105,18 +105,30 @@ export class PendingTagManager {
     let tagged: ApprovalRequestRecord['tagged'] = shouldBeTagged ? 1 : 0;
     let result: AuditResult = 'succeeded';
     try {
-      await setPendingTag(cluster.api, record.node, record.kind, record.vmid, shouldBeTagged, async () => {
-        entries.push(
-          await journal.begin({
-            actor,
-            keyId,
-            action: shouldBeTagged ? 'deletion_request_mark' : 'deletion_request_unmark',
-            cluster: record.cluster,
-            target: `${record.kind}/${record.vmid}`,
-            details: { deletion_request_id: record.id, node: record.node },
-          }),
-        );
-      });
+      await setPendingTag(
+        cluster.api,
+        record.node,
+        record.kind,
+        record.vmid,
+        shouldBeTagged,
+        async (change) => {
+          entries.push(
+            await journal.begin({
+              actor,
+              keyId,
+              action: shouldBeTagged ? 'deletion_request_mark' : 'deletion_request_unmark',
+              cluster: record.cluster,
+              target: `${record.kind}/${record.vmid}`,
+              details: {
+                deletion_request_id: record.id,
+                node: record.node,
+                settings: [change],
+                proxmox_users: cluster.users,
+              },
+            }),
+          );
+        },
+      );
     } catch (error) {
       const isNotApplied =
         entries.length === 0 || (error instanceof HttpFailure && !mayHaveTakenEffect(error));

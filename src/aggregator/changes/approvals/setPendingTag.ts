@@ -1,3 +1,4 @@
+import type { SettingChange } from '../../../contract/model/history.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { sendChange } from '../guest/sendChange.ts';
@@ -21,14 +22,15 @@ export async function setPendingTag(
   kind: 'qemu' | 'lxc',
   vmid: number,
   shouldBeTagged: boolean,
-  beforeWrite: () => Promise<void>,
+  beforeWrite: (change: SettingChange) => Promise<void>,
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { values, digest } = await readGuestConfig(api, node, kind, vmid);
     const tags = parseTags(values.tags ?? '');
     if (tags.includes(pendingTag) === shouldBeTagged) return;
     const desired = shouldBeTagged ? [...tags, pendingTag] : tags.filter((tag) => tag !== pendingTag);
-    if (attempt === 1) await beforeWrite();
+    if (attempt === 1)
+      await beforeWrite({ key: 'tags', before: values.tags ?? null, after: desired.join(';') || null });
     try {
       await sendChange(api, {
         method: 'PUT',
