@@ -16,6 +16,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   restorableHeadline: '{count} {count:guest|guests} can be restored, with up to {age} of changes lost.',
   protectedHeadline:
     '{count} {count:guest keeps|guests keep} running and {count:has|have} a backup elsewhere.',
+  includesTemplates: 'This includes {count} {count:template|templates}.',
   notAffected: 'No guest has a disk or a backup there.',
   incomplete: 'Not all guests are known, so more may be affected.',
 

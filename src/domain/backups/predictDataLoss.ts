@@ -113,7 +113,19 @@ function predictGuest(guest: GuestCoverage, scenario: Scenario): GuestLoss[] {
   ];
   const sourceMs = source?.usableMs ?? source?.newestMs ?? null;
   const lostMs = sourceMs === null || isHit === false ? null : Math.max(0, lostAtMs - sourceMs);
-  return [{ cluster, vmid, kind, name, outcome, source, lostMs, notes }];
+  return [
+    {
+      cluster,
+      vmid,
+      kind,
+      name,
+      ...(guest.isTemplate === true && { isTemplate: true }),
+      outcome,
+      source,
+      lostMs,
+      notes,
+    },
+  ];
 }
 
 function explainNoSource(
@@ -262,6 +274,8 @@ export function lossVerdict({
   });
   const worst = present[0] ?? 'protected';
   const [tone, icon] = looks[!isComplete && looks[worst][0] === 'ok' ? 'unknown' : worst];
+  const count = guests.filter(({ isTemplate }) => isTemplate === true).length;
+  if (count > 0) sentences.push(messages.includesTemplates({ count }));
   if (!isComplete) sentences.push(messages.incomplete());
   return { tone, icon, sentences: sentences.length === 0 ? [messages.notAffected()] : sentences };
 }

@@ -38,16 +38,22 @@ const startupSliceMs = 120;
 
 /** A cluster with more HA resources than this is not simulated while it is loaded for the first time. */
 const largeClusterSize = 300;
-/** How soon such a cluster is checked for complete inputs after a change. */
+/** How soon such a cluster is checked for complete inputs after a change, and the delay of an early start. */
 const loadingDebounceMs = 200;
+
+/** Returns whether inputs of a cluster's simulation have yet to arrive. */
+function isLoadingCluster({ sections, ceph, configProgress }: ClusterSnapshot['cluster']): boolean {
+  const { resources, haResources, haRules, configNodes } = sections;
+  return (
+    [resources, haResources, haRules, configNodes].some(({ state }) => state === 'notLoaded') ||
+    (ceph !== null && isLoadingCeph(ceph)) ||
+    configProgress !== undefined
+  );
+}
 
 /** Returns whether a simulation would be expensive, and would soon have to be repeated with more data. */
 function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean {
-  const { resources: guests, haResources, haRules, configNodes } = cluster.sections;
-  const isLoading =
-    [guests, haResources, haRules, configNodes].some(({ state }) => state === 'notLoaded') ||
-    (cluster.ceph !== null && isLoadingCeph(cluster.ceph));
-  return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
+  return resources.length > largeClusterSize && isLoadingCluster(cluster);
 }
 
 /**
@@ -78,6 +84,7 @@ function predictRecovery(
 export class PredictionMonitor implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
+  readonly #startsEarly: boolean;
   /** The pending task of each cluster that is being evaluated or is scheduled. */
   readonly #steps = new Map<string, Disposable>();
   /** Clusters that changed during their evaluation. */
@@ -97,8 +104,10 @@ export class PredictionMonitor implements Disposable {
   /** Fires with the id of a cluster after each evaluation, regardless of the result. */
   readonly onDidFinish: Event<string> = this.#finished.event;
 
-  constructor(model: FleetModel, clock: Clock) {
+  /** @param options.startsEarly skips the delay before a loaded cluster's first evaluation, for a user who waits for it. */
+  constructor(model: FleetModel, clock: Clock, { startsEarly = false } = {}) {
     this.#model = model;
+    this.#startsEarly = startsEarly;
     this.#clock = clock;
     this.#changeDetector = new PredictionChangeDetector(model);
     this.#subscription = model.onDidChange((change) => {
@@ -162,10 +171,21 @@ export class PredictionMonitor implements Disposable {
     else {
       this.#delayed.add(clusterId);
       const isStarting = this.#isInStartupPhase(clusterId);
-      const startupDelayMs = this.#isLargeClusterAtStartup(clusterId) ? loadingDebounceMs : debounceMs;
+      const isDue = this.#isLargeClusterAtStartup(clusterId) || this.#canStartEarly(clusterId);
+      const startupDelayMs = isDue ? loadingDebounceMs : debounceMs;
       const delayMs = isStarting ? startupDelayMs : (this.#delays.get(clusterId) ?? debounceMs);
       this.#enqueue(clusterId, delayMs, () => this.#evaluate(clusterId), isStarting);
     }
+  }
+
+  #canStartEarly(clusterId: string): boolean {
+    const cluster = this.#model.cluster(clusterId);
+    return (
+      this.#startsEarly &&
+      !this.#evaluated.has(clusterId) &&
+      cluster !== undefined &&
+      !isLoadingCluster(cluster)
+    );
   }
 
   #isInStartupPhase(clusterId: string): boolean {

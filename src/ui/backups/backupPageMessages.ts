@@ -46,10 +46,6 @@ export const backupPageMessages = defineMessages('backupPage', {
   copyLine: '{place}: {state}',
 
   backedUp: 'Backed up',
-  missing: 'No usable backup',
-  atRisk: 'At risk',
-  notChecked: 'Not checked',
-  awaitingFirst: 'Awaiting first backup',
   withExcluded: 'With excluded disks',
 
   servers: 'Backup Servers',

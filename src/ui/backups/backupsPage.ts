@@ -3,6 +3,7 @@ import { joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { type BackupTotals, backupTotals, summarizeBackups } from '../../domain/backups/backupHealth.ts';
+import { backupHealthMessages as healthMessages } from '../../domain/backups/backupHealthMessages.ts';
 import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
@@ -192,23 +193,36 @@ export function backupSummary({ rows, notices, isLoading }: BackupsView): string
   return isLoading || notices.length > 0 ? messages.incomplete({ summary }) : summary;
 }
 
-function totalTiles({
-  ok,
-  total,
-  missing,
-  atRisk,
-  unknown,
-  awaitingFirst,
-  excluded,
-}: BackupTotals): (Tile | null)[] {
-  const count = (value: number, tone: Tone): Line =>
-    value === 0 ? '0' : [{ coloredText: String(value), tone }];
+/** Each count filters the table. A guest that awaits its first backup has none, as on the Overview. */
+function totalTiles(totals: BackupTotals): (Tile | null)[] {
+  const { ok, total, missing, atRisk, unknown, awaitingFirst, excluded } = totals;
+  const filtering = (coloredText: string, tone: Tone, value: string): Line => [
+    { coloredText, tone, action: { kind: 'input', name: 'filter', value } },
+  ];
+  const count = (value: number, tone: Tone, filter: string): Line =>
+    value === 0 ? '0' : filtering(String(value), tone, filter);
   return [
-    { label: messages.backedUp(), value: commonMessages.usedOfTotal({ used: ok, total }) },
-    { label: messages.missing(), value: count(missing, 'fail') },
-    { label: messages.atRisk(), value: count(atRisk, 'warn') },
-    unknown === 0 ? null : { label: messages.notChecked(), value: count(unknown, 'unknown') },
-    awaitingFirst === 0 ? null : { label: messages.awaitingFirst(), value: String(awaitingFirst) },
-    excluded === 0 ? null : { label: messages.withExcluded(), value: count(excluded, 'warn') },
+    {
+      label: messages.backedUp(),
+      value: filtering(commonMessages.usedOfTotal({ used: ok, total }), 'neutral', healthMessages.ok()),
+    },
+    {
+      label: healthMessages.missing(),
+      value: count(missing + awaitingFirst, missing > 0 ? 'fail' : 'warn', healthMessages.missing()),
+      ...(awaitingFirst > 0 && {
+        detail: filtering(
+          healthMessages.awaitingFirstCount({ count: awaitingFirst }),
+          'neutral',
+          healthMessages.awaitingFirst(),
+        ),
+      }),
+    },
+    { label: healthMessages.atRisk(), value: count(atRisk, 'warn', healthMessages.atRisk()) },
+    unknown === 0
+      ? null
+      : { label: healthMessages.unknown(), value: count(unknown, 'unknown', healthMessages.unknown()) },
+    excluded === 0
+      ? null
+      : { label: messages.withExcluded(), value: count(excluded, 'warn', messages.excludedDisks()) },
   ];
 }

@@ -11,6 +11,7 @@ import {
   placeLabel,
   reportedHealth,
 } from '../../domain/backups/backupHealth.ts';
+import { backupHealthMessages } from '../../domain/backups/backupHealthMessages.ts';
 import { restoreTestState } from '../../domain/backups/restoreTestState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
@@ -32,7 +33,7 @@ interface Column extends ListColumn {
 
 const columns: readonly Column[] = [
   { title: commonMessages.guest(), cell: guestCell },
-  { title: messages.result(), cell: resultCell },
+  { title: messages.result(), isWide: true, cell: resultCell },
   { title: messages.newest(), isTitleRequired: true, cell: newestCell },
   { title: messages.days(), cell: daysCell },
   { title: messages.copies(), cell: copiesCell },
@@ -83,7 +84,8 @@ export function searchTextOf({ clusterName, guest }: GuestBackupRow): string {
     coveredGuestLabel(guest),
     clusterName,
     backupHealthState(guest).label,
-    excludedText(guest),
+    reportedHealth(guest) === 'awaitingFirst' ? backupHealthMessages.missing() : '',
+    excludedText(guest) && `${messages.excludedDisks()} ${excludedText(guest)}`,
     guest.lastTest === undefined ? messages.notTested() : restoreTestState(guest.lastTest).label,
     ...copies,
   ]

@@ -229,9 +229,12 @@ class DataLossPage extends BasePage implements PageController {
       count > 0 ? buttons(pageButton(moreInput, backupPageMessages.showMore({ count }))) : null,
     );
     return [
-      bannerBlock(verdictBanner('verdict', verdict, headline, others.join(' ') || null)),
+      bannerBlock({
+        ...verdictBanner('verdict', verdict, headline, others.join(' ') || null),
+        isPrediction: true,
+      }),
       ...(warnings.length === 0 ? [] : [section('warnings', messages.alsoLost(), sentences(warnings))]),
-      section('limits', messages.limits(), sentences(unknown)),
+      { ...section('limits', messages.limits(), sentences(unknown)), isCollapsed: guests.length > 0 },
       ...(guests.length === 0 ? [] : [table]),
     ];
   }

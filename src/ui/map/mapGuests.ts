@@ -135,8 +135,8 @@ function toMapGuest(model: FleetModel, placement: Placement): MapGuest {
 }
 
 function noteOf({ guest, role, state, change }: Placement): string {
+  const bytes = expectedMemoryBytes(guest);
   if (role === 'arriving') {
-    const bytes = expectedMemoryBytes(guest);
     if (state.tone === 'neutral') return messages.notStarted();
     return bytes === null || state.tone !== 'busy'
       ? state.shortLabel
@@ -144,9 +144,7 @@ function noteOf({ guest, role, state, change }: Placement): string {
   }
   if (change !== undefined)
     return change.to === null ? change.state.shortLabel : messages.toNode({ node: nameText(change.to) });
-  return state.tone === 'ok' && guest.maxMemoryBytes !== null
-    ? formatBytes(guest.maxMemoryBytes)
-    : state.shortLabel;
+  return state.tone === 'ok' && bytes !== null ? formatBytes(bytes) : state.shortLabel;
 }
 
 function newGuests({ count, memoryBytes }: { count: number; memoryBytes: number }): MapGuest {

@@ -52,11 +52,9 @@ function predictedMemory(load: TargetNode, newGuestBytes: number, levels: UsageL
     return { ...unknownMemory, text: messages.memoryChange({ before, after: messages.unknownPercent() }) };
   const afterBytes = load.afterBytes + newGuestBytes;
   const afterRatio = afterBytes / maxBytes;
+  const after = formatPercent(afterRatio);
   return {
-    text:
-      afterBytes === beforeBytes
-        ? messages.memory({ percent: before })
-        : messages.memoryChange({ before, after: formatPercent(afterRatio) }),
+    text: after === before ? messages.memory({ percent: before }) : messages.memoryChange({ before, after }),
     hint: usedOfTotal(afterBytes, maxBytes),
     usedRatio: Math.min(usedRatio, afterRatio),
     addedRatio: Math.max(0, afterRatio - usedRatio),

@@ -60,6 +60,7 @@ export interface GuestCounts {
   readonly running: number;
   /** Excludes guests that are down. */
   readonly stopped: number;
+  readonly paused: number;
 }
 
 export interface FullestStorage {
@@ -83,6 +84,7 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
           total: model.index(id).ids.guest.size - counts.template,
           running: counts.running,
           stopped: counts.stopped,
+          paused: counts.paused,
         }
       : null;
   const isDownCountKnown =

@@ -179,6 +179,7 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
         ...counts(
           [unknownCount, messages.unknownCount, guests('is:unknown'), 'unknown'],
           [sum('stopped'), messages.stoppedCount, guests('is:stopped')],
+          [sum('paused'), messages.pausedCount, guests('is:paused')],
         ),
       ],
     ],

@@ -37,6 +37,7 @@ export const overviewMessages = defineMessages('overview', {
   guestsRunning: 'Guests running',
   downCount: '{count} down',
   stoppedCount: '{count} stopped',
+  pausedCount: '{count} paused',
   ofCores: 'of {cores} cores',
   ofTotal: 'of {total}',
   withBackup: 'Guests with a backup',

@@ -65,7 +65,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   quorumLost: 'The cluster will lose quorum.',
   quorumLostWithVotes: 'The cluster will lose quorum with {votes} {votes:vote|votes} left ({needed} needed).',
   resourcesRecover: 'HA will restart {count:this guest|these guests} on {count:another node|other nodes}.',
-  resourcesReassigned: '{count} {count:resource|resources} will be assigned to another node but not started.',
+  resourcesReassigned: '{count} stopped {count:guest|guests} will move to another node and stay stopped.',
   resourcesMoveByRule: '{count} {count:resource|resources} will be moved to satisfy a rule.',
   resourcesStuck: '{count} {count:resource has|resources have} no eligible node.',
   resourcesFail: '{count} {count:resource|resources} will fail to start on the node that HA selects.',

@@ -39,7 +39,7 @@ export function connect(logger: Logger, onUnauthorized: () => void): Connection 
   };
   const model = new FleetModel(clock);
   model.setConnections([{ ...server, kind: 'aggregator', tls: null }]);
-  new PredictionMonitor(model, clock);
+  new PredictionMonitor(model, clock, { startsEarly: true });
   const poller = startChangesPoller(model, clock, () => [server]);
   const catchUp: CatchUpMonitor = new CatchUpMonitor(connection, () => poller.refresh());
   return {

@@ -24,6 +24,20 @@ describe('the Backups page', () => {
       assert.ok(content().summary.includes(part), part);
   });
 
+  it('links each total to its rows, and counts a guest that awaits its first backup as without one', async () => {
+    const { content, input } = await showBackupsPage();
+    const tiles = content().blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
+    const counts: Record<string, [shown: number, listed: number]> = {};
+    for (const { label, value } of tiles) {
+      const [span] = value;
+      assert.ok(typeof span === 'object' && 'coloredText' in span && span.action?.kind === 'input', label);
+      await input(span.action.name, span.action.value);
+      counts[label] = [Number.parseInt(span.coloredText, 10), rowsOf(content()).length];
+    }
+    assert.deepEqual(counts[backupHealthMessages.missing()], [2, 2]);
+    for (const [shown, listed] of Object.values(counts)) assert.equal(listed, shown);
+  });
+
   it('filters by the state of a copy', async () => {
     const { content, input } = await showBackupsPage();
     await input('filter', backupHealthMessages.behind());

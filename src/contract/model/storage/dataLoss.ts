@@ -20,6 +20,7 @@ export const guestLossSchema = z.object({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
+  isTemplate: z.boolean().optional().catch(undefined).describe('Present only for a template.'),
   outcome: openEnum(['lost', 'needsKey', 'unprotected', 'restorable', 'protected']).describe(
     '`needsKey`: only with a key that no other cluster has. `unprotected` and `protected`: the guest is intact, without or with a remaining backup.',
   ),
