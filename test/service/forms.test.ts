@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { parseRemovalDate, removalDateIn } from '../../src/domain/snapshots/removalDate.ts';
+import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { formMessages } from '../../src/ui/forms/formMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -73,6 +74,14 @@ describe('forms', function () {
         [guest.pool, world('prod').store.resources.get(`vm:${guest.vmid}`)?.state],
         [pool, 'stopped'],
       );
+    });
+
+    it('warn that HA cannot recover a guest on local storage', async () => {
+      const form = await open('guest.createVm', 'cluster:main.prod');
+      await form.fill({ name: 'app-3', ha: 'true', storage: 'local-zfs' });
+      assert.match(form.notices('ha'), messagePattern(creationMessages.haOnLocalStorage));
+      await form.fill({ storage: 'ceph-vm' });
+      assert.equal(form.notices('ha'), '');
     });
 
     it('warn at the field about an address in use, a missing gateway and too little memory', async () => {
@@ -282,5 +291,15 @@ describe('forms', function () {
       const { verdicts } = await flows.server.intent.plan('lab', [{ op: 'ensure', kind: 'qemu', payload }]);
       assert.equal(verdicts[0]?.no_change, true);
     });
+  });
+
+  it("name the offline node if a guest's settings cannot be read", async () => {
+    await service.admin('/nodes/px-04/power', { on: false }, 'prod');
+    const { body } = await eventually(
+      () => service.request('mira', 'GET', '/intent/clusters/prod/guests/1060/settings'),
+      ({ status }) => status === 409,
+    );
+    await service.admin('/nodes/px-04/power', { on: true }, 'prod');
+    assert.equal(body.reason, 'node_offline');
   });
 });

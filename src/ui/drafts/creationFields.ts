@@ -275,6 +275,6 @@ function optionFields(fields: FormFields, { template }: Base, choices: Membershi
   // Proxmox ignores this setting for a guest that HA manages.
   if (membership.ha !== undefined) return { tags, ...membership };
   const initial = template?.onboot ?? false;
-  const onboot = fields.checkbox('onboot', { label: editMessages.onboot(), initial, width: 'third' });
+  const onboot = fields.checkbox('onboot', { label: editMessages.onboot(), initial, width: 'half' });
   return { tags, ...membership, onboot: onboot === initial ? undefined : onboot };
 }

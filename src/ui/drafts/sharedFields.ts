@@ -63,9 +63,9 @@ export function membershipFields(fields: FormFields, { pools, haGroups }: Member
           options: [{ value: '', label: messages.none() }, ...nameOptions(names)],
         }) || undefined;
   const pool = optionalSelect('pool', messages.pool(), pools);
-  const shouldStart = fields.checkbox('start', { label: messages.start(), width: 'third' });
+  const shouldStart = fields.checkbox('start', { label: messages.start(), width: 'half' });
   const isManaged =
-    haGroups !== null && fields.checkbox('ha', { label: messages.manageWithHa(), width: 'third' });
+    haGroups !== null && fields.checkbox('ha', { label: messages.manageWithHa(), width: 'half' });
   return {
     pool,
     shouldStart,

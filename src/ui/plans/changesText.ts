@@ -15,6 +15,9 @@ const labelKeys = ['vmid', 'name', 'hostname', 'newid', 'target'];
 /** The parameters that {@link cloneText} covers. */
 const cloneKeys = ['template', 'full'];
 
+/** The options that are listed for a new device. For an existing one, all that change are listed. */
+const keyOptionPattern = /^(?:ip6?|gw6?|mp)=/;
+
 /** Proxmox stores these sizes in MiB. They are not rounded, because that could hide the change. */
 export function withMemoryUnits(change: PlanChange): PlanChange {
   if (!['memory', 'swap', 'balloon'].includes(change.key)) return change;
@@ -49,7 +52,9 @@ function hardwareText({ key, before, after }: PlanChange): string | null {
   if (next === null) return null;
   const old = before === null ? null : describeSetting(key, before);
   const side = (row: typeof next, other: typeof next): string => {
-    const shared = [...other.details.split(', '), ''];
+    const shared = [...other.details.split(', '), ''].filter(
+      (option) => old !== null || !keyOptionPattern.test(option),
+    );
     const options = row.details
       .split(', ')
       .filter((option) => !shared.includes(option) && !option.startsWith('size='));

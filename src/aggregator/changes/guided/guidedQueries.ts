@@ -1,12 +1,14 @@
 import { snapshotFormat, storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { operatorPrivileges } from '../../../contract/config/pveumCommands.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type {
   GuestSettings,
   NodeResources,
   TemplateCatalog,
   TokenCheck,
 } from '../../../contract/intent/guidedChanges.ts';
+import { preconditionMessages } from '../../../contract/operate/optionValidationMessages.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
@@ -69,10 +71,14 @@ export async function readGuestSettings(api: ClusterApi, vmid: number): Promise<
   const guest = await findGuest(api, vmid);
   if (guest?.node == null)
     throw new ChangeRejectedError(404, 'guest_missing', planFindingMessages.guestMissing({ vmid }));
-  const [state, { status }, facts] = await Promise.all([
+  const facts = await new ClusterProbe(api).facts();
+  if (facts.nodes.some(({ name, online }) => name === guest.node && online === false)) {
+    const params = { guest: guestLabel({ kind: guest.type, vmid, name: guest.name }), node: guest.node };
+    throw new ChangeRejectedError(409, 'node_offline', preconditionMessages.nodeOffline(params));
+  }
+  const [state, { status }] = await Promise.all([
     readGuestState(api, guest.node, guest.type, vmid),
     readGuestStatus(api, guest.node, guest.type, vmid),
-    new ClusterProbe(api).facts(),
   ]);
   const hardware = describeHardware(guest.type, state, hasArmCpu(facts, guest.node));
   return { ...editableSettings(guest.type, state.next), status, hardware };

@@ -164,7 +164,7 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
         : {
             verdict: checkResult.status === 'failed' ? 'refused' : 'skipped',
             reason: checkResult.reason,
-            message: redactText(checkResult.message),
+            message: redactText(describeRefusal(checkResult)),
           };
   });
   return results;
@@ -226,6 +226,11 @@ async function selfStopBlocker(
   const guest = await orNull(readGuestSubject(api, vmid));
   if (guest === null || guest.status !== 'running') return null;
   return ownGuestBlocker(api, guest);
+}
+
+/** Returns why a step cannot run, for a check that has not tried to run it. */
+export function describeRefusal({ message }: Pick<StepRejection, 'message'>): string {
+  return message.replace(` ${changeServiceMessages.stepChangedNothing()}`, '');
 }
 
 function rejectStep(reason: string, cause: string, nextStep?: string): StepRejection {

@@ -19,7 +19,7 @@ import { parseSentRecord, type SentRecord, unsentRecord } from '../runs/sentReco
 import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
-import { type CheckOptions, checkStep, type ParsedStep } from './checkStep.ts';
+import { type CheckOptions, checkStep, describeRefusal, type ParsedStep } from './checkStep.ts';
 import type { FollowUpContext } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
@@ -128,9 +128,7 @@ function liveFollowUp(
     async findRefusal(name, operation) {
       const subject = { vmid, node, name: null };
       const result = await checkStep({ name, operation, options: {}, subject, expectedName: null }, options);
-      return 'subject' in result
-        ? null
-        : result.message.replace(` ${changeServiceMessages.stepChangedNothing()}`, '');
+      return 'subject' in result ? null : describeRefusal(result);
     },
     async requestDeletion(guest, reason) {
       const { id } = await options.withStoreRetry(() =>

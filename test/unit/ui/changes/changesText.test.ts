@@ -20,6 +20,11 @@ describe('the summary of a planned change', () => {
     assert.equal(created({ ...clone, full: '0' }), messages.linkedClone({ template: 900 }));
   });
 
+  it('names the address of a new network device and the path of a new mount point', () => {
+    const text = created({ net1: 'name=eth1,bridge=vmbr0,ip=192.0.2.5/24', mp0: 'local:8,mp=/srv/data' });
+    assert.match(text, /192\.0\.2\.5\/24.*\/srv\/data/);
+  });
+
   it('names only the tags that are added or removed', () => {
     assert.equal(
       retagged('infra;old', 'dns;infra'),
