@@ -236,9 +236,11 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
     .filter((line) => line !== null)
     .join('\n');
   const facts = [
-    request.action === 'destroy'
-      ? null
-      : { text: withSnapshot(messages.name(), request), shorterTexts: [messages.name()] },
+    {
+      text: withSnapshot(messages.name(), request),
+      shorterTexts: [messages.name()],
+      isOptional: request.action === 'destroy',
+    },
     cluster,
     { text: approvalViewMessages.byUser({ user }), isOptional: request.state !== 'pending' },
     { text: age ?? '', isOptional: true },

@@ -2,6 +2,8 @@ import { delay } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Line } from '../../contract/page.ts';
+import { toneRank } from '../../contract/stateView.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
 import { SortedRows } from '../table/sortedRows.ts';
@@ -233,7 +235,13 @@ export class GuestList implements Disposable {
     const sort = sortOf(this.#view);
     const column = guestColumns.find(({ id }) => id === sort?.column);
     const source = this.index.filter;
-    if (column === undefined) return { source, order: null };
+    if (column === undefined)
+      return {
+        source,
+        order: source.flagCounts.has('outage')
+          ? yield* this.#sorter.sort(source.rows, problemRank, false)
+          : null,
+      };
     return {
       source,
       order: yield* this.#sorter.sort(source.rows, column.sortKey, sort?.isDescending === true),
@@ -269,6 +277,11 @@ export class GuestList implements Disposable {
       isSmall || this.#needs('addresses') ? all : visibleClusters,
     );
   }
+}
+
+/** During an outage, the default order starts with the guests that have a problem, most severe first. */
+function problemRank({ state: { tone } }: GuestRow): number {
+  return isProblemTone(tone) ? -toneRank[tone] : 0;
 }
 
 function clustersOf(rows: readonly GuestRow[]): GuestRow['owner']['entry'][] {

@@ -109,7 +109,7 @@ export function termsOf({ preset, query }: GuestView): SearchTerm[] {
   return [...parseQuery(guestPresets[preset].query), ...terms];
 }
 
-/** Returns the order of a view; `null` is by cluster and VMID. */
+/** Returns the order of a view; `null` is by cluster and VMID, with problems first during an outage. */
 export function sortOf({ preset, sort }: GuestView): GuestSort | null {
   return sort ?? guestPresets[preset].sort;
 }

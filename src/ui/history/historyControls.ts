@@ -138,14 +138,15 @@ function guestOptions(
   const names = new Map<number, string | null>();
   for (const { event } of snapshot.events)
     if (event.vmid !== null) names.set(event.vmid, event.name ?? names.get(event.vmid) ?? null);
-  const [firstEntry] = entries;
   return [...names]
     .sort(([a], [b]) => a - b)
     .map(([vmid, name]) => {
-      const current = firstEntry && model.guest(model.guestId(firstEntry.id, vmid));
-      return {
-        value: String(vmid),
-        label: recordedGuestLabel(vmid, name, current),
-      };
+      const [current, namesake] = entries.flatMap(({ id }) => model.guest(model.guestId(id, vmid)) ?? []);
+      // The filter selects the VMID in every cluster, so a shared one has no name.
+      const label =
+        namesake === undefined
+          ? recordedGuestLabel(vmid, name, current)
+          : recordedGuestLabel(vmid, null, undefined);
+      return { value: String(vmid), label };
     });
 }

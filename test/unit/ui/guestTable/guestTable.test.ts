@@ -58,6 +58,16 @@ describe('the guest table', () => {
       }
     });
 
+  it('lists the guests that are down first, until the user sorts', async () => {
+    const nodes = [buildNode('pve1'), buildNode('pve2'), buildOfflineNode('pve3', builtAtMs)];
+    const list = [guest(101), guest(102, { node: 'pve2' }), guest(103, { node: 'pve3' })];
+    const fixture = openModel({ c: { ...buildFleet(), resources: [], rules: [], nodes, guests: list } });
+    const shown = await new TableFixture(fixture).settle();
+    assert.deepEqual(shown.vmids, [103, 101, 102]);
+    await shown.send('sort', 'node');
+    assert.deepEqual(shown.vmids, [101, 102, 103]);
+  });
+
   it('finds the same guests as the search', async () => {
     const { shown, model } = await open();
     for (const query of [
