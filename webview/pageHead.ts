@@ -68,6 +68,18 @@ export function renderTabs({ tabs }: PageHead): TemplateResult | typeof nothing 
   )}</div>`;
 }
 
+let revealedTabs = '';
+
+/** Scrolls the selected tab into view when the tabs change, because a phone shows them in one row. */
+export function revealSelectedTab(): void {
+  const tab = document.querySelector<HTMLElement>('.page-tabs [aria-selected="true"]');
+  const row = tab?.parentElement;
+  const tabs = `${row?.textContent} ${tab?.textContent}`;
+  if (tabs === revealedTabs) return;
+  revealedTabs = tabs;
+  if (tab !== null && row != null) row.scrollLeft = tab.offsetLeft - (row.clientWidth - tab.offsetWidth) / 2;
+}
+
 function problemIcon(tone: Tone): TemplateResult {
   const [icon, label] =
     tone === 'fail' ? ['error', webviewMessages.hasCritical()] : ['warning', webviewMessages.hasWarning()];

@@ -6,7 +6,7 @@ import { renderBlock } from './blocks.ts';
 import { focusFilterOnSlash } from './controls.ts';
 import { type PageBridge, send, setBridge } from './host.ts';
 import { skipLink } from './links.ts';
-import { renderNavigation, renderTabs, renderTitleBar } from './pageHead.ts';
+import { renderNavigation, renderTabs, renderTitleBar, revealSelectedTab } from './pageHead.ts';
 import { rowContext } from './rowContext.ts';
 import { toneIcon } from './stateBadge.ts';
 import { renderTiles } from './tiles.ts';
@@ -123,6 +123,7 @@ function showHead(head: PageHead): void {
       menuTags,
     });
   draw('head', renderHead(head));
+  revealSelectedTab();
   // Screen readers announce critical banners immediately, and everything else politely.
   const critical = head.banners.filter(({ tone }) => tone === 'fail');
   announce(

@@ -103,7 +103,7 @@ export async function startSite(extraSpecs: readonly ClusterSpec[] = []) {
   };
 }
 
-/** Returns a screen's accessibility violations, and whether it scrolls sideways. */
+/** Returns a screen's accessibility violations, and whether it scrolls sideways or has overlapping rows. */
 export async function screenFaults(page: Page, name: string): Promise<string[]> {
   const faults = await axeViolations(page);
   const width = page.viewportSize()?.width ?? 0;
@@ -114,6 +114,9 @@ export async function screenFaults(page: Page, name: string): Promise<string[]> 
     });
   if (Number(await page.evaluate('document.documentElement.scrollWidth')) > width)
     faults.push('scrolls sideways');
+  const overlaps =
+    "[...document.querySelectorAll('main tbody tr')].some((row) => row.scrollHeight > row.offsetHeight + 12)";
+  if (await page.evaluate(overlaps)) faults.push('has rows that overlap');
   return faults.map((fault) => `${name}: ${fault}`);
 }
 

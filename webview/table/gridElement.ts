@@ -8,7 +8,6 @@ import { gridTemplate } from './gridTemplate.ts';
 
 /** Extra rows above and below the viewport, so that scrolling shows no gaps while the next rows are requested. */
 const overscanRows = 12;
-const headerRows = 1;
 const minHeightPx = 240;
 const maxBottomPx = 130;
 
@@ -23,6 +22,8 @@ export class GridElement extends HTMLElement {
   #anchor = 0;
   #rowPx = 26;
   #heightPx = Math.max(minHeightPx, window.innerHeight);
+  /** A phone shows no header. */
+  #headerPx = 0;
   /** Until the user scrolls or moves in a long list, only the visible rows are drawn, which keeps typing fast. */
   #isAtStart = true;
   #pendingRequest = '';
@@ -85,7 +86,7 @@ export class GridElement extends HTMLElement {
     const { firstRow, rows, rowCount } = this.#grid;
     const isClipped = this.#isAtStart && firstRow === 0 && rowCount > rows.length;
     const grid = isClipped
-      ? { ...this.#grid, rows: rows.slice(0, Math.ceil(this.#heightPx / this.#rowPx) - headerRows) }
+      ? { ...this.#grid, rows: rows.slice(0, Math.ceil((this.#heightPx - this.#headerPx) / this.#rowPx)) }
       : this.#grid;
     render(gridTemplate(grid, { active: this.#active, rowPx: this.#rowPx, send }), this);
     // The rows are a single tab stop.
@@ -112,6 +113,7 @@ export class GridElement extends HTMLElement {
     const heightPx = Math.max(minHeightPx, Math.floor(window.innerHeight - topPx - notesPx - bottomPx));
     scroller.style.maxHeight = `${heightPx}px`;
     const rowPx = this.querySelector('tr[data-id]')?.getBoundingClientRect().height ?? 0;
+    this.#headerPx = this.querySelector('thead')?.offsetHeight ?? 0;
     if (heightPx !== this.#heightPx || (rowPx > 0 && rowPx !== this.#rowPx)) {
       this.#heightPx = heightPx;
       if (rowPx > 0) this.#rowPx = rowPx;
