@@ -1,6 +1,5 @@
 // Builds the VSIX, the npm archive and, where possible, the Debian package in the project folder, with their checksums.
 // With --release, it first checks that the checkout is ready to be released.
-
 import { copyFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { announce, rootDir, withLock } from './lib/base.mjs';
