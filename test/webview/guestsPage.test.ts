@@ -93,7 +93,7 @@ describe('the Guests page', () => {
   it('shows the tooltip of the cell under the pointer, also after its row has changed', async () => {
     const cell = shown.page.locator('tbody th').first();
     await cell.hover();
-    assert.match((await cell.getAttribute('title')) ?? '', /\b100\b/);
+    assert.match((await cell.getAttribute('title')) ?? '', /\b103\b/);
     await controller.handle({ kind: 'input', name: 'guests.filter', value: 'cluster:prod :250' });
     await exchange();
     assert.match((await cell.getAttribute('title')) ?? '', /\b250\b/);
@@ -115,6 +115,9 @@ describe('the Guests page', () => {
   });
 
   it('selects rows from the keyboard and runs an operation on them', async () => {
+    // The default order would start with the guests that are down.
+    await controller.handle({ kind: 'input', name: 'guests.sort', value: 'cluster' });
+    await exchange();
     await shown.page.getByRole('grid').focus();
     await press(
       'Home',
