@@ -108,7 +108,12 @@ export class SafetyMonitor {
     } else if (template.startsWith('/cluster/ceph')) {
       if (this.#isNooutSet === (params.value === '1')) this.#report('stepRepeated', `noout=${params.value}`);
     } else if (template.endsWith('/migrate')) {
-      const isMoving = truth.guests.get(vmid)?.lock === 'migrate' || live.behavior.isBusy(vmid);
+      // A reboot by the second administrator also keeps a guest busy, which is no earlier migration.
+      const isShuttingDown = [...truth.tasks.all].some(
+        (task) => task.id === id && task.type.endsWith('shutdown') && task.endtime === undefined,
+      );
+      const isMoving =
+        truth.guests.get(vmid)?.lock === 'migrate' || (live.behavior.isBusy(vmid) && !isShuttingDown);
       if (this.#isGoingDown(String(params.target)))
         this.#report('migrationBroken', `${vmid} was sent to ${params.target}, which was shutting down`);
       if (isFromRun && (isMoving || truth.store.guestNodes.get(vmid) === params.target))
