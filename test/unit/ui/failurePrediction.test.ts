@@ -224,6 +224,28 @@ describe('node failure tolerance', () => {
     model.dispose();
     assert.equal(clock.pendingTimers, 0);
   });
+
+  it('is evaluated early on request, but only for a cluster that has loaded', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const { cluster, nodes, resources, guests } = snapshotWith();
+    const models = [cluster, { ...cluster, configProgress: { loaded: 1, total: 3 } }].map((record) => {
+      const model = new FleetModel(clock);
+      const connection = new FakeConnection({
+        clusters: [record],
+        nodes: [...nodes],
+        resources: [...resources],
+        guests: [...guests],
+      });
+      model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+      new PredictionMonitor(model, clock, { startsEarly: true });
+      return model;
+    });
+    await clock.advance(500);
+    assert.deepEqual(
+      models.map((model) => model.failureTolerance(model.clusters()[0]?.id ?? '')?.code),
+      [failureToleranceMessages.tolerated.code, undefined],
+    );
+  });
 });
 
 describe('predictions for a cluster that is slow to evaluate', () => {

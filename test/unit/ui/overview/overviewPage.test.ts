@@ -91,7 +91,8 @@ describe('the Overview', () => {
     const template = buildGuest(900, { cluster: 'a', template: true, status: 'stopped' });
     const locked = buildGuest(901, { cluster: 'a', lock: 'backup', haManaged: 'notManaged' });
     const site = buildSite('a');
-    const view = openOverview({ ...site, guests: [...site.guests, template, locked] }, failing);
+    const paused = buildGuest(902, { cluster: 'a', status: 'paused', haManaged: 'notManaged' });
+    const view = openOverview({ ...site, guests: [...site.guests, template, locked, paused] }, failing);
     assert.deepEqual(
       [messages.votes(), messages.running(), messages.down(), commonMessages.cpu()].map((title) =>
         view.column(title),
@@ -109,7 +110,7 @@ describe('the Overview', () => {
     ]);
     assert.deepEqual(view.tile(messages.guestsRunning()), [
       '26',
-      `${messages.downCount({ count: 4 })}, ${messages.stoppedCount({ count: 3 })}`,
+      `${messages.downCount({ count: 4 })}, ${messages.stoppedCount({ count: 3 })}, ${messages.pausedCount({ count: 1 })}`,
     ]);
     assert.deepEqual(view.tile(commonMessages.cpu()), ['45%', messages.ofCores({ cores: 112 })]);
   });
