@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { StepCheck } from '../../src/contract/operate/operationRoutes.ts';
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
@@ -73,7 +74,9 @@ describe('the result of an operation', () => {
       cluster: 'prod',
       steps: [{ options: {}, ...step }],
     });
-    assert.deepEqual(checked.body.results, [{ verdict: 'refused', reason, message }]);
+    // A check has not tried the step, so it gives only the cause.
+    const cause = message?.replace(` ${changeServiceMessages.stepChangedNothing()}`, '');
+    assert.deepEqual(checked.body.results, [{ verdict: 'refused', reason, message: cause }]);
     return reason;
   };
 
