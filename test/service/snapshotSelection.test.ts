@@ -31,6 +31,9 @@ describe('the snapshots of a selection', function () {
       () => flows.server.intent.run('take'),
       (run) => run?.overall === 'succeeded',
     );
+    // A poll may have seen a guest while its snapshot locked it, and an action skips locked guests.
+    await flows.server.connection.refresh();
+    await flows.until(() => [110, 111].every((vmid) => flows.context.model.guest(id(vmid))?.lock === null));
     page = createPage(flows.context, 'proxbox.guests', '') ?? assert.fail();
     page.setVisible?.(true);
     flows.context.host.activePageKey = () => page.pageKey;
