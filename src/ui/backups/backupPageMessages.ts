@@ -45,7 +45,6 @@ export const backupPageMessages = defineMessages('backupPage', {
     'In the last 30 days, a tall bar is a verified backup and a short bar an unverified one. A triangle is an unusable backup.',
   copyLine: '{place}: {state}',
 
-  backedUp: 'Backed up',
   withExcluded: 'With excluded disks',
 
   servers: 'Backup Servers',

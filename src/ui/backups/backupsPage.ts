@@ -203,7 +203,7 @@ function totalTiles(totals: BackupTotals): (Tile | null)[] {
     value === 0 ? '0' : filtering(String(value), tone, filter);
   return [
     {
-      label: messages.backedUp(),
+      label: healthMessages.ok(),
       value: filtering(commonMessages.usedOfTotal({ used: ok, total }), 'neutral', healthMessages.ok()),
     },
     {
