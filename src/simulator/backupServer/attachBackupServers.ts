@@ -1,7 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
-import { storeBackup } from '../world/backups.ts';
+import { backedUpDisks, parseSavedConfig, storeBackup } from '../world/backups.ts';
 import type { SimCluster } from '../world/model.ts';
 import type { SimStorage } from '../world/storage.ts';
+import type { BackupMetadata } from '../world/volumes.ts';
 import { type BackupServerListener, listenAsBackupServer } from './backupServerListener.ts';
 import { SimBackupServer, type SimSnapshot } from './simBackupServer.ts';
 
@@ -49,7 +50,7 @@ export async function startBackupServers(
   const step = (): void => {
     follow();
     for (const server of [main, offsite])
-      for (const job of server.jobs) if (server.nextRun(job) <= server.now) server.run(job);
+      for (const job of server.jobs) if (server.isDue(job)) server.run(job);
   };
   main.beforeRequest = step;
   offsite.beforeRequest = step;
@@ -77,7 +78,7 @@ function addHistory(cluster: SimCluster, { storage }: SimStorage): void {
 }
 
 /** Makes the datastore hold the backups of a storage, and the storage show their verifications. */
-function followStorage(server: SimBackupServer, cluster: SimCluster, storage: SimStorage): void {
+export function followStorage(server: SimBackupServer, cluster: SimCluster, storage: SimStorage): void {
   const { datastore: name, namespace, username } = storage.configuration;
   const datastore = server.datastore(String(name));
   const prefix = namespace === undefined ? '' : `${namespace}/`;
@@ -90,7 +91,7 @@ function followStorage(server: SimBackupServer, cluster: SimCluster, storage: Si
   for (const { vmid, ctime: time, sizeBytes, backup } of cluster.volumes.listByStorage('', storage.storage)) {
     if (backup === undefined) continue;
     const path = `${prefix}${backup.type === 'qemu' ? 'vm' : 'ct'}/${vmid}`;
-    const snapshot = previous.get(`${path} ${time}`) ?? { time };
+    const snapshot = previous.get(`${path} ${time}`) ?? { time, archives: archivesOf(backup) };
     snapshot.size = sizeBytes === 1 ? undefined : sizeBytes;
     snapshot.isCorrupt = backup.damage !== undefined;
     if (snapshot.verification !== undefined) backup.verification = snapshot.verification.state;
@@ -98,4 +99,14 @@ function followStorage(server: SimBackupServer, cluster: SimCluster, storage: Si
   }
   datastore.usedBytes = storage.usedBytes.get('') ?? 0;
   datastore.totalBytes = storage.totalBytes;
+}
+
+/** A container's mount points are all in one archive, so only a VM's file list shows its disks. */
+function archivesOf({ type, config }: BackupMetadata): string[] {
+  if (type === 'lxc') return ['pct.conf.blob', 'root.pxar.didx', 'catalog.pcat1.didx'];
+  const disks = backedUpDisks(type, parseSavedConfig(config));
+  return [
+    'qemu-server.conf.blob',
+    ...disks.map(({ key }) => `drive-${key}${key === 'tpmstate0' ? '-backup' : ''}.img.fidx`),
+  ];
 }

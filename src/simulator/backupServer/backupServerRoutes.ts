@@ -1,5 +1,6 @@
 import { PveError } from '../pveError.ts';
-import type { SimBackupServer, SimDatastore, SimJob, SimSnapshot } from './simBackupServer.ts';
+import { networkRows, nodeStatus } from './machineReplies.ts';
+import type { SimBackupServer, SimDatastore, SimJob, SimSnapshot, SimTask } from './simBackupServer.ts';
 
 /** The read-only API of a simulated backup server. Like the real one, it refuses unknown parameters. */
 
@@ -10,7 +11,27 @@ const auditPrivileges = { 'Datastore.Audit': true, 'Sys.Audit': true };
 const routes: Readonly<Record<string, readonly [parameters: readonly string[], handle: Handler]>> = {
   '/version': [[], ({ version }) => ({ version, release: '3', repoid: 'bc863d45e' })],
   '/nodes/localhost/identity': [[], (server) => since(server, 4.2, { 'pbs-instance-id': server.instanceId })],
-  '/nodes/localhost/status': [[], (server) => audited(server, { info: { fingerprint: server.fingerprint } })],
+  '/nodes/localhost/status': [[], (server) => audited(server, nodeStatus(server))],
+  '/nodes/localhost/network': [[], (server) => audited(server, networkRows(server))],
+  '/config/datastore': [
+    [],
+    (server) =>
+      visibleDatastores(server).map(([name, { path, bucket, mountStatus, maintenance }]) => ({
+        name,
+        path: path ?? `/mnt/datastore/${name}`,
+        'maintenance-mode': maintenance,
+        ...(bucket !== undefined && { backend: `bucket=${bucket},client=cloud,type=s3` }),
+        ...(mountStatus !== 'nonremovable' && { 'backing-device': '7c1e52a4-90b3-4d6f-8a27-3f5b0c9d1e68' }),
+      })),
+  ],
+  '/config/s3': [
+    [],
+    (server) => {
+      const hasBucket = visibleDatastores(server).some(([, { bucket }]) => bucket !== undefined);
+      const client = { id: 'cloud', endpoint: '{{bucket}}.s3.{{region}}.example.net', region: 'eu-1' };
+      return since(server, 4, hasBucket ? [client] : []);
+    },
+  ],
   '/access/permissions': [
     [],
     ({ role }) => {
@@ -23,11 +44,12 @@ const routes: Readonly<Record<string, readonly [parameters: readonly string[], h
   '/admin/datastore': [
     [],
     (server) =>
-      visibleDatastores(server).map(([store, { maintenance, mountStatus }]) => ({
+      visibleDatastores(server).map(([store, { maintenance, mountStatus, bucket }]) => ({
         store,
         comment: null,
         maintenance,
         ...(Number(server.version) >= 3.3 && { 'mount-status': mountStatus }),
+        ...(Number(server.version) >= 4.2 && { 'backend-type': bucket === undefined ? 'filesystem' : 's3' }),
       })),
   ],
   '/status/datastore-usage': [
@@ -102,11 +124,13 @@ const routes: Readonly<Record<string, readonly [parameters: readonly string[], h
   '/admin/prune': [['store'], (server) => jobRows(server, 'prune')],
   '/admin/gc': [['store'], (server) => since(server, 3.2, garbageCollections(server))],
   '/nodes/localhost/tasks': [
-    ['start', 'limit', 'running', 'since', 'until', 'store', 'typefilter', 'errors'],
+    ['start', 'limit', 'running', 'since', 'until', 'store', 'typefilter', 'errors', 'statusfilter'],
     ({ tasks, role }, query) =>
       (role === 'none' ? [] : tasks)
         .filter(({ worker_type: type }) => type.includes(query.get('typefilter') ?? ''))
-        .filter(({ worker_id: id }) => !query.has('store') || id.split(':')[0] === query.get('store'))
+        .filter((task) => !query.has('store') || storeOf(task) === query.get('store'))
+        .filter(({ endtime }) => endtime === undefined || !['1', 'true'].includes(query.get('running') ?? ''))
+        .filter((task) => hasRequestedState(task, query))
         .filter(({ starttime }) => starttime >= Number(query.get('since') ?? 0))
         .slice(0, Number(query.get('limit') ?? 50) || undefined),
   ],
@@ -128,6 +152,19 @@ export function answerBackupServer(server: SimBackupServer, path: string, query:
   const unknown = [...query.keys()].find((name) => !route[0].includes(name));
   if (unknown !== undefined) throw unknownParameter(unknown);
   return route[1](server, query, decodeURIComponent(store));
+}
+
+/** A running task counts as an error, but matches no `statusfilter`. */
+function hasRequestedState({ status }: SimTask, query: URLSearchParams): boolean {
+  if (status === 'OK' && ['1', 'true'].includes(query.get('errors') ?? '')) return false;
+  if (!query.has('statusfilter')) return true;
+  if (status === undefined) return false;
+  const state = /^(?:OK$|unknown$|WARNING(?=S: ))/.exec(status)?.[0].toLowerCase() ?? 'error';
+  return query.getAll('statusfilter').includes(state);
+}
+
+function storeOf({ worker_type: type, worker_id: id }: SimTask): string | undefined {
+  return id.split(':')[type === 'syncjob' ? 2 : 0];
 }
 
 function notFound(): PveError {
@@ -191,12 +228,16 @@ function groupsIn(server: SimBackupServer, store: string, query: URLSearchParams
 function filesOf({
   size,
   fingerprint,
+  archives = ['qemu-server.conf.blob', 'drive-scsi0.img.fidx'],
 }: SimSnapshot): { filename: string; size?: number; 'crypt-mode'?: string }[] {
-  if (size === undefined) return [{ filename: 'qemu-server.conf.blob' }];
+  if (size === undefined) return archives.slice(0, 1).map((filename) => ({ filename }));
   const mode = fingerprint === undefined ? 'none' : 'encrypt';
   return [
-    { filename: 'qemu-server.conf.blob', size: 400, 'crypt-mode': mode },
-    { filename: 'drive-scsi0.img.fidx', size, 'crypt-mode': mode },
+    ...archives.map((filename, index) => ({
+      filename,
+      size: index === 0 ? 400 : Math.floor(size / (archives.length - 1)),
+      'crypt-mode': mode,
+    })),
     {
       filename: 'index.json.blob',
       size: 500,
@@ -215,8 +256,7 @@ function jobRows(
     .map((job) => ({
       id: job.id,
       store: job.store,
-      schedule: 'daily',
-      'next-run': server.nextRun(job),
+      ...(!job.isManual && { schedule: 'daily', 'next-run': server.nextRun(job) }),
       'last-run-upid': job.lastTask?.upid,
       'last-run-state': job.lastTask?.status,
       'last-run-endtime': job.lastTask?.endtime,

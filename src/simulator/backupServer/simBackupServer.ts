@@ -9,6 +9,8 @@ export interface SimSnapshot {
   size?: number | undefined;
   fingerprint?: string | undefined;
   verification?: { readonly state: 'ok' | 'failed'; readonly upid: string } | undefined;
+  /** The configuration file and the data archives. Default: those of a VM with one disk. */
+  archives?: readonly string[];
   /** Whether a chunk is damaged. Only a verification shows that. */
   isCorrupt?: boolean;
 }
@@ -25,6 +27,10 @@ export interface SimDatastore {
   totalBytes: number;
   maintenance?: string | undefined;
   mountStatus: 'nonremovable' | 'mounted' | 'notmounted';
+  /** Default: below `/mnt/datastore`. */
+  path?: string;
+  /** The S3 bucket that has its data. The path and the sizes are then those of the local cache. */
+  bucket?: string;
   /** The task of the last garbage collection that succeeded. */
   gcUpid?: string;
 }
@@ -44,6 +50,8 @@ export interface SimJob {
   readonly store: string;
   readonly createdAt: number;
   lastTask?: SimTask;
+  /** Whether it has no schedule. */
+  isManual?: boolean;
   /** For a sync. Without `remote`, the other datastore is on the same server. */
   readonly sync?: {
     readonly remote?: SimBackupServer;
@@ -54,6 +62,17 @@ export interface SimJob {
     /** The groups that the job's credential cannot see. The job still reports OK. */
     hiddenGroups?: readonly string[];
   };
+}
+
+/** The physical or virtual machine of a server, as its operating system sees it. */
+export interface SimMachine {
+  readonly cpuModel: string;
+  readonly cores: number;
+  readonly memoryBytes: number;
+  readonly bootedAt: number;
+  readonly addresses: readonly string[];
+  readonly rootBytes: number;
+  readonly usedRootBytes: number;
 }
 
 /** The roles of the token. `monitor` has Audit and RemoteAudit. */
@@ -82,6 +101,8 @@ export class SimBackupServer {
   version = '4.2';
   fingerprint: string;
   host = '192.0.2.61';
+  /** What differs from a separate physical machine whose only address is `host`. */
+  machine: Partial<SimMachine> = {};
   role: SimRole = 'monitor';
   /** `down` drops connections, and `hanging` never responds. */
   fault: 'none' | 'down' | 'hanging' = 'none';
@@ -136,7 +157,7 @@ export class SimBackupServer {
 
   /** Runs a job. @param error makes it fail without any effect. */
   run(job: SimJob, { at = this.now, error }: { readonly at?: number; readonly error?: string } = {}): void {
-    const workerId = job.type === 'verify' ? `${job.store}:${job.id}` : job.store;
+    const workerId = workerIdOf(job);
     const upid = this.#upid(workerTypes[job.type], workerId, at);
     if (error === undefined && job.type === 'sync') this.#sync(job);
     if (error === undefined && job.type === 'gc') this.datastore(job.store).gcUpid = upid;
@@ -150,6 +171,28 @@ export class SimBackupServer {
       status,
     };
     this.tasks.unshift(job.lastTask);
+  }
+
+  /** Starts a run that never ends. It holds the job's lock, so no other run starts. */
+  hang(job: SimJob, at = this.now): void {
+    job.lastTask = this.addTask({
+      worker_type: workerTypes[job.type],
+      worker_id: workerIdOf(job),
+      starttime: at,
+    });
+  }
+
+  /** Whether the scheduler starts a job now. */
+  isDue(job: SimJob): boolean {
+    const isRunning = job.lastTask !== undefined && job.lastTask.endtime === undefined;
+    return !job.isManual && !isRunning && this.nextRun(job) <= this.now;
+  }
+
+  /** Lists a task, such as a client's backup. */
+  addTask(fields: Omit<SimTask, 'upid'>): SimTask {
+    const task = { ...fields, upid: this.#upid(fields.worker_type, fields.worker_id, fields.starttime) };
+    this.tasks.unshift(task);
+    return task;
   }
 
   /** Verifies a whole datastore by hand, including the snapshots that have a result. */
@@ -195,4 +238,10 @@ export class SimBackupServer {
       }
     }
   }
+}
+
+function workerIdOf({ type, id, store, sync }: SimJob): string {
+  if (sync !== undefined)
+    return [sync.remote?.name ?? '-', sync.remoteStore, store, sync.ns ?? '', id].join(':');
+  return type === 'verify' ? `${store}:${id}` : store;
 }

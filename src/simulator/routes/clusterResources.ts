@@ -1,7 +1,7 @@
 import { parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
-import { isOnNode, type SimStorage } from '../world/storage.ts';
+import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
 import { hasGuestStats, nodeStats } from './stats.ts';
 
@@ -116,7 +116,7 @@ function storageRows({ view, hasPrivilege }: RouteContext): Row[] {
       };
       if (view.hasReportOf(node) && !storage.isUnreachable) {
         row.status = 'available';
-        row.maxdisk = storage.totalBytes;
+        row.maxdisk = totalBytesOn(storage, node.name);
         row.disk = usedBytes(storage, node.name);
       }
       rows.push(row);

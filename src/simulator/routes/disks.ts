@@ -1,41 +1,41 @@
 import { PveError } from '../pveError.ts';
-import type { SimCluster } from '../world/model.ts';
-import { isOnNode, type SimStorage } from '../world/storage.ts';
+import type { SimCluster, SimNode } from '../world/model.ts';
+import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { usedBytes } from './clusterResources.ts';
+import { poolDiskRows, vdevPaths } from './poolDisks.ts';
 import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 const metadataBytes = 1024 ** 3;
 
-/** Routes for a node's ZFS pools, thin pools and physical disks. Every node has two mirrored SSDs. */
+/** Routes for a node's ZFS pools, thin pools and physical disks. By default, a node has two mirrored SSDs. */
 export const diskRoutes: readonly Route[] = [
   get('/nodes/{node}/disks/zfs', ['/', 'Sys.Audit'], (context) => {
-    const { name: node, diskFaults } = nodeFromPath(context);
+    const node = nodeFromPath(context);
+    const health = node.diskFaults.poolHealth ?? 'ONLINE';
     return reply(
-      [...zfsPoolsOf(context.view.cluster, node)].map(([name, storage]) => {
-        const size = storage.totalBytes;
-        const alloc = usedBytes(storage, node);
-        return {
-          name,
-          health: diskFaults.poolHealth ?? 'ONLINE',
-          size,
-          alloc,
-          free: size - alloc,
-          frag: 9,
-          dedup: 1,
-        };
-      }),
+      [...zfsPoolsOf(context.view.cluster, node)].map(([name, { size, alloc }]) => ({
+        name,
+        health,
+        size,
+        alloc,
+        free: size - alloc,
+        frag: 9,
+        dedup: 1,
+      })),
     );
   }),
   get('/nodes/{node}/disks/zfs/{name}', ['/', 'Sys.Audit'], (context) => {
-    const { name: node, nodeId, diskFaults } = nodeFromPath(context);
+    const node = nodeFromPath(context);
+    const { diskFaults } = node;
     const name = context.parameters.name ?? '';
-    if (!zfsPoolsOf(context.view.cluster, node).has(name))
+    const pool = zfsPoolsOf(context.view.cluster, node).get(name);
+    if (pool === undefined)
       throw new PveError(500, `command '/sbin/zpool status -P ${name}' failed: exit code 1\n`);
     const state = diskFaults.poolHealth ?? 'ONLINE';
     // A mirror is degraded without its second disk, and stops working without both.
-    const disks = [0, 1].map((index) =>
+    const disks = pool.devices.map((device, index) =>
       vdev(
-        `/dev/disk/by-id/nvme-Simulated_NVMe_SSD_SIM${nodeId}0${index}-part3`,
+        device,
         state === 'ONLINE' || (state === 'DEGRADED' && index === 0)
           ? (diskFaults.survivorState ?? 'ONLINE')
           : 'FAULTED',
@@ -56,7 +56,7 @@ export const diskRoutes: readonly Route[] = [
       storagesOf(context.view.cluster, node, 'lvmthin').map((storage) => ({
         vg: storage.configuration.vgname ?? 'pve',
         lv: storage.configuration.thinpool ?? 'data',
-        lv_size: storage.totalBytes,
+        lv_size: totalBytesOn(storage, node),
         used: usedBytes(storage, node),
         metadata_size: metadataBytes,
         metadata_used: Math.floor(metadataBytes * (diskFaults.metadataRatio ?? 0.03)),
@@ -64,7 +64,9 @@ export const diskRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/disks/list', ['/nodes/{node}', 'Sys.Audit'], (context) => {
-    const { nodeId, diskFaults } = nodeFromPath(context);
+    const node = nodeFromPath(context);
+    if (node.pools !== undefined) return reply(poolDiskRows(node, context.query));
+    const { nodeId, diskFaults } = node;
     return reply(
       [0, 1].map((index) => ({
         devpath: `/dev/nvme${index}n1`,
@@ -84,6 +86,8 @@ export const diskRoutes: readonly Route[] = [
   get('/nodes/{node}/disks/smart', ['/', 'Sys.Audit'], (context) => {
     const { pendingSectors, smartHealth: health = 'PASSED' } = nodeFromPath(context).diskFaults;
     const disk = context.query.get('disk');
+    if (nodeFromPath(context).pools?.some(({ disks }) => disks.some((name) => disk === `/dev/${name}`)))
+      return reply({ health: 'PASSED', type: 'ata', attributes: [] });
     if (disk === '/dev/nvme0n1') return reply({ health: 'PASSED', type: 'text', text: '' });
     if (disk !== (pendingSectors === undefined ? '/dev/nvme1n1' : '/dev/sda'))
       throw new PveError(500, 'not a valid block device\n');
@@ -93,12 +97,30 @@ export const diskRoutes: readonly Route[] = [
   }),
 ];
 
-/** Maps the name of each ZFS pool on a node to one of the storages that use it. */
-function zfsPoolsOf(cluster: SimCluster, node: string): Map<string | undefined, SimStorage> {
+interface ZfsPool {
+  readonly size: number;
+  readonly alloc: number;
+  readonly devices: readonly string[];
+}
+
+/** Returns a node's ZFS pools by name. Unless the node defines them, they derive from its storages. */
+function zfsPoolsOf(cluster: SimCluster, node: SimNode): Map<string | undefined, ZfsPool> {
+  if (node.pools !== undefined)
+    return new Map(
+      node.pools
+        .filter(({ kind }) => kind === 'zfs')
+        .map((pool) => [
+          pool.name,
+          { size: pool.sizeBytes, alloc: pool.usedBytes, devices: vdevPaths(node, pool) },
+        ]),
+    );
+  const devices = [0, 1].map(
+    (index) => `/dev/disk/by-id/nvme-Simulated_NVMe_SSD_SIM${node.nodeId}0${index}-part3`,
+  );
   return new Map(
-    storagesOf(cluster, node, 'zfspool').map((storage) => [
+    storagesOf(cluster, node.name, 'zfspool').map((storage) => [
       String(storage.configuration.pool ?? storage.storage).split('/')[0],
-      storage,
+      { size: storage.totalBytes, alloc: usedBytes(storage, node.name), devices },
     ]),
   );
 }

@@ -68,7 +68,7 @@ const agentCommands: Readonly<Record<string, (guest: SimGuest, cluster: string) 
       disk: [],
     },
   ],
-  'get-host-name': ({ name }) => ({ 'host-name': name }),
+  'get-host-name': ({ name, hostName }) => ({ 'host-name': hostName ?? name }),
   'get-osinfo': ({ osType }) =>
     osType.startsWith('w')
       ? { id: 'mswindows', name: 'Microsoft Windows', 'pretty-name': 'Windows', machine: 'x86_64' }
@@ -100,7 +100,7 @@ const agentCommands: Readonly<Record<string, (guest: SimGuest, cluster: string) 
  * VMID.
  */
 function interfacesOf(
-  { vmid, config }: SimGuest,
+  { vmid, config, address }: SimGuest,
   cluster: string,
 ): { name: string; mac: string; address: string }[] {
   const clusterOctet = [...cluster].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 200, 7);
@@ -112,7 +112,7 @@ function interfacesOf(
       return {
         name: options.get('name') ?? `ens${18 + index}`,
         mac: /(?:[0-9A-F]{2}:){5}[0-9A-F]{2}/i.exec(value)?.[0] ?? '',
-        address: `10.${20 + clusterOctet}.${Math.floor(vmid / 250) % 250}.${(vmid % 250) + 1}`,
+        address: address ?? `10.${20 + clusterOctet}.${Math.floor(vmid / 250) % 250}.${(vmid % 250) + 1}`,
       };
     });
 }

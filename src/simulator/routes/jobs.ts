@@ -1,5 +1,6 @@
 import { dumpDirectory } from '../world/backupJobs.ts';
 import type { SimReplicationJob } from '../world/model.ts';
+import { parseOptions } from '../world/propertyString.ts';
 import { nextSync } from '../world/replication.ts';
 import { get, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
 
@@ -28,25 +29,24 @@ export const jobRoutes: readonly Route[] = [
         })),
     );
   }),
-  get('/cluster/backup', ['/', 'Sys.Audit'], ({ view }) => {
-    const job = view.cluster.backupJob;
-    if (job === null) return reply([]);
-    return reply([
-      {
+  get('/cluster/backup', ['/', 'Sys.Audit'], ({ view }) =>
+    reply(
+      view.cluster.backupJobs.map((job) => ({
         id: job.id,
         type: 'vzdump',
         enabled: 1,
         schedule: new Date(job.nextRunMs).toISOString().slice(11, 16),
         all: 1,
+        exclude: job.excludedVmids?.join(',') || undefined,
         ...(job.storage === null ? { dumpdir: dumpDirectory } : { storage: job.storage }),
         mode: 'snapshot',
         compress: 'zstd',
-        'prune-backups': { 'keep-last': '7' },
+        'prune-backups': Object.fromEntries(parseOptions(job.retention ?? 'keep-last=7', 'keep-all')),
         'notes-template': '{{guestname}}',
         'next-run': job.nextRunMs / 1000,
-      },
-    ]);
-  }),
+      })),
+    ),
+  ),
 ];
 
 function canView({ hasPrivilege }: RouteContext, { guest }: SimReplicationJob): boolean {

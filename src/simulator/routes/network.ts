@@ -3,13 +3,13 @@ import { get, nodeFromPath, type Route, type RouteContext, reply } from './route
 
 type Row = Record<string, unknown>;
 
-/** `/nodes/{node}/network`: one NIC, the bridges that the cluster's guests use, and the node's own VLANs. */
+/** `/nodes/{node}/network`: the NICs, the bridges that the cluster's guests use, and the node's own VLANs. */
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
     const requested = context.query.get('type');
-    if (requested === null) return reply([nic, ...bridgesOf(context), ...vlansOf(context)]);
+    if (requested === null) return reply([...nicsOf(context), ...bridgesOf(context), ...vlansOf(context)]);
     if (requested === 'vlan') return reply(vlansOf(context));
-    if (requested === 'eth') return reply([nic]);
+    if (requested === 'eth') return reply(nicsOf(context));
     if (requested === 'bridge') return reply(bridgesOf(context));
     const isAnyBridge =
       requested === 'any_bridge' || requested === 'any_local_bridge' || requested === 'include_sdn';
@@ -34,6 +34,12 @@ const nic: Row = {
   families: ['inet'],
   priority: 3,
 };
+
+function nicsOf(context: RouteContext): Row[] {
+  const address = nodeFromPath(context).secondAddress;
+  if (address === undefined) return [nic];
+  return [nic, { ...nic, iface: 'eno2', method: 'static', address, netmask: '24', cidr: `${address}/24` }];
+}
 
 function bridgesOf(context: RouteContext): Row[] {
   const node = nodeFromPath(context);

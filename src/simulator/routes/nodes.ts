@@ -119,6 +119,7 @@ function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
   const kernel = node.packages.runningKernel;
   const load = node.cpu * node.cores;
   const freeRoot = node.rootBytes - node.usedRootBytes;
+  const isRootOnZfs = node.pools?.some(({ kind, holdsSystem }) => holdsSystem && kind === 'zfs');
   const freeMemory = node.memoryBytes - node.usedMemoryBytes;
   return {
     cpu: node.cpu,
@@ -160,7 +161,7 @@ function nodeStatus(view: ClusterView, node: SimNode): Record<string, unknown> {
     rootfs: {
       total: node.rootBytes,
       used: node.usedRootBytes,
-      avail: Math.floor(freeRoot * 0.95),
+      avail: isRootOnZfs ? freeRoot : Math.floor(freeRoot * 0.95),
       free: freeRoot,
     },
     ksm: { shared: 0 },

@@ -16,6 +16,7 @@ import { migrationRoutes } from './migration.ts';
 import { networkRoutes } from './network.ts';
 import { nodeRoutes } from './nodes.ts';
 import { packageRoutes } from './packages.ts';
+import { poolDiskRoutes } from './poolDisks.ts';
 import { poolRoutes } from './pools.ts';
 import type { Route } from './route.ts';
 import { serviceRoutes } from './services.ts';
@@ -39,6 +40,7 @@ const routes: readonly Route[] = [
   ...journalRoutes,
   ...jobRoutes,
   ...diskRoutes,
+  ...poolDiskRoutes,
   ...poolRoutes,
   ...firewallRoutes,
   ...guestAgentRoutes,

@@ -1,6 +1,6 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
-import { isOnNode, type SimStorage } from '../world/storage.ts';
+import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
@@ -104,11 +104,12 @@ function canView({ hasPrivilege }: RouteContext, { storage }: SimStorage): boole
   );
 }
 
-/** Guest disks are visible only to callers who may modify the storage, and backups to those who may restore them. */
+/** Guest disks are visible only to callers who may change them, and backups to those who may restore them. */
 function canViewVolume({ hasPrivilege }: RouteContext, { storage, content, vmid }: Volume): boolean {
   const aclPath = `/storage/${storage}`;
   if (hasPrivilege(aclPath, 'Datastore.Allocate')) return true;
-  if (content !== 'backup') return content !== 'images' && content !== 'rootdir';
+  if (content === 'images' || content === 'rootdir') return hasPrivilege(`/vms/${vmid}`, 'VM.Config.Disk');
+  if (content !== 'backup') return true;
   return hasPrivilege(aclPath, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
 }
 
@@ -129,15 +130,16 @@ function statusRow(
   node: string,
 ): Row & { readonly used: number; readonly total: number } {
   const used = usedBytes(storage, node);
+  const total = totalBytesOn(storage, node);
   return {
     type: storage.type,
     content: storage.content,
     enabled: storage.configuration.disable ? 0 : 1,
     active: storage.configuration.disable || storage.isUnreachable ? 0 : 1,
     shared: storage.shared ? 1 : 0,
-    total: storage.totalBytes,
+    total,
     used,
-    avail: Math.max(0, storage.totalBytes - used - (storage.reservedBytes ?? 0)),
+    avail: Math.max(0, total - used - (storage.reservedBytes ?? 0)),
   };
 }
 

@@ -15,7 +15,7 @@ export const backupFailure: Scenario = {
   id: 'backup-failure',
   title: scenarioMessages.backupFailureTitle(),
   description: scenarioMessages.backupFailureDescription(),
-  isApplicable: (cluster) => cluster.backupJob !== null && nodeWithGuests(cluster) !== undefined,
+  isApplicable: (cluster) => cluster.backupJobs.length > 0 && nodeWithGuests(cluster) !== undefined,
   *run({ cluster, report, runCommand }) {
     const node = nodeWithGuests(cluster)?.name;
     if (node === undefined) return;

@@ -1,5 +1,7 @@
-import { storeBackup } from './backups.ts';
+import { backedUpDisks, storeBackup } from './backups.ts';
+import { disksOf, isCloudInit } from './guestDisks.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
+import { backupsOf, parseRetention, prunedBackups } from './retention.ts';
 import { type Task, warn } from './tasks.ts';
 
 /** Simulates scheduled backup jobs. */
@@ -17,75 +19,125 @@ export interface RunFaults {
   /** The error by VMID. */
   readonly errors?: ReadonlyMap<number, string>;
   readonly warning?: string;
+  /** Ends the run with this error before its first guest. */
+  readonly abort?: string;
+  /** Whether the run never gets past its first guest. */
+  readonly hangs?: boolean;
   /** The guests that the run leaves out. */
   readonly skippedVmids?: readonly number[];
 }
 
 /**
- * Creates a daily job that last ran at `lastRunMs`. It uses a backup server if there is one. Returns `null` if no
+ * Creates a daily job that last ran at `lastRunMs`. It uses a backup server if there is one. Returns no job if no
  * storage accepts backups.
  */
-export function createBackupJob(storages: SimCluster['storages'], lastRunMs: number): SimBackupJob | null {
+export function createBackupJobs(storages: SimCluster['storages'], lastRunMs: number): SimBackupJob[] {
   const candidates = storages.filter(({ content }) => content.split(',').includes('backup'));
-  if (candidates.length === 0) return null;
+  if (candidates.length === 0) return [];
   const storage = candidates.find(({ type }) => type === 'pbs')?.storage ?? null;
-  return { id: 'backup-3f1c2a90-7d41', storage, nextRunMs: lastRunMs + dayMs };
+  return [{ id: 'backup-3f1c2a90-7d41', storage, nextRunMs: lastRunMs + dayMs }];
 }
 
-/** Runs the job on the running nodes if it is due. */
-export function stepBackupJob(cluster: SimCluster, nowMs: number): void {
-  const job = cluster.backupJob;
-  if (job === null || nowMs < job.nextRunMs) return;
-  job.nextRunMs += (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
-  for (const { name, power } of cluster.nodes.values())
-    if (power === 'on') runBackupJob(cluster, name, { startMs: nowMs, endMs: nowMs });
+/** Runs the jobs that are due on the running nodes. */
+export function stepBackupJobs(cluster: SimCluster, nowMs: number): void {
+  for (const job of cluster.backupJobs) {
+    if (nowMs < job.nextRunMs) continue;
+    job.nextRunMs += (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
+    for (const { name, power } of cluster.nodes.values())
+      if (power === 'on') runBackupJob(cluster, name, { job, startMs: nowMs, endMs: nowMs });
+  }
 }
 
-/** Records a run that started at the job's previous due time. */
+/** Records a run of each job that started at its previous due time. */
 export function addPastRun(cluster: SimCluster, node: string, faults: RunFaults): void {
-  if (cluster.backupJob === null) return;
-  const startMs = cluster.backupJob.nextRunMs - dayMs + 2_000;
-  runBackupJob(cluster, node, { startMs, endMs: startMs + runMs }, faults);
+  for (const job of cluster.backupJobs) {
+    const startMs = job.nextRunMs - dayMs + 2_000;
+    runBackupJob(cluster, node, { job, startMs, endMs: startMs + runMs }, faults);
+  }
 }
 
-/** Records a finished run of the job on one node. Returns its task, or `null` if the cluster has no job. */
+/** One run of a job. */
+export interface JobRun {
+  /** Default: the cluster's first job. */
+  readonly job?: SimBackupJob | undefined;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** Records a run of a job on one node. Returns its task, or `null` if the cluster has no job. */
 export function runBackupJob(
   cluster: SimCluster,
   node: string,
-  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
-  { errors, warning, skippedVmids = [] }: RunFaults = {},
+  { job = cluster.backupJobs[0], startMs, endMs }: JobRun,
+  { errors, warning, abort, hangs, skippedVmids = [] }: RunFaults = {},
 ): Task | null {
-  if (cluster.backupJob === null) return null;
-  const { storage } = cluster.backupJob;
+  if (job === undefined) return null;
   const task = cluster.tasks.start(node, 'vzdump', '', startMs);
-  const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
-  task.log.push(`INFO: starting new backup job: vzdump --all 1 ${target} --mode snapshot --quiet 1`);
+  if (abort !== undefined) {
+    cluster.tasks.finish(task, endMs, abort);
+    return task;
+  }
+  task.log.push(`INFO: starting new backup job: ${commandLine(job)}`);
   if (warning !== undefined) warn(task, warning);
   const guests = [...(cluster.guestsByNode.get(node) ?? [])].filter(
-    ({ vmid }) => !skippedVmids.includes(vmid),
+    ({ vmid }) => !skippedVmids.includes(vmid) && !job.excludedVmids?.includes(vmid),
   );
   for (const guest of guests) {
     const error = errors?.get(guest.vmid);
+    task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`, ...diskLines(guest));
+    if (hangs) {
+      guest.lock = 'backup';
+      return task;
+    }
     task.log.push(
-      `INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`,
       error === undefined
         ? `INFO: Finished Backup of VM ${guest.vmid} (00:02:44)`
         : `ERROR: Backup of VM ${guest.vmid} failed - ${error}`,
     );
-    if (error === undefined && storage !== null) storeOnBackupServer(cluster, guest, node, storage, startMs);
+    if (error === undefined) storeAndPrune(cluster, guest, node, job, startMs);
   }
   const hasFailed = guests.some(({ vmid }) => errors?.has(vmid) === true);
-  cluster.tasks.finish(task, endMs, hasFailed ? 'job errors' : warning === undefined ? 'OK' : 'WARNINGS: 1');
+  const success = warning === undefined ? 'OK' : 'WARNINGS: 1';
+  cluster.tasks.finish(task, endMs, hasFailed ? 'job errors' : success);
   return task;
 }
 
-function storeOnBackupServer(
+function commandLine({ storage, excludedVmids = [], retention }: SimBackupJob): string {
+  const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
+  const parts = [`vzdump --all 1 ${target} --mode snapshot --quiet 1`];
+  if (excludedVmids.length > 0) parts.push(`--exclude ${excludedVmids.join(',')}`);
+  if (retention !== undefined) parts.push(`--prune-backups '${retention}'`);
+  return parts.join(' ');
+}
+
+/** Returns the log lines that say which disks a backup includes. */
+function diskLines({ type, config }: SimGuest): string[] {
+  const included = new Set(backedUpDisks(type, config).map(({ key }) => key));
+  return disksOf(type, config)
+    .filter(({ volid }) => !isCloudInit(volid))
+    .map(({ key, volid, options }) => {
+      if (type === 'qemu')
+        return included.has(key)
+          ? `INFO: include disk '${key}' '${volid}' ${options.get('size')}`
+          : `INFO: exclude disk '${key}' '${volid}' (backup=no)`;
+      const mountPoint = `mount point ${key} ('${options.get('mp') ?? '/'}')`;
+      return included.has(key)
+        ? `INFO: including ${mountPoint} in backup`
+        : `INFO: excluding volume ${mountPoint} from backup (disabled)`;
+    });
+}
+
+function storeAndPrune(
   cluster: SimCluster,
   guest: SimGuest,
   node: string,
-  storage: string,
+  { storage, retention }: SimBackupJob,
   startedMs: number,
 ): void {
+  if (storage === null) return;
   const sizeBytes = Math.floor(guest.memoryBytes / 4);
   storeBackup(cluster, { guest, node, storage, startedMs, sizeBytes, notes: guest.name, isProtected: false });
+  if (retention === undefined) return;
+  for (const backup of prunedBackups(backupsOf(cluster, guest, node, storage), parseRetention(retention)))
+    cluster.volumes.free(backup);
 }

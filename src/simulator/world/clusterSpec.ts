@@ -1,5 +1,5 @@
 import type { JobResult } from '../../ha/haRecords.ts';
-import { addPastRun, createBackupJob } from './backupJobs.ts';
+import { addPastRun, createBackupJobs } from './backupJobs.ts';
 import { buildCeph, type CephSpec } from './ceph.ts';
 import { buildGuest, type GuestSpec } from './guestSpec.ts';
 import { newUid } from './ha/uid.ts';
@@ -64,6 +64,8 @@ export interface ClusterSpec {
   readonly pools?: Readonly<Record<string, string>>;
   readonly storages: readonly StorageSpec[];
   readonly replications?: readonly { readonly guest: number; readonly target: string }[];
+  /** Default: true. */
+  readonly hasBackupJob?: boolean;
   /** Whether the past runs of the backup job ended without warnings. */
   readonly hasCleanBackups?: boolean;
   readonly ceph?: CephSpec;
@@ -107,7 +109,10 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
       failCount: 0,
     })),
     // The job last ran nine hours ago, on the minute.
-    backupJob: createBackupJob(storages, Math.floor(nowMs / 60_000) * 60_000 - 9 * hourMs),
+    backupJobs:
+      spec.hasBackupJob === false
+        ? []
+        : createBackupJobs(storages, Math.floor(nowMs / 60_000) * 60_000 - 9 * hourMs),
     tasks: new TaskStore(random.fork('tasks')),
     store: {
       managerStatus: null,

@@ -49,6 +49,8 @@ export interface GuestSpec {
   readonly averageCpu?: number;
   /** The guest was created after the last run of the backup job, so it has no backup yet. */
   readonly isNew?: boolean;
+  /** How long ago it was created. Default: between six weeks and two years. */
+  readonly ageHours?: number;
   /** A VM's CPU type. */
   readonly cpuType?: string;
   /** The bridge or VNet of its NIC. Default: `vmbr0`. */
@@ -95,7 +97,7 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
     osType: spec.osType ?? (type === 'qemu' ? 'l26' : 'debian'),
     averageCpu: spec.averageCpu ?? 0.05 + 0.3 * random.next(),
     loadSeed: random.between(1, 0x7ffffff0),
-    createdAtMs: nowMs - random.between(1000, 20_000) * hourMs,
+    createdAtMs: nowMs - (spec.ageHours ?? random.between(1000, 20_000)) * hourMs,
     lock: spec.lock ?? null,
     status,
     startedAtMs,

@@ -1,7 +1,7 @@
 import type { ServiceState } from '../../ha/haRecords.ts';
 import type { ShutdownKind } from '../../ha/lrm.ts';
 import type { TaskFaults } from '../faults/taskFault.ts';
-import { stepBackupJob } from './backupJobs.ts';
+import { stepBackupJobs } from './backupJobs.ts';
 import { type WorldBehavior, WorldCommandError } from './behavior.ts';
 import { broadcastOf } from './broadcast.ts';
 import { stepCeph } from './ceph.ts';
@@ -96,7 +96,7 @@ class LiveBehavior implements WorldBehavior {
     this.#ha.step(nowMs);
     stepCeph(this.#cluster, nowMs);
     stepReplication(this.#cluster, nowMs);
-    stepBackupJob(this.#cluster, nowMs);
+    stepBackupJobs(this.#cluster, nowMs);
     const move = this.#moves?.next(nowMs, (vmid) => this.#jobs.isBusy(vmid)) ?? null;
     if (move !== null) this.migrateGuest(move.vmid, move.target, nowMs);
     this.#cluster.revision += 1;

@@ -76,6 +76,7 @@ export function refreshNode(node: SimNode, guests: Iterable<SimGuest>, nowMs: nu
   }
   node.cpu = roundLikePerl(clamp(busyCores / node.cores, 0.002, 1));
   node.usedMemoryBytes = Math.floor(Math.min(memory, node.memoryBytes * 0.985));
+  if (node.pools !== undefined) return;
   node.usedRootBytes = Math.floor(
     node.rootBytes *
       (node.diskFaults.systemDiskRatio ??

@@ -83,6 +83,26 @@ export interface ClusterStore {
 
 export type NodePower = 'on' | 'off' | 'booting';
 
+/** A ZFS pool, a volume group or a plain file system, on disks of its own. */
+export interface SimPool {
+  readonly kind: 'zfs' | 'lvm' | 'ext4';
+  readonly name: string;
+  /** Device names, such as `sda`. A ZFS pool is a mirror of two. */
+  readonly disks: readonly string[];
+  readonly sizeBytes: number;
+  readonly usedBytes: number;
+  /** Whether it has the node's root file system. */
+  readonly holdsSystem: boolean;
+  /** Whether Proxmox has created the file system, which it then mounts below `/mnt/pve`. */
+  readonly hasMountUnit?: boolean;
+  /** `limitBytes` is a dataset's quota, or the size of a logical volume. */
+  readonly storages: {
+    readonly name: string;
+    readonly usedBytes: number;
+    readonly limitBytes?: number | undefined;
+  }[];
+}
+
 /** One node of a cluster. */
 export interface SimNode {
   readonly name: string;
@@ -95,7 +115,11 @@ export interface SimNode {
   readonly votes: number;
   readonly cores: number;
   readonly memoryBytes: number;
-  readonly rootBytes: number;
+  rootBytes: number;
+  /** The pools below its local storages. By default, the sizes of its storages are unrelated. */
+  pools?: readonly SimPool[];
+  /** Its address on a second interface, which only its network list shows. */
+  secondAddress?: string;
   readonly cpuModel: string;
   /** The seed of the node's simulated load curve. */
   readonly loadSeed: number;
@@ -186,6 +210,10 @@ export interface SimGuest {
   filesystemRatio?: number | undefined;
   /** The usage of a VM's other file systems from 0 to 1, by mount point. */
   otherFilesystems?: Readonly<Record<string, number>>;
+  /** Its IPv4 address. By default, it derives from the cluster and the VMID. */
+  address?: string;
+  /** The host name that its agent reports. Default: its name. */
+  hostName?: string;
   isAgentStopped?: boolean | undefined;
   netInBytes: number;
   netOutBytes: number;
@@ -296,13 +324,17 @@ export interface SimReplicationJob {
   isStalled?: boolean;
 }
 
-/** A cluster's daily backup job, which includes all guests. */
+/** A cluster's daily backup job. */
 export interface SimBackupJob {
   readonly id: string;
   /** The name of the target storage; `null` if the job writes to a plain directory. */
   readonly storage: string | null;
   /** When it is due next, in epoch milliseconds. It repeats daily at the same time. */
   nextRunMs: number;
+  /** The job includes all other guests. */
+  readonly excludedVmids?: readonly number[];
+  /** The job's `prune-backups`, which each run then applies. By default, runs delete nothing. */
+  readonly retention?: string;
 }
 
 /** The complete state of one simulated cluster. */
@@ -351,8 +383,8 @@ export interface SimCluster {
   readonly pools: Map<string, string>;
   /** The replication jobs. They copy no data, and only their status is simulated. */
   readonly replications: SimReplicationJob[];
-  /** `null` if no storage accepts backups. */
-  backupJob: SimBackupJob | null;
+  /** Empty if no storage accepts backups. */
+  backupJobs: SimBackupJob[];
   /** The guests by node. {@link moveGuest} keeps this index in sync with `store.guestNodes`. */
   readonly guestsByNode: Map<string, Set<SimGuest>>;
   readonly tasks: TaskStore;

@@ -7,6 +7,8 @@ export interface SimStorage {
   /** The nodes on which the storage is available; null for all nodes. */
   readonly nodes: readonly string[] | null;
   readonly totalBytes: number;
+  /** The size on the nodes where it depends on a pool. */
+  totalBytesByNode?: Map<string, number>;
   /** Unused space that the file system does not report as available. */
   reservedBytes?: number;
   /** Whether no node can reach it, so that the resource list has no status for it. */
@@ -15,6 +17,11 @@ export interface SimStorage {
   readonly usedBytes: Map<string, number>;
   /** Further keys of the storage configuration (path, pool, server …). */
   readonly configuration: Record<string, string | number>;
+}
+
+/** Returns the size of a storage as one node sees it. */
+export function totalBytesOn(storage: SimStorage, node: string): number {
+  return storage.totalBytesByNode?.get(node) ?? storage.totalBytes;
 }
 
 /** Whether a node has the storage. */

@@ -69,6 +69,11 @@ export class TaskStore {
     return task;
   }
 
+  /** Restores the order of the lists after tasks were added with start times in the past. */
+  sortByStart(): void {
+    for (const list of this.#byNode.values()) list.sort((a, b) => b.starttime - a.starttime);
+  }
+
   /** Leaves a task out of its node's list until it has ended. */
   hideUntilEnded(task: Task): void {
     this.#unlisted.add(task);

@@ -1,5 +1,5 @@
 import type { GuestType } from './guestType.ts';
-import type { SimStorage } from './storage.ts';
+import { type SimStorage, totalBytesOn } from './storage.ts';
 
 /** Allocates and frees the volumes on simulated storages. */
 
@@ -103,7 +103,7 @@ export class VolumeStore {
   freeBytes(node: string, name: string): number {
     const storage = this.#storages.get(name);
     if (storage === undefined) return 0;
-    return storage.totalBytes - (storage.usedBytes.get(storage.shared ? '' : node) ?? 0);
+    return totalBytesOn(storage, node) - (storage.usedBytes.get(storage.shared ? '' : node) ?? 0);
   }
 
   /** Creates a guest volume. Throws {@link StorageError} with the storage's message if it is full. */
@@ -191,7 +191,7 @@ export class VolumeStore {
 
   #adjustUsage(storage: SimStorage, nodeKey: string, bytes: number): void {
     const used = storage.usedBytes.get(nodeKey) ?? 0;
-    storage.usedBytes.set(nodeKey, Math.min(storage.totalBytes, Math.max(0, used + bytes)));
+    storage.usedBytes.set(nodeKey, Math.min(totalBytesOn(storage, nodeKey), Math.max(0, used + bytes)));
   }
 
   #nextFreeName(storage: SimStorage, nodeKey: string, requested: NewVolume, format: string): string {

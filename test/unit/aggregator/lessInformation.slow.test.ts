@@ -26,8 +26,7 @@ function openCluster(degrader: Degrader, options: WatchedClusterOptions = {}): W
   });
   subjectsOf(cluster).vm.config.set('agent', '1');
   // The nightly job would repair some of the problems.
-  const { backupJob } = cluster.actualState;
-  if (backupJob !== null) backupJob.nextRunMs += 30 * 24 * 60 * minuteMs;
+  for (const job of cluster.actualState.backupJobs) job.nextRunMs += 30 * 24 * 60 * minuteMs;
   return cluster;
 }
 

@@ -243,7 +243,7 @@ describe('storage incidents', () => {
   });
 
   it('list guests in no backup job as information', async () => {
-    cluster.actualState.backupJob = null;
+    cluster.actualState.backupJobs = [];
     assert.deepEqual(await alarmsAfter(5_000), []);
     assert.notDeepEqual(cluster.alarms('noBackupJob')[0]?.guests ?? [], []);
   });

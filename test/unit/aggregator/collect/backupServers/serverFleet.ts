@@ -8,13 +8,11 @@ import { nullLogger } from '../../../../../src/base/logger.ts';
 import type { BackupCopy } from '../../../../../src/contract/model/storage/backupCopy.ts';
 import { defaultThresholds } from '../../../../../src/contract/model/usageLevel.ts';
 import { backupServerAlarms } from '../../../../../src/domain/alarms/rules/backupServerAlarms.ts';
-import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
-import { answerBackupServer } from '../../../../../src/simulator/backupServer/backupServerRoutes.ts';
 import {
   SimBackupServer,
   type SimSnapshot,
 } from '../../../../../src/simulator/backupServer/simBackupServer.ts';
-import { PveError } from '../../../../../src/simulator/pveError.ts';
+import { inProcessBackupServer } from '../../../../support/alarmSimulation/inProcessBackupServer.ts';
 import { FakeClock, settle } from '../../../../support/fakeClock.ts';
 
 export const hourMs = 3_600_000;
@@ -126,33 +124,12 @@ export class ServerFleet {
       loadSaved: async () => undefined,
       storageLevels: () => defaultThresholds.storage,
     });
-    await this.#servers.configure(this.monitored.map((server) => this.#accessTo(server)));
+    await this.#servers.configure(
+      this.monitored.map((server) => ({
+        ...inProcessBackupServer(server, this.requests),
+        ...this.settings[server.name],
+      })),
+    );
     return this.#servers;
-  }
-
-  #accessTo(server: SimBackupServer): BackupServerAccess {
-    const get = async (pathAndQuery: string): Promise<unknown> => {
-      const { pathname, searchParams } = new URL(pathAndQuery, 'http://localhost');
-      this.requests.push(pathAndQuery);
-      if (server.fault !== 'none') throw new HttpFailure('timeout', server.host, 'No response');
-      try {
-        return JSON.parse(JSON.stringify(answerBackupServer(server, pathname, searchParams)));
-      } catch (error) {
-        if (!(error instanceof PveError)) throw error;
-        const code = error.status === 403 ? 'forbidden' : 'httpError';
-        throw new HttpFailure(code, server.host, error.message, { httpStatus: error.status });
-      }
-    };
-    const { name, host } = server;
-    const connect = () => ({ get, clockOffsetMs: 0, dispose: () => undefined });
-    return {
-      name,
-      host,
-      port: 8007,
-      url: `https://${host}:8007`,
-      fingerprint: null,
-      connect,
-      ...this.settings[name],
-    };
   }
 }
