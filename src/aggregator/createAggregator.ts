@@ -353,7 +353,6 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     ...readers,
     collector,
     addressIndex,
-    restoreTests: writeServices?.store.restoreTests ?? null,
     addTaskActors,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,

@@ -18,6 +18,7 @@ import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
 import { RollingService } from './changes/rolling/rollingService.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { startRunRetention } from './changes/runs/runRetention.ts';
+import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
 import {
   type HistoryRecorder,
@@ -118,7 +119,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         });
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
-  const clusters = new ClusterSet(config, clock, async (key) => store && readWorkInProgress(store, key));
+  const storedEvidence = (key: string) => store && storedEvidenceOf(store, key);
+  const clusters = new ClusterSet(config, clock, (key) => ({
+    readWorkInProgress: async () => store && readWorkInProgress(store, key),
+    storedEvidence: storedEvidence(key),
+  }));
   let { enforceNodeSafety, publicUrl } = config;
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
@@ -133,6 +138,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     random,
     pollIntervalMs: config.pollIntervalMs,
     placementRepository: store?.placement,
+    storedEvidence,
     thresholds: config.thresholds,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();

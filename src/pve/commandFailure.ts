@@ -7,10 +7,21 @@ const errorPattern =
 
 /** Lines that only report the consequence of an earlier error. */
 const consequencePattern =
-  /^(?:TASK ERROR|WARN)|command '|not recoverable|previous errors|Child returned status|Broken pipe|Failed at |rsync error:|Removing |cleanup/i;
+  /^(?:TASK ERROR|WARN)|command '|not recoverable|previous errors|Child returned status|Broken pipe|Failed at |rsync error:|Removing |cleanup|state is NOT cleaned up/i;
 
-const damagedArchivePattern =
-  /Unexpected EOF|premature end|unexpected end of file|short vma extent|wrong vma extent|corrupt|checksum|crc error/i;
+/** Errors of vma, tar, the decompressors and the backup client that only wrong or missing data can cause. */
+const wrongDataPattern =
+  /wrong vma (?:extent|header|blob)|not a vma file|vma extent error|Failed to parse chunk|wrong (?:CRC|digest|checksum|signature)|blob too small|cannot find chunk|\.chunks\/.*No such file|match checksum|crc error|checksum error|corruption detected|corrupted block|invalid compressed data|compressed data violation|Skipping to next header/i;
+
+/** A lost connection or a killed process also ends the data early. */
+const earlyEndPattern =
+  /Unexpected EOF|premature end|unexpected end of file|short vma extent|read short extent|detected missing cluster|\s(?:corrupt\w*|checksum)(?:[\s.,]|$)/i;
+
+/** Causes outside the backup: the target's storage, memory and permissions, the connection, and the key. */
+const otherCausePattern =
+  /no space left|quota exceeded|read-only file system|blk_(?:pwrite|flush)|write_(?:data|zero)_callback|cannot write\b(?!.*Broken pipe)|can't open file|could not open|unexpected size|not (?:permitted|supported)|Cannot change ownership|permission|authentication|missing key|wrong key|allocate memory|out of memory|\bKilled\b|interrupted by signal|received interrupt|connection (?:refused|reset|closed)|error (?:trying to connect|\(Connect\))|no route to host|timed out|got timeout|maintenance mode|stale file handle/i;
+
+const extractionPattern = /command '.*\b(?:vma extract|tar x|pbs-restore|proxmox-backup-client restore)/;
 
 /** Whether a line of a task log states the cause of a failure. */
 export function isCauseLine(line: string): boolean {
@@ -33,5 +44,24 @@ export function replaceCommand(error: string, causeLine: string | undefined): st
 
 /** Whether a line from a restore shows that the archive is truncated or corrupt. */
 export function indicatesDamagedArchive(line: string): boolean {
-  return damagedArchivePattern.test(line) && !line.includes("command '");
+  return (wrongDataPattern.test(line) || earlyEndPattern.test(line)) && !line.includes("command '");
+}
+
+/** Returns the line in the log of a failed restore that shows damage to the archive, if there is one. */
+export function findDamageLine(log: readonly string[]): string | undefined {
+  const lines = log.filter(indicatesDamagedArchive);
+  return hasOtherCause(log) ? lines.find((line) => wrongDataPattern.test(line)) : lines[0];
+}
+
+/**
+ * Returns what the log of a failed restore shows about the backup; `null` if the cause was elsewhere. `doubtful`: the
+ * extraction failed, and the log does not say why.
+ */
+export function judgeFailedRestore(log: readonly string[]): 'damaged' | 'doubtful' | null {
+  if (findDamageLine(log) !== undefined) return 'damaged';
+  return !hasOtherCause(log) && log.some((line) => extractionPattern.test(line)) ? 'doubtful' : null;
+}
+
+function hasOtherCause(log: readonly string[]): boolean {
+  return log.some((line) => otherCausePattern.test(line.replace(/command '.*'/, '')));
 }

@@ -29,3 +29,8 @@ export function compareIdentities(
   if (a.macs.length === 0 || b.macs.length === 0) return hasSameName ? 'plausible' : 'different';
   return a.macs.some((mac) => b.macs.includes(mac)) ? 'plausible' : withOtherIds;
 }
+
+/** Returns the generated IDs by which a guest is recognized, in lowercase. */
+export function generatedIdsOf({ uuid, macs }: GuestIdentity): string[] {
+  return (uuid === null ? macs : [uuid]).map((id) => id.toLowerCase());
+}

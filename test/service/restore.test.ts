@@ -304,9 +304,14 @@ describe('restoring backups', () => {
       });
     }
 
-    it('warns that a trial restore of the backup has failed', async () => {
+    it('only warns if a trial restore has failed because of its target', async () => {
       const saved = backedUp({ type: 'lxc' });
-      await damage(saved.backup, 'data');
+      await service.admin('/tasks/fault', {
+        kind: 'fail',
+        type: 'vzrestore',
+        vmid: nextVmid,
+        error: 'No space left on device',
+      });
       await restore(nextVmid++, { backup: saved.backup });
       const { id } = parseResponse(approvalRequestSchema, (await request(targetOf(saved))).body);
       assert.deepEqual((await lossesOf(id))[0], [

@@ -1,6 +1,7 @@
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
+import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
@@ -25,6 +26,8 @@ export interface ClusterApi {
   localMacAddresses?(): Promise<readonly string[]>;
   /** Returns `null` without a store. Rejects if the store fails. */
   readWorkInProgress?(): Promise<WorkInProgress | null>;
+  /** `null` without a store. */
+  readonly storedEvidence?: StoredEvidence | null;
 }
 
 /** A configured cluster with its API access. */

@@ -4,6 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { PlacementRepository } from '../store/records/placementRepository.ts';
+import type { StoredEvidence } from './backups/storedEvidence.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import { ClusterCollector } from './clusterCollector.ts';
 import { ConfigChangeDetector } from './detectors/configChangeDetector.ts';
@@ -24,6 +25,8 @@ export interface PollingOptions {
   readonly pollIntervalMs: number;
   /** Keeps the inputs of predictions across restarts. Omit it if there is no store. */
   readonly placementRepository?: PlacementRepository | undefined;
+  /** Returns what the store knows about a cluster's backups; `null` if there is no store. */
+  readonly storedEvidence?: (clusterKey: string) => StoredEvidence | null;
   /** If omitted, the defaults apply. */
   readonly thresholds?: FleetThresholds | undefined;
 }
@@ -89,6 +92,7 @@ export function createClusterEntry(
     isLargeFleet,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
+  collector.metadata.backups.stored.source = options.storedEvidence?.(reader.key) ?? null;
   const { placementRepository: repository } = options;
   if (repository !== undefined)
     collector.localResources.useArchive(

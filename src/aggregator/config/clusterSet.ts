@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
-import type { IntentCluster, WorkInProgress } from '../changes/clusterAccess.ts';
+import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
 import { readLocalMacAddresses } from '../changes/preflight/ownGuest.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
 import { createReaders } from './createReaders.ts';
 
-type ReadWork = (cluster: string) => Promise<WorkInProgress | null>;
+type StoreAccess = (key: string) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence'>;
 
 /**
  * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in
@@ -20,12 +20,16 @@ export class ClusterSet {
   readonly #configured = new Map<string, string>();
   readonly #requestTimeoutMs: number;
   readonly #clock: Clock;
-  readonly #readWork: ReadWork;
+  readonly #storeAccess: StoreAccess;
   #nextEndpointId: number;
   #collector: MutableFleetCollector | null = null;
 
-  constructor(config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>, clock: Clock, readWork: ReadWork) {
-    this.#readWork = readWork;
+  constructor(
+    config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
+    clock: Clock,
+    storeAccess: StoreAccess,
+  ) {
+    this.#storeAccess = storeAccess;
     this.#requestTimeoutMs = config.callDeadlineMs;
     this.#clock = clock;
     this.readers = createReaders(config, readFileSync, clock);
@@ -118,7 +122,7 @@ export class ClusterSet {
       api: {
         ...endpoints.changeClient,
         localMacAddresses: async () => readLocalMacAddresses(),
-        readWorkInProgress: () => this.#readWork(key),
+        ...this.#storeAccess(key),
       },
       knownQuorumDevice: () => this.#collector?.records(key)?.clusters[0]?.quorum.device,
       deleteClient: endpoints,

@@ -7,10 +7,11 @@ export const backupVerdictMessages = defineMessages('backupVerdict', {
   unfinished: 'Unfinished',
   unfinishedExplanation: 'The backup on {storage} is still running or was interrupted.',
   damaged: 'Damaged',
-  damagedExplanation: 'The backup on {storage} failed verification, or its archive is damaged.',
+  damagedExplanation:
+    'The backup on {storage} failed verification or a test restore, or its archive is damaged.',
   doubtful: 'Possibly damaged',
   doubtfulExplanation:
-    'The backup on {storage} may share damaged data with another one that failed verification. Verify it again.',
+    'The backup on {storage} may be damaged, because it or a backup that shares its data failed a test restore or a verification. Test or verify it.',
   needsKey: 'Needs another key',
   needsKeyExplanation: 'The backup on {storage} needs an encryption key that this storage does not have.',
   noData: 'No disks',

@@ -59,11 +59,11 @@ export function restoreGuest(
   guest.lock = 'create';
   const restore = new Restore(context, guest, node, storage);
   const bytes = cluster.volumes.find(node, volid)?.sizeBytes ?? 0;
-  const stage = (fraction: number, step: (nowMs: number) => void) => ({
+  const stage = (fraction: number, step: (nowMs: number, log: string[]) => void) => ({
     fraction,
-    run(_task: unknown, nowMs: number): void {
+    run(task: { log: string[] }, nowMs: number): void {
       try {
-        step(nowMs);
+        step(nowMs, task.log);
       } catch (error) {
         const reason = error instanceof Error ? error.message.trim() : String(error);
         throw new Error(type === 'lxc' ? `${errorPrefix}${reason}` : reason);
@@ -90,15 +90,28 @@ export function restoreGuest(
         }),
         stage(0.05, (nowMs) => restore.replaceDisks(nowMs)),
         ...progressStages(bytes),
-        stage(1, () => {
-          if (cluster.volumes.find(node, volid)?.backup?.damage === 'data')
-            throw new Error(`command '${type === 'qemu' ? 'vma extract' : 'tar xpf'}' failed: exit code 2`);
+        stage(1, (_nowMs, log) => {
+          if (cluster.volumes.find(node, volid)?.backup?.damage === 'data') failExtraction(type, volid, log);
           restore.finish();
         }),
       ],
     },
     view.nowMs,
   ).upid;
+}
+
+/** Fails like the program that extracts a damaged backup. Only its output names the cause. */
+function failExtraction(type: GuestType, volid: string, log: string[]): never {
+  if (!volid.includes('/vzdump-')) {
+    log.push('restore failed: Failed to parse chunk 0d12f983 - Data blob has wrong CRC checksum.');
+    throw new Error(
+      `command '${type === 'qemu' ? 'pbs-restore' : 'proxmox-backup-client restore'}' failed: exit code 255`,
+    );
+  }
+  log.push(
+    type === 'qemu' ? 'vma: restore failed - read short extent (72 bytes)' : 'tar: Unexpected EOF in archive',
+  );
+  throw new Error(`command '${type === 'qemu' ? 'vma extract' : 'tar xpf'}' failed: exit code 2`);
 }
 
 function requireOverwritable(

@@ -47,10 +47,18 @@ export async function readLastBackup(
     if (listing === null) isComplete = false;
     else if (listing.volumes.length > 0) listings.push(listing);
   });
+  const tests = await api.storedEvidence?.testedBackups(guest.vmid);
+  const idChanges = await api.storedEvidence?.idChanges(guest.vmid);
   const evidence =
     listings.length === 0
       ? {}
-      : await inspectBackups(get, guest.kind, await readBackupSubject(get, guest, config), listings);
+      : await inspectBackups(
+          get,
+          guest.kind,
+          await readBackupSubject(get, guest, config, idChanges),
+          listings,
+          { tests },
+        );
   const backups = judgeListings(listings, evidence);
   const usable = backups.find(({ verdict }) => verdict === 'usable');
   const reason = explainVerdict(backups.find(isOwnBackup) ?? backups[0]);

@@ -7,6 +7,7 @@ import { canSeeBackups } from '../../../pve/permissions.ts';
 import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import { backupKindOf, listingsByVmid, readBackupListing } from '../../collect/backups/backupListing.ts';
 import { judgeBackups } from '../../collect/backups/judgeBackups.ts';
+import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -29,28 +30,36 @@ export async function readLocationBackups(
   location: StorageFacts,
   vmid?: number,
 ): Promise<ListedBackup[]> {
-  return toListedBackups(await readBackupListing(api, location, vmid), location.shared);
+  const tests = await api.storedEvidence?.testedBackups(vmid);
+  return toListedBackups(await readBackupListing(api, location, vmid), location.shared, tests);
 }
 
 /** Describes the backups in a list, without comparing them with the guests that have their VMIDs now. */
-export function toListedBackups(listing: BackupListing, isShared: boolean): ListedBackup[] {
+export function toListedBackups(
+  listing: BackupListing,
+  isShared: boolean,
+  tests: readonly TestedBackup[] = [],
+): ListedBackup[] {
+  const testsByVmid = groupBy(tests, ({ vmid }) => vmid);
   return [...listingsByVmid(listing)].flatMap(([vmid, group]) =>
-    judgeBackups(group, { isPresumedOwn: true }).flatMap(({ volume, storage, verdict }) => {
-      const kind = backupKindOf(volume);
-      if (kind === null) return [];
-      return {
-        volume: volume.volid,
-        storage,
-        node: isShared ? null : listing.node,
-        vmid,
-        kind,
-        taken_at: volume.ctime,
-        size_bytes: volume.size,
-        notes: volume.notes === null ? null : redactFreeText(volume.notes),
-        verification: volume.verification?.state ?? null,
-        verdict,
-      };
-    }),
+    judgeBackups(group, { isPresumedOwn: true, tests: testsByVmid.get(vmid) }).flatMap(
+      ({ volume, storage, verdict }) => {
+        const kind = backupKindOf(volume);
+        if (kind === null) return [];
+        return {
+          volume: volume.volid,
+          storage,
+          node: isShared ? null : listing.node,
+          vmid,
+          kind,
+          taken_at: volume.ctime,
+          size_bytes: volume.size,
+          notes: volume.notes === null ? null : redactFreeText(volume.notes),
+          verification: volume.verification?.state ?? null,
+          verdict,
+        };
+      },
+    ),
   );
 }
 

@@ -24,7 +24,7 @@ import { restoreMessages } from './restoreMessages.ts';
 
 /** Finds a backup and reads its configuration. */
 
-/** A backup that exists and shows no sign of damage. Proxmox has no call that tests the data of an archive. */
+/** A backup in which Proxmox reports no damage. A failed test does not prevent another attempt to restore it as a new guest. */
 export interface InspectedBackup {
   readonly listEntry: ListedBackup;
   /** The backups with the same VMID on its storage. */
@@ -101,9 +101,29 @@ export async function judgeForGuest(
   guest: GuestAddress,
   settings: RawRow,
 ): Promise<JudgedBackup | undefined> {
-  const subject = await readBackupSubject(api, guest, settings);
+  const subject = await readBackupSubject(
+    api,
+    guest,
+    settings,
+    await api.storedEvidence?.idChanges(guest.vmid),
+  );
+  const tests = await api.storedEvidence?.testedBackups(guest.vmid);
   const saved = new Map([[listEntry.volume, toSavedContent(config)]]);
-  return judgeBackups(listing, { kind: guest.kind, subject, saved }).find(
+  return judgeBackups(listing, { kind: guest.kind, subject, saved, tests }).find(
     ({ volume }) => volume.volid === listEntry.volume,
   );
+}
+
+/** Blocks a backup that failed a test restore, or may share damage with another one. Rejects if the store fails. */
+export async function damageFindings(
+  api: ClusterApi,
+  { listEntry, listing }: InspectedBackup,
+): Promise<PlanFinding[]> {
+  const { volume, vmid } = listEntry;
+  const tests = await api.storedEvidence?.testedBackups(vmid ?? undefined);
+  const verdict = toListedBackups(listing, true, tests).find((backup) => backup.volume === volume)?.verdict;
+  if (verdict === 'damaged') return [blocked('backup_corrupt', restoreMessages.testFailed({ volume }))];
+  return verdict === 'doubtful'
+    ? [blocked('backup_doubtful', restoreMessages.backupDoubtful({ volume }))]
+    : [];
 }

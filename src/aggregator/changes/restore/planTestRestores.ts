@@ -60,12 +60,10 @@ async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest
 
   const reasons = list.problems.map(({ message }) => message);
   const candidates = list.backups.filter(
-    (backup) =>
-      backup.vmid === vmid &&
-      backup.kind === guest.kind &&
-      backup.verdict !== 'damaged' &&
-      isOwnBackup(backup),
+    (backup) => backup.vmid === vmid && backup.kind === guest.kind && isOwnBackup(backup),
   );
+  // If nothing else is left, a backup that failed its test gets another one.
+  candidates.sort((a, b) => Number(a.verdict === 'damaged') - Number(b.verdict === 'damaged'));
   for (const listed of candidates.slice(0, maxCandidates)) {
     const nodes = await nodesFor(context, listed, guest.node);
     const backup = await inspectBackup(intentCluster.api, probe, nodes[0] ?? guest.node, listed.volume);

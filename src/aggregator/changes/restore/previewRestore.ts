@@ -13,7 +13,7 @@ import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readLocationBackups, usableLocations } from './backupList.ts';
-import { backupStorageOf, type InspectedBackup, inspectBackup } from './inspectBackup.ts';
+import { backupStorageOf, damageFindings, type InspectedBackup, inspectBackup } from './inspectBackup.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
 import { overwriteFindings, overwrittenVolumes } from './overwriteFindings.ts';
 import { targetStorageOf } from './restoreCall.ts';
@@ -56,6 +56,7 @@ export async function previewRestore(
   if ('code' in backup) throw new ChangeRejectedError(409, backup.code, backup.message);
 
   const { listEntry, config } = backup;
+  const damage = await damageFindings(api, backup);
   const measuredFacts = await readRestoreFacts(probe, node);
   const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
     name: config.values.name ?? config.values.hostname ?? null,
@@ -73,6 +74,7 @@ export async function previewRestore(
     const check = { backup, target: { vmid, node, storage }, probe, users };
     const use = await readVolumeUse(probe, { node, kind, vmid }, overwrittenVolumes(backup, vmid));
     return toPreview(vmid, storage, [
+      ...damage,
       ...(await overwriteFindings(check, { kind, config: values })),
       ...volumeFindings(use),
     ]);
@@ -85,6 +87,7 @@ export async function previewRestore(
   const vmid = request.vmid ?? (await suggestVmid(probe, listEntry.vmid, vmidsWithBackups));
   const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
+  findings.push(...damage.map(({ code, message }) => warning(code, message)));
   if (vmid !== listEntry.vmid && vmidsWithBackups.has(vmid) && !facts.guests.has(vmid))
     findings.push(
       warning('vmid_has_backups', restoreMessages.vmidHasBackups({ vmid, storage: backupStorage }), 'vmid'),

@@ -21,7 +21,8 @@ export const restoreMessages = defineMessages('restore', {
   backupNeedsKey:
     'The backup {volume} was made with a different encryption key than {storage} has now. Add a storage with that key, and restore from there.',
   backupDoubtful:
-    'The backup {volume} may share damaged data with another one that failed verification. Verify it again on the backup server, or restore it to a new VMID.',
+    'The backup {volume} may be damaged, because it or a backup that shares its data failed a test restore or a verification. Test or verify it before you rely on it.',
+  testFailed: 'A test restore found that backup {volume} is damaged. Choose another backup.',
   backupEmpty: 'Backup {volume} is an empty file. Choose another backup.',
   noSavedConfig: 'Backup {volume} contains no usable guest configuration. Choose another backup.',
   configUnreadable:

@@ -3,7 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import {
-  indicatesDamagedArchive,
+  findDamageLine,
   isCauseLine,
   isCommandFailure,
   replaceCommand,
@@ -34,7 +34,7 @@ export function withoutDownloadLink(upid: string, line: string): string {
 }
 
 /** Returns the end of a task's log, or no lines if it cannot be read. Proxmox can only page from the beginning. */
-async function readLogTail(api: ClusterApi, upid: string): Promise<readonly string[]> {
+export async function readLogTail(api: ClusterApi, upid: string): Promise<readonly string[]> {
   let tail: readonly string[] = [];
   try {
     for (let page = 0; page < maxPages; page += 1) {
@@ -79,7 +79,7 @@ export async function appendCauseFromLog(api: ClusterApi, upid: string, exitStat
   const error = isSummary ? (lines[errorIndex] ?? '') : exitStatus;
   if (/:(?:vzdump|qmrestore|vzrestore):/.test(upid) && isCommandFailure(error)) {
     const output = lines.slice(0, errorIndex);
-    const damage = upid.includes(':vzdump:') ? undefined : output.find(indicatesDamagedArchive);
+    const damage = upid.includes(':vzdump:') ? undefined : findDamageLine(output);
     const reason = plainText(
       replaceCommand(error.replace(/^ERROR: /, ''), damage ?? output.findLast(isCauseLine)),
       400,

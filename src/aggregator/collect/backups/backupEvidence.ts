@@ -6,7 +6,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import { indicatesDamagedArchive } from '../../../pve/commandFailure.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { type GuestIdentity, generatedIdsOf, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
@@ -17,6 +17,7 @@ import type { BackupListing } from './backupListing.ts';
 import { backupReadTimeoutMs } from './backupListing.ts';
 import type { BackupEvidence, BackupSubject, SavedContent } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
+import type { IdChange } from './storedEvidence.ts';
 
 /** Reads what a verdict on a guest's backups needs beyond their list. */
 
@@ -29,28 +30,50 @@ export async function readBackupSubject(
   source: PveSource,
   { node, vmid }: GuestAddress,
   settings: RawRow,
+  idChanges: readonly IdChange[] = [],
 ): Promise<BackupSubject> {
   const config = parseGuestConfig(settings);
   const tasks = await orNull(pveApi.nodeTasks.readAll(source, { node, vmid, limit: maxTasks }));
+  const identity = toGuestIdentity(config);
+  const task = tasks?.find(replacesGuest);
   return {
-    identity: toGuestIdentity(config),
+    identity,
+    formerIds: findFormerIds(identity, idChanges, task === undefined ? 0 : startOf(task)),
     disks: config.disks
       .filter((disk) => holdsGuestData(disk) && isOnStorage(disk))
       .map(({ key, role, isBackedUp, storage }) => ({ key, role, isBackedUp, storage })),
-    origin: tasks === null ? 'unreadable' : findOrigin(tasks),
+    origin: tasks === null ? 'unreadable' : findOrigin(task),
   };
 }
 
-function findOrigin(tasks: readonly PveTask[]): BackupSubject['origin'] {
-  const task = tasks.find(
-    ({ type, status }) =>
-      /^(?:qm|vz)(?:create|restore|destroy)$/.test(type) && /^(?:OK|WARNINGS)/.test(status ?? 'OK'),
-  );
+function replacesGuest({ type, status }: PveTask): boolean {
+  return /^(?:qm|vz)(?:create|restore|destroy)$/.test(type) && /^(?:OK|WARNINGS)/.test(status ?? 'OK');
+}
+
+function startOf({ starttime, upid }: PveTask): number {
+  return starttime ?? parseUpid(upid).startSeconds;
+}
+
+/** Follows the changes back from the current IDs. A guest that was replaced between two reads also looks changed. */
+function findFormerIds(
+  identity: GuestIdentity,
+  changes: readonly IdChange[],
+  replacedAtSeconds: number,
+): string[] {
+  const ids = new Set(generatedIdsOf(identity));
+  for (const { before, after, seenAtMs } of changes) {
+    const leadsHere = after === null || after.some((id) => ids.has(id));
+    if (leadsHere && seenAtMs > replacedAtSeconds * 1000) for (const id of before) ids.add(id);
+  }
+  return [...ids];
+}
+
+function findOrigin(task: PveTask | undefined): BackupSubject['origin'] {
   // After its deletion, the guest was cloned or came from another node.
   if (task === undefined || task.type.endsWith('destroy')) return 'notListed';
   return {
     type: task.type.endsWith('create') ? 'create' : 'restore',
-    at: task.starttime ?? parseUpid(task.upid).startSeconds,
+    at: startOf(task),
   };
 }
 
@@ -65,23 +88,30 @@ export function toSavedContent({ values, disks }: SavedConfig): SavedContent {
 /**
  * Inspects the newest backups on each storage until one is usable.
  *
- * @param known earlier results. The content of a backup does not change, so it is not read again.
+ * @param known the tests, and earlier results. The content of a backup does not change, so it is not read again.
  */
 export async function inspectBackups(
   source: PveSource,
   kind: 'qemu' | 'lxc',
   subject: BackupSubject,
   listings: readonly BackupListing[],
-  known?: BackupEvidence['saved'],
+  known: Pick<BackupEvidence, 'saved' | 'tests'>,
 ): Promise<BackupEvidence> {
   const saved = new Map<string, SavedContent>();
-  const evidence = { kind, subject, saved };
+  const { tests } = known;
+  const evidence = { kind, subject, saved, tests };
   const inspect = async (listing: BackupListing): Promise<void> => {
-    const candidates = judgeBackups(listing, { kind, subject }).filter(
-      ({ verdict }) => verdict === 'unknown' || verdict === 'noData',
-    );
-    for (const { volume } of candidates.slice(0, maxInspected)) {
-      const before = known?.get(volume.volid);
+    const findCandidates = (applied: BackupEvidence['tests']) =>
+      judgeBackups(listing, { kind, subject, tests: applied }).flatMap(({ verdict, volume }) =>
+        verdict === 'unknown' || verdict === 'noData' ? volume : [],
+      );
+    // The newest backup shows whose backups these are, even if it failed its test.
+    const candidates = new Set([
+      ...findCandidates([]).slice(0, 1),
+      ...findCandidates(tests).slice(0, maxInspected),
+    ]);
+    for (const volume of candidates) {
+      const before = known.saved?.get(volume.volid);
       const content =
         typeof before === 'object'
           ? before
@@ -98,7 +128,8 @@ export async function inspectBackups(
   return evidence;
 }
 
-async function readSavedContent(
+/** Reads the configuration in a backup, or returns why that is not possible. */
+export async function readSavedContent(
   source: PveSource,
   node: string,
   kind: 'qemu' | 'lxc',

@@ -9,6 +9,7 @@ import { inspectBackups, readBackupSubject } from './backupEvidence.ts';
 import type { BackupListing } from './backupListing.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { judgeListings } from './judgeBackups.ts';
+import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
 /** Inspects each guest's newest backups in the background, one guest at a time. */
 
@@ -27,6 +28,7 @@ export interface BackupInspectorOptions {
   readonly listingsOf: (vmid: number) => BackupListing[];
   /** When a task last created or destroyed a guest with this VMID. */
   readonly replacedAtMs: (vmid: number) => number;
+  readonly stored: StoredEvidenceCache;
   readonly changed: () => void;
 }
 
@@ -51,7 +53,11 @@ export class BackupInspector {
 
   /** Returns what is known about a guest's backups. Evidence about an earlier guest with its VMID is left out. */
   evidenceOf({ vmid, kind }: Pick<Guest, 'vmid' | 'kind'>): BackupEvidence {
-    return { ...this.#inspectionOf(vmid)?.evidence, kind: kind === 'unknown' ? undefined : kind };
+    return {
+      ...this.#inspectionOf(vmid)?.evidence,
+      kind: kind === 'unknown' ? undefined : kind,
+      tests: this.#options.stored.testsOf(vmid),
+    };
   }
 
   /** Ends the pause, because a list has changed. */
@@ -89,7 +95,10 @@ export class BackupInspector {
       let evidence = this.evidenceOf(guest);
       const config = await orNull(pveApi.guestConfig.read(get, { node, kind, vmid, current: 1 }));
       if (config !== null) {
-        const subject = await readBackupSubject(get, { node, kind, vmid }, config);
+        const idChanges = await this.#options.stored.readIdChanges(vmid);
+        const current = await readBackupSubject(get, { node, kind, vmid }, config, idChanges ?? []);
+        const subject =
+          idChanges === null ? { ...current, formerIds: evidence.subject?.formerIds ?? [] } : current;
         // A node's task history is rotated, and stays behind when the guest migrates.
         const origin =
           typeof subject.origin === 'object' ? subject.origin : (evidence.subject?.origin ?? subject.origin);
@@ -98,14 +107,14 @@ export class BackupInspector {
           kind,
           origin === 'unreadable' ? subject : { ...subject, origin },
           listings,
-          evidence.saved,
+          evidence,
         );
       }
       const isUsable = config !== null && judgeListings(listings, evidence)[0]?.verdict === 'usable';
       this.#inspections.set(vmid, {
         evidence,
         replacedAtMs,
-        signature: signatureOf(guest, listings),
+        signature: signatureOf(guest, listings, evidence.tests),
         dueAtMs: clock.monotonicMs() + (isUsable ? maxAgesMs.usable : maxAgesMs.other),
       });
       changed();
@@ -126,7 +135,7 @@ export class BackupInspector {
     return (
       last === undefined ||
       clock.monotonicMs() >= last.dueAtMs ||
-      last.signature !== signatureOf(guest, listings)
+      last.signature !== signatureOf(guest, listings, this.#options.stored.testsOf(guest.vmid))
     );
   }
 
@@ -146,8 +155,12 @@ function isUrgent({ backup }: Guest): boolean {
   return backup?.state !== 'usable';
 }
 
-/** Changes if the guest is renamed, or if a backup is added, finished, removed or found to be damaged. */
-function signatureOf({ kind, name }: Guest, listings: readonly BackupListing[]): string {
+/** Changes if the guest is renamed, or if a backup is added, finished, removed, tested or found to be damaged. */
+function signatureOf(
+  { kind, name }: Guest,
+  listings: readonly BackupListing[],
+  tests: BackupEvidence['tests'],
+): string {
   const sum = listings
     .flatMap(({ volumes }) => volumes)
     .reduce(
@@ -155,5 +168,5 @@ function signatureOf({ kind, name }: Guest, listings: readonly BackupListing[]):
         total + (ctime ?? 0) + (size ?? 0) + Number(verification?.state === 'failed'),
       0,
     );
-  return `${kind} ${name} ${sum}`;
+  return `${kind} ${name} ${sum} ${tests?.at(-1)?.atMs}`;
 }

@@ -7,6 +7,7 @@ import { type GuestCoverage, guestCoverageSchema } from '../../../contract/model
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import { backupMessages } from './backupMessages.ts';
 import { type JudgedPlace, judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
+import type { BackupEvidence } from './judgeBackups.ts';
 import type { ServerBackups, ServerListing } from './serverBackups.ts';
 import { storageConfigSchema } from './storageSites.ts';
 
@@ -131,11 +132,12 @@ export function withSavedCopies(
 export function listSavedGuest(
   { vmid, kind, copies = [] }: GuestCoverage,
   servers: ServerBackups | null,
+  tests: BackupEvidence['tests'],
 ): JudgedPlace[] {
   // Older backups may be those of an earlier guest with the same VMID.
   const sinceMs = Math.min(...copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []));
   if (servers === null || !Number.isFinite(sinceMs) || kind === 'unknown') return [];
-  const evidence = { kind, isPresumedOwn: true };
+  const evidence = { kind, tests, isPresumedOwn: true };
   const own = ({ listing }: ServerListing) => ({
     ...listing,
     volumes: listing.volumes.filter(({ ctime }) => (ctime ?? 0) * 1000 >= sinceMs),

@@ -56,7 +56,11 @@ export function judgePlace(
 /** Judges synced copies. What was read from an original applies to its copy, except for damage. */
 export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence): JudgedPlace {
   const saved = new Map([...(evidence.saved ?? [])].filter(([, content]) => content !== 'damaged'));
-  return judgePlace(synced, synced.listing, { ...evidence, saved });
+  // The list names the storage of the originals, but only a test through the copy's own storage has read the copy.
+  const tests = evidence.tests
+    ?.filter(({ storage }) => storage === synced.storage)
+    .map((test) => ({ ...test, storage: synced.listing.storage }));
+  return judgePlace(synced, synced.listing, { ...evidence, saved, tests });
 }
 
 /** Two storages can lead to the same datastore, which holds only one copy. */

@@ -7,6 +7,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
 import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -34,6 +35,7 @@ import type { BackupEvidence, JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
 import { mayBeSameStorage, type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
 import type { ServerBackups } from './serverBackups.ts';
+import { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
 /** Polls a cluster's backup jobs and tasks, and publishes their state. */
 
@@ -79,6 +81,7 @@ export class BackupTracker implements Disposable {
   /** The backups on each storage. The storages that jobs write to are listed in the background. */
   readonly content: BackupContent;
   readonly inspector: BackupInspector;
+  readonly stored: StoredEvidenceCache;
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
@@ -113,15 +116,19 @@ export class BackupTracker implements Disposable {
         this.#isOutdated = true;
       },
     };
-    this.content = new BackupContent(get, clock, () => {
+    const evidenceChanged = (): void => {
       common.changed();
       this.inspector.wake();
-    });
+    };
+    const listingsOf = (vmid: number): BackupListing[] => this.content.listingsOf(vmid);
+    this.content = new BackupContent(get, clock, evidenceChanged);
+    this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
     this.inspector = new BackupInspector({
       ...common,
+      stored: this.stored,
       get,
       records: options.records,
-      listingsOf: (vmid) => this.content.listingsOf(vmid),
+      listingsOf,
       replacedAtMs: (vmid) => this.#history.replacedAtMs(vmid),
     });
     this.#logs = new BackupLogReader(get, clock);
@@ -198,6 +205,11 @@ export class BackupTracker implements Disposable {
     return this.#coverage(index, unresolvedFailures(index));
   }
 
+  /** Returns a guest's last test restore, without any I/O. */
+  lastTestOf(guest: Pick<Guest, 'vmid' | 'kind' | 'name'>): RestoreTest | undefined {
+    return this.stored.lastTestOf(guest, this.inspector.evidenceOf(guest));
+  }
+
   /** Judges backups that were just listed, with the same evidence as the cached ones. */
   async judge(guest: Guest, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
     await waitWithTimeout(
@@ -263,6 +275,7 @@ export class BackupTracker implements Disposable {
     const isReadingAll = this.#isReadingAll;
     const nodes = this.#onlineNodes;
     await Promise.all([
+      isReadingAll ? this.stored.poll() : null,
       isReadingAll ? this.#taskLists.readDue(nodes.filter((node) => this.#canSeeTasks(node))) : null,
       isReadingAll || this.#history.version > 0 ? this.#readSchedules(nodes) : null,
     ]);

@@ -5,17 +5,21 @@ import { compareNatural } from '../../../base/text.ts';
 import type { BackupVerdict } from '../../../contract/model/storage/backupAvailability.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
-import { compareIdentities } from '../../../pve/guestIdentity.ts';
+import { compareIdentities, generatedIdsOf } from '../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
+import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
 import { shortKey } from './storageSites.ts';
+import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName } from './testedBackups.ts';
 
 /** The one verdict on a backup, which alarms, pages, approvals and restores share. */
 
 /** The guest that backups are compared with. Times are epoch seconds. */
 export interface BackupSubject {
   readonly identity: GuestIdentity;
+  /** The MAC addresses and UUIDs that its history shows, in lowercase. */
+  readonly formerIds?: readonly string[];
   readonly disks: readonly (Pick<GuestDisk, 'key' | 'role' | 'isBackedUp'> & {
     readonly storage?: string | null;
   })[];
@@ -36,6 +40,8 @@ export interface BackupEvidence {
   readonly subject?: BackupSubject | undefined;
   /** By volume ID. */
   readonly saved?: ReadonlyMap<string, SavedContent>;
+  /** The results of test restores of backups with this VMID, on any storage. */
+  readonly tests?: readonly TestedBackup[] | undefined;
   /** Whether a backup counts until it has been inspected, as when a task log shows that this guest was backed up. */
   readonly isPresumedOwn?: boolean;
 }
@@ -78,11 +84,16 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
       ),
     ]),
   );
+  const checks = checksOf(listing, evidence.tests ?? []);
   return listing.volumes.toSorted(byNewest).map((volume) => {
     const kind = backupKindOf(volume);
     const saved = evidence.saved?.get(volume.volid);
     const content = judgeContent(volume, evidence);
-    const problem = findDamage(volume, saved, damageFoundAt.get(kind)) ?? keyProblems.get(volume.encrypted);
+    const check = lastCheckOf(backupNameOf(volume.volid), checks);
+    const problem =
+      findDamage(volume, saved, damageFoundAt.get(kind), check) ??
+      findSharedDamage(volume, checks, evidence.subject) ??
+      keyProblems.get(volume.encrypted);
     recordDamage(volume, Number.POSITIVE_INFINITY);
     if (saved !== undefined) inherited = content ?? inherited;
     return {
@@ -123,13 +134,30 @@ function findDamage(
   volume: PveVolume,
   saved: SavedContent | undefined,
   damageFoundAt: number | undefined,
+  check: TestedBackup | undefined,
 ): BackupVerdict | null {
   const state = volume.verification?.state;
   if (isUnfinished(volume)) return 'unfinished';
   if (state === 'failed' || volume.size === 0 || saved === 'damaged') return 'damaged';
+  if (check !== undefined && check.result !== 'intact') return check.result;
   if (state !== undefined && state !== 'ok') return 'unknown';
-  const intactAt = verificationTimeOf(volume) ?? volume.ctime ?? 0;
+  const intactAt =
+    check === undefined ? (verificationTimeOf(volume) ?? volume.ctime ?? 0) : check.atMs / 1000;
   return damageFoundAt !== undefined && intactAt < damageFoundAt ? 'doubtful' : null;
+}
+
+function findSharedDamage(
+  { volid }: PveVolume,
+  checks: readonly TestedBackup[],
+  subject: BackupSubject | undefined,
+): BackupVerdict | null {
+  const isShared = checks.some(
+    (check) =>
+      check.result === 'damaged' &&
+      mayShareDamage(backupNameOf(volid), check, checks) &&
+      (subject === undefined || !isOfOtherGuest(parseSnapshotName(check.name)?.ctime ?? null, subject, null)),
+  );
+  return isShared ? 'doubtful' : null;
 }
 
 /** @param attempts the results of reading the backups that have this key. */
@@ -157,8 +185,8 @@ function judgeContent(
   const isConfigOnly = volume.format === 'pbs-vm' && (volume.size ?? minDiskBytes) < minDiskBytes;
   if (subject === undefined) return isConfigOnly ? 'unknown' : null;
   const saved = savedById?.get(volume.volid);
-  const match = typeof saved === 'object' ? compareIdentities(saved.identity, subject.identity) : null;
-  if (isOfOtherGuest(volume, subject, match)) return 'otherGuest';
+  const match = typeof saved === 'object' ? compareWithSubject(saved.identity, subject) : null;
+  if (isOfOtherGuest(volume.ctime, subject, match)) return 'otherGuest';
   const dataDisks = subject.disks.filter(({ role }) => role === 'data');
   const hasData =
     typeof saved === 'object'
@@ -169,8 +197,24 @@ function judgeContent(
   return match === null || (match !== 'same' && subject.origin === 'unreadable') ? null : 'usable';
 }
 
+/** Whether a guest that had this identity at a time, in epoch seconds, is the subject. */
+export function isSameGuest(identity: GuestIdentity, atSeconds: number, subject: BackupSubject): boolean {
+  return !isOfOtherGuest(atSeconds, subject, compareWithSubject(identity, subject));
+}
+
+function compareWithSubject(
+  saved: GuestIdentity,
+  { identity, formerIds = [] }: BackupSubject,
+): ReturnType<typeof compareIdentities> {
+  const match = compareIdentities(saved, identity);
+  const hadIds =
+    saved.createdAtSeconds === identity.createdAtSeconds &&
+    generatedIdsOf(saved).some((id) => formerIds.includes(id));
+  return match !== 'same' && hadIds ? 'plausible' : match;
+}
+
 function isOfOtherGuest(
-  { ctime }: PveVolume,
+  ctime: number | null,
   { identity, origin }: BackupSubject,
   match: ReturnType<typeof compareIdentities> | null,
 ): boolean {

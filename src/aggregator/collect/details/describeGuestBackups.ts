@@ -6,7 +6,7 @@ import { latest } from '../backups/backupIndex.ts';
 import { listSavedGuest, withListedCopies, withSavedCopies } from '../backups/backupInventory.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import { describeDays } from '../backups/backupPlaces.ts';
-import type { BackupSubject } from '../backups/judgeBackups.ts';
+import type { BackupEvidence, BackupSubject } from '../backups/judgeBackups.ts';
 import type { ServerBackups } from '../backups/serverBackups.ts';
 import type { BackupDetails } from './guestBackupDetails.ts';
 
@@ -86,9 +86,10 @@ export function describeSavedGuest(
   saved: GuestCoverage,
   { problem, nowMs, utcOffsetMinutes }: ReportContext,
   servers: ServerBackups | null,
+  tests: BackupEvidence['tests'],
 ): GuestCoverage {
   const reason = problem ?? backupMessages.guestsHidden();
-  const places = listSavedGuest(saved, servers);
+  const places = listSavedGuest(saved, servers, tests);
   return withHealth({
     ...saved,
     state: saved.state === 'noJob' ? 'noJob' : 'unknown',

@@ -153,7 +153,18 @@ export class FleetBackupReader implements Disposable {
     );
     const unlisted = unlistedVmids(records.clusters[0]);
     const absent = [...savedGuests.values()].filter(({ vmid }) => readAtMs === null || unlisted.has(vmid));
-    for (const guest of absent) guests.push(describeSavedGuest(guest, context, servers.backupsOf(key)));
+    for (const guest of absent)
+      guests.push(
+        describeSavedGuest(guest, context, servers.backupsOf(key), tracker.stored.testsOf(guest.vmid)),
+      );
+    for (const guest of guests) {
+      const lastTest = tracker.lastTestOf({
+        vmid: guest.vmid,
+        name: guest.name,
+        kind: guest.kind ?? 'unknown',
+      });
+      if (lastTest !== undefined) guest.lastTest = lastTest;
+    }
     guests.sort((a, b) => a.vmid - b.vmid);
 
     const storages = servers.storagesOf(key);
@@ -192,9 +203,11 @@ export class FleetBackupReader implements Disposable {
   /** Judges a guest's backups that were just listed. Those of a deleted guest are judged by the list alone. */
   async judge(key: string, vmid: number, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
     const guest = this.#collector.records(key)?.guests.find((candidate) => candidate.vmid === vmid);
+    const tracker = this.#sources?.getTracker(key);
+    await tracker?.stored.refresh();
     return (
-      (guest && this.#sources?.getTracker(key)?.judge(guest, listings)) ??
-      judgeListings(listings, { isPresumedOwn: true })
+      (guest && tracker?.judge(guest, listings)) ??
+      judgeListings(listings, { isPresumedOwn: true, tests: tracker?.stored.testsOf(vmid) })
     );
   }
 
@@ -207,6 +220,7 @@ export class FleetBackupReader implements Disposable {
     { vmid, includeContent = true }: CoverageQuery,
     servers: Promise<void> | undefined,
   ): Promise<void> {
+    await this.#sources?.getTracker(key)?.stored.refresh();
     // A monitored backup server replaces the list of its storage, so it is read first.
     const storages = Promise.all([this.#sources?.servers.readStorages(key), servers]);
     const readers = this.#open(key);

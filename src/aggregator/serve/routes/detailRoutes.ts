@@ -1,13 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
-import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { FailedTasks } from '../../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
 import { worstCoverageFirst } from '../../../domain/queries/backupOrder.ts';
-import { addRestoreTests, readRestoreTests } from '../../collect/backups/restoreTests.ts';
 import type { ClusterApiClient } from '../../collect/clusterApiClient.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
@@ -20,7 +18,6 @@ import { readGuestSnapshot } from '../../collect/details/snapshotConfig.ts';
 import { readStorageDetail } from '../../collect/details/storageDetail.ts';
 import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
 import type { UpdateStatusReader } from '../../collect/updates/updateStatusReader.ts';
-import type { RestoreTestStore } from '../../store/repositories/restoreTestRepository.ts';
 import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { whileCallerWaits } from '../callerSignal.ts';
@@ -31,8 +28,6 @@ import type { AddTaskActors } from './taskActors.ts';
 
 /** Registers the routes for guest, node, storage and task details, which are read on demand. */
 
-const storeTimeoutMs = 1_000;
-
 export interface DetailRoutesOptions {
   readonly collector: FleetCollector;
   readonly addressIndex: FleetAddressIndex;
@@ -40,8 +35,6 @@ export interface DetailRoutesOptions {
   readonly updates: UpdateStatusReader;
   readonly forecasts: StorageForecastReader;
   readonly addTaskActors: AddTaskActors;
-  /** `null` without a store. */
-  readonly restoreTests: RestoreTestStore | null;
   readonly clock: Clock;
   /** The maximum age of the fleet data, and how long to wait for newer data. */
   readonly maxAgeMs: number;
@@ -95,32 +88,18 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     const coverage = await backups.read(await loadClusterKeys(request, cluster), { vmid, utcOffsetMinutes });
     const guests = order === 'problems' ? worstCoverageFirst(coverage.guests) : coverage.guests;
     const page = guests.slice(offset, offset + limit);
-    // The backups matter most in an outage, so a failing store must not delay them.
-    let tested = page;
-    const adding = addRestoreTests(options.restoreTests, page).then(
-      (result) => {
-        tested = result;
-      },
-      () => undefined,
-    );
-    await waitWithTimeout(adding, clock, storeTimeoutMs);
-    return { ...coverage, guests: tested, total: guests.length };
+    return { ...coverage, guests: page, total: guests.length };
   });
 
   registrar.route(operationRoutes.restoreTests, async ({ query }, request) => {
     const keys = await loadClusterKeys(request, query.cluster);
     const guestsOf = (key: string) => collector.records(key)?.guests ?? [];
-    const tests = await Promise.all(
-      keys.map(async (cluster) =>
-        (await readRestoreTests(options.restoreTests, cluster, guestsOf(cluster))).map((test) => ({
-          ...test,
-          cluster,
-        })),
-      ),
-    );
+    const { guests } = await backups.read(keys, {});
     const copies = keys.flatMap(guestsOf).filter(isTestCopy);
     return {
-      tests: tests.flat(),
+      tests: guests.flatMap(({ cluster, lastTest }) =>
+        lastTest === undefined ? [] : { ...lastTest, cluster },
+      ),
       leftovers: copies.map(({ cluster, vmid, name, node, status }) => ({
         cluster,
         vmid,

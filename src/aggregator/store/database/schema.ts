@@ -344,6 +344,20 @@ export interface RestoreTestsTable {
   result_json: string;
 }
 
+/** What test restores have shown about each backup. */
+export interface TestedBackupsTable {
+  cluster: string;
+  vmid: number;
+  storage: string;
+  /** Empty unless the storage is known to be local to a node. */
+  node: string;
+  /** The volume ID without its storage. */
+  name: string;
+  /** `doubtful`: the extraction failed for an unknown reason. */
+  result: 'intact' | 'damaged' | 'doubtful';
+  at_ms: number;
+}
+
 /** The last known settings of each guest, without secrets. */
 export interface GuestSettingsTable {
   cluster: string;
@@ -510,6 +524,7 @@ export interface StoreSchema {
   timeline_events: TimelineEventsTable;
   guest_settings: GuestSettingsTable;
   restore_tests: RestoreTestsTable;
+  tested_backups: TestedBackupsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
   leases: LeasesTable;
   people: PeopleTable;

@@ -39,6 +39,7 @@ import { guestSettings } from './migrations/032GuestSettings.ts';
 import { attentionDismissals } from './migrations/033AttentionDismissals.ts';
 import { backupInventoryTable } from './migrations/034BackupInventories.ts';
 import { restoreTests } from './migrations/035RestoreTests.ts';
+import { testedBackups } from './migrations/036TestedBackups.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -78,6 +79,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '033AttentionDismissals': { up: attentionDismissals },
     '034BackupInventories': { up: backupInventoryTable },
     '035RestoreTests': { up: restoreTests },
+    '036TestedBackups': { up: testedBackups },
   };
 }
 

@@ -16,11 +16,15 @@ import { destroyedVolumes } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { earlierFailureFindings } from '../../restore/earlierFailureFindings.ts';
-import { type InspectedBackup, inspectBackup, judgeForGuest } from '../../restore/inspectBackup.ts';
+import {
+  damageFindings,
+  type InspectedBackup,
+  inspectBackup,
+  judgeForGuest,
+} from '../../restore/inspectBackup.ts';
 import { overwriteFindings, overwrittenVolumes } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
 import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
-import { restoreMessages } from '../../restore/restoreMessages.ts';
 import { approvalRequestMessages } from '../approvalRequestMessages.ts';
 import { approvedStateOf } from '../approvedState.ts';
 import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
@@ -59,9 +63,9 @@ async function inspect(
     };
   const target = { vmid, node, storage: requested.backup.target_storage };
   const guest = { kind, config: live.snapshot.config };
-  // Proxmox deletes the disks before it reads the backup, and a newer backup can fail verification at any time.
-  if (backup.listEntry.verdict === 'doubtful')
-    return { backup, findings: [blocked('backup_doubtful', restoreMessages.backupDoubtful({ volume }))] };
+  // Proxmox deletes the disks before it reads the backup, and a test or a verification can fail at any time.
+  const damage = await damageFindings(api, backup);
+  if (damage.length > 0) return { backup, findings: damage };
   return { backup, findings: await overwriteFindings({ backup, target, probe, users }, guest) };
 }
 

@@ -12,6 +12,7 @@ import { restoreMessages } from '../../restore/restoreMessages.ts';
 import { NodeOfflineError } from '../guestSubject.ts';
 import type { Operation } from '../operation.ts';
 import type { Subject, SubjectKind } from '../subject.ts';
+import { recordBackup } from '../testRestore/recordBackup.ts';
 
 /** The operation that restores a backup to a new VMID. */
 
@@ -64,5 +65,10 @@ export const restore: Operation<NewGuestSubject, RestoreOptions> = {
     const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);
     if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
     return newGuestCall(backup, { vmid, node, storage: options.storage ?? null }, options);
+  },
+
+  async followUp(result, { backup }, context) {
+    await recordBackup(result, backup, context);
+    return result;
   },
 };

@@ -8,15 +8,17 @@ import {
 } from '../../../../contract/operate/testRestore.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
+import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
+import { readSavedContent } from '../../../collect/backups/backupEvidence.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
-import { findGuest } from '../../probe/guestState.ts';
 import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { stop } from '../definitions/power.ts';
 import type { FollowUpContext } from '../operation.ts';
 import { bootCopy, type TestProgress } from './bootCopy.ts';
+import { recordBackup } from './recordBackup.ts';
 import { type CopyState, TestAbortedError, TestCopy } from './testCopy.ts';
 
 /** Continues a test restore after its restore task: boots the copy, stops it, stores the result, and requests the deletion. */
@@ -36,6 +38,8 @@ export async function finishRestoreTest(
   // Without a task of its own, this step may not have created the guest that has the VMID.
   if (item.vmid === null || (!isRestored && item.upid === null) || restoreResult.status === 'outcome_unknown')
     return restoreResult;
+  const isRecorded = await recordBackup(restoreResult, options.backup, context);
+  const original = await describeOriginal(options.backup, context);
   const copy = new TestCopy(item.vmid, context);
   let progress: TestProgress;
   if (!isRestored) {
@@ -50,25 +54,24 @@ export async function finishRestoreTest(
 
   const stopFailure = await stopCopy(copy, context);
   const state = await orNull(copy.find());
-  const original = await describeOriginal(options.backup, state, context);
   const { reachedAtMs, stage, problem } = progress;
   const durationMs =
     reachedAtMs === null || item.started_at_ms === null ? null : reachedAtMs - item.started_at_ms;
-  const storeFailure =
-    restoreResult.status === 'cancelled'
-      ? null
-      : await saveResult(
-          { ...progress, durationMs, backup: options.backup, copyVmid: item.vmid },
-          original,
-          context,
-        );
+  const isSaved =
+    restoreResult.status === 'cancelled' ||
+    (await saveResult(
+      { ...progress, durationMs, backup: options.backup, copyVmid: item.vmid },
+      original,
+      context,
+    ));
+  const storeFailure = isRecorded && isSaved ? null : messages.resultNotStored();
   const label = guestLabel({ kind: item.kind, vmid: item.vmid });
   const cleanup =
     stopFailure === null
       ? state && (await requestDeletion(state, original.label, context))
       : messages.notStopped({ copy: label, reason: stopFailure });
   if (stage === 'failed' || stage === 'unknown')
-    return { ...restoreResult, message: joinSentences(restoreResult.message, cleanup) };
+    return { ...restoreResult, message: joinSentences(restoreResult.message, storeFailure, cleanup) };
 
   const guest = original.label;
   const summary =
@@ -121,50 +124,46 @@ async function stopCopy(copy: TestCopy, context: FollowUpContext): Promise<strin
 interface Original {
   readonly vmid: number | null;
   readonly name: string | null;
+  readonly identity?: GuestIdentity | undefined;
   readonly label: string;
 }
 
-/** The name comes from the backup, so that a later guest with the same VMID does not inherit the result. */
-async function describeOriginal(
-  backup: string,
-  copy: CopyState | null,
-  { cluster }: FollowUpContext,
-): Promise<Original> {
-  const { vmid = null, kind = null } = parseBackupName(backup) ?? {};
-  if (vmid === null) return { vmid, name: null, label: backup };
-  const name =
-    copy?.settings.name ??
-    copy?.settings.hostname ??
-    (await orNull(findGuest(cluster.api, vmid)))?.name ??
-    null;
-  return { vmid, name, label: guestLabel({ kind, vmid, name }) };
+/** The identity comes from the backup, so that a later guest with the same VMID does not inherit the result. */
+async function describeOriginal(backup: string, { cluster, item }: FollowUpContext): Promise<Original> {
+  const owner = parseBackupName(backup);
+  if (owner === null || item.node === null) return { vmid: null, name: null, label: backup };
+  const saved = await readSavedContent(cluster.api, item.node, owner.kind, backup);
+  const identity = typeof saved === 'object' ? saved.identity : undefined;
+  const name = identity?.name ?? null;
+  return { vmid: owner.vmid, name, identity, label: guestLabel({ ...owner, name }) };
 }
 
-/** Returns a sentence if the result could not be stored. */
+/** Returns false if the store failed. */
 async function saveResult(
   {
     reachedAtMs: _,
     problem,
     ...result
   }: TestProgress & { durationMs: number | null; backup: string; copyVmid: number },
-  { vmid, name }: Original,
+  { vmid, name, identity }: Original,
   { store, cluster, stepId, item, clock }: FollowUpContext,
-): Promise<string | null> {
-  if (vmid === null) return null;
+): Promise<boolean> {
+  if (vmid === null) return true;
   try {
     const actor = (await store.runs.find(item.run_uuid))?.run.actor ?? null;
     const test = {
       ...result,
       vmid,
       name,
+      identity,
       actor,
       problem: problem && redactText(problem),
       endedAtMs: clock.now(),
     };
     await store.restoreTests.save(cluster.key, stepId, test);
-    return null;
+    return true;
   } catch {
-    return messages.resultNotStored();
+    return false;
   }
 }
 

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { readLastBackup } from '../../../../../src/aggregator/changes/approvals/readLastBackup.ts';
 import { ClusterProbe } from '../../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import type {
+  IdChange,
+  StoredEvidence,
+} from '../../../../../src/aggregator/collect/backups/storedEvidence.ts';
+import type { TestedBackup } from '../../../../../src/aggregator/store/repositories/restoreTestRepository.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import { buildGuest, buildStorage } from '../../../../support/fleetBuilders.ts';
 import { BackupCluster, jobStartLine, nightly } from './backupCluster.ts';
@@ -16,7 +21,30 @@ const verified = (state: string, at: number) => ({
   },
 });
 
+const snapshotName = (ctime: number) => `backup/vm/101/${new Date(ctime * 1000).toISOString().slice(0, 19)}Z`;
+const snapshot = (ctime: number, more: object = {}) => ({
+  volid: `pbs:${snapshotName(ctime)}`,
+  ctime,
+  ...more,
+});
+const tested = (name: string, result: TestedBackup['result'], atSeconds = 2500): TestedBackup => ({
+  vmid: 101,
+  storage: 'pbs',
+  node: '',
+  name,
+  result,
+  atMs: atSeconds * 1000,
+});
+const badSnapshot = tested(snapshotName(2000), 'damaged');
+const changedMac = {
+  guest: container,
+  saved: { ...container, ...otherMac },
+  idChanges: [{ before: ['bc:24:11:00:00:02'], after: ['bc:24:11:00:00:01'], seenAtMs: 2_500_000 }],
+};
+
 interface Situation {
+  readonly tests?: TestedBackup[];
+  readonly idChanges?: IdChange[];
   readonly guest?: object;
   /** Newest first. */
   readonly rows?: readonly object[];
@@ -38,6 +66,8 @@ async function judge({
   key,
   task,
   log,
+  tests = [],
+  idChanges = [],
 }: Situation) {
   const kind = 'rootfs' in guest ? 'lxc' : 'qemu';
   const lines = [
@@ -75,6 +105,14 @@ async function judge({
   };
   for (const [path, response] of Object.entries(responses)) cluster.responses.set(path, response);
   await cluster.tracker.content.read(cluster.records);
+  const storedEvidence: StoredEvidence = {
+    lastTests: async () => [],
+    testedBackups: async () => tests,
+    saveTestedBackup: async (backup) => void tests.push(backup),
+    idChanges: async () => idChanges,
+  };
+  cluster.tracker.stored.source = storedEvidence;
+  await cluster.tracker.stored.refresh();
   await cluster.tracker.inspector.read();
   const { corruptVmids = [], unusableVmids = [] } = await cluster.read();
   if (log !== undefined) {
@@ -84,6 +122,7 @@ async function judge({
     responses['/nodes/pve1/tasks/UPID%3Apve1%3A/log'] = log.map((line) => ({ t: line }));
   }
   const api = {
+    storedEvidence,
     write: () => assert.fail('nothing is written'),
     async get(path: string) {
       const response = responses[path.replace(/\?.*/, '')];
@@ -109,6 +148,19 @@ const failed = verified('failed', 2500);
 
 const situations: Record<string, Record<string, Situation>> = {
   usable: {
+    'a container whose MAC address was changed': changedMac,
+    'a file that follows one that failed its test': { rows: [{}, {}], tests: [tested('1', 'damaged')] },
+    'a file whose copy on another node failed its test': {
+      tests: [{ ...tested('0', 'damaged'), node: 'pve2' }],
+    },
+    'a snapshot that was verified after its test failed': {
+      rows: [snapshot(2000, verified('ok', 2600))],
+      tests: [badSnapshot],
+    },
+    'a snapshot that builds on one that passed after the damage': {
+      rows: [snapshot(2900)],
+      tests: [badSnapshot, tested(snapshotName(2600), 'intact', 2700)],
+    },
     'a backup that was never verified': {},
     'a renamed VM': { saved: { ...vm, name: 'old' } },
     'a VM that was restored from it': { task: 'qmrestore' },
@@ -125,6 +177,7 @@ const situations: Record<string, Record<string, Situation>> = {
     'a backup that follows a damaged one': { rows: [{ ctime: 2600 }, failed] },
   },
   none: {
+    'a container that was replaced between two reads of its settings': { ...changedMac, task: 'vzdestroy' },
     'a backup that is older than the VM': { guest: { ...vm, meta: 'ctime=2500' }, saved: vm },
     "an earlier guest's damaged backup": { guest: { ...vm, meta: 'ctime=2500' }, rows: [failed] },
     'a backup of the other guest type': { rows: [{ subtype: 'lxc' }] },
@@ -137,6 +190,16 @@ const situations: Record<string, Record<string, Situation>> = {
     'an unfinished backup': { rows: [{ size: 1 }] },
   },
   corrupt: {
+    'a file that failed its test': { tests: [tested('0', 'damaged')] },
+    'a file whose extraction failed without a cause': { tests: [tested('0', 'doubtful')] },
+    'snapshots that were verified before a test failed': {
+      rows: [snapshot(2000, verified('ok', 2100)), snapshot(1900, verified('ok', 2100))],
+      tests: [badSnapshot],
+    },
+    'a snapshot that builds on a pruned one that failed its test': {
+      rows: [snapshot(2900)],
+      tests: [badSnapshot],
+    },
     'a failed verification': { rows: [failed] },
     'a failed verification behind an unfinished backup': { rows: [{ size: 1 }, failed] },
     'an older backup that was verified before the damage was found': { rows: [failed, verified('ok', 2100)] },
@@ -145,6 +208,11 @@ const situations: Record<string, Record<string, Situation>> = {
     'an archive without a configuration': { saved: failure('ERROR: archive contains no configuration file') },
   },
   newestCorrupt: {
+    'a file that precedes one that failed its test': { rows: [{}, {}], tests: [tested('0', 'damaged')] },
+    'an older snapshot that passed a later test': {
+      rows: [snapshot(2000), snapshot(1900)],
+      tests: [badSnapshot, tested(snapshotName(1900), 'intact', 2600)],
+    },
     'an older backup that was verified again': { rows: [failed, verified('ok', 2500)] },
   },
   unusable: {
@@ -176,6 +244,12 @@ describe("the verdict on a guest's backups", () => {
           },
         );
       });
+
+  it('remembers the verification that ended a doubt after its snapshot is pruned', async () => {
+    const tests = [badSnapshot];
+    await judge({ tests, rows: [snapshot(2600, verified('ok', 2700))] });
+    assert.equal((await judge({ tests, rows: [snapshot(2900)] })).state, 'usable');
+  });
 
   it('names a disk that was added after the backup, without an alarm', async () => {
     const { hasAlarm, last } = await judge({ guest: { ...vm, scsi1: disk }, saved: vm });

@@ -1,0 +1,53 @@
+import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import type { Store } from '../../store/store.ts';
+
+/** A recorded change of a guest's MAC addresses or UUID. The IDs are in lowercase. */
+export interface IdChange {
+  readonly before: readonly string[];
+  /** `null` for the last stored settings, which lead to whatever the guest has now. */
+  readonly after: readonly string[] | null;
+  /** When the guest still had the old IDs. */
+  readonly seenAtMs: number;
+}
+
+/** What the store knows about one cluster's backups, and Proxmox does not. Methods reject if the store fails. */
+export interface StoredEvidence {
+  lastTests(): Promise<StoredRestoreTest[]>;
+  testedBackups(vmid?: number): Promise<TestedBackup[]>;
+  saveTestedBackup(backup: TestedBackup): Promise<void>;
+  /** Newest first. */
+  idChanges(vmid: number): Promise<IdChange[]>;
+}
+
+const maxEvents = 200;
+const idPattern = /(?:[\da-f]{2}:){5}[\da-f]{2}|(?<=uuid=)[\da-f-]+/g;
+
+/** Returns the stored evidence about a cluster. */
+export function storedEvidenceOf(
+  { restoreTests, history }: Pick<Store, 'restoreTests' | 'history'>,
+  cluster: string,
+): StoredEvidence {
+  return {
+    lastTests: () => restoreTests.list(cluster),
+    testedBackups: (vmid) => restoreTests.listBackups(cluster, vmid),
+    saveTestedBackup: (backup) => restoreTests.saveBackup(cluster, backup),
+    async idChanges(vmid) {
+      const baseline = await history.baseline(cluster, vmid);
+      if (baseline === null) return [];
+      const { events } = await history.page({ cluster, vmid, kinds: ['config'] }, null, maxEvents);
+      const lastIds = Object.entries(baseline.settings).flatMap(([key, value]) => idsIn(key, value));
+      return [
+        { before: lastIds, after: null, seenAtMs: baseline.readAtMs },
+        ...events.map(({ settings, afterMs, atMs }) => ({
+          before: settings?.flatMap(({ key, before }) => idsIn(key, before)) ?? [],
+          after: settings?.flatMap(({ key, after }) => idsIn(key, after)) ?? [],
+          seenAtMs: afterMs ?? atMs,
+        })),
+      ];
+    },
+  };
+}
+
+function idsIn(key: string, value: string | null | undefined): string[] {
+  return /^(?:net\d+|smbios1)$/.test(key) ? (value?.toLowerCase().match(idPattern) ?? []) : [];
+}

@@ -1,0 +1,109 @@
+import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
+import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import type { BackupListing } from './backupListing.ts';
+import { type BackupEvidence, isSameGuest } from './judgeBackups.ts';
+import type { IdChange, StoredEvidence } from './storedEvidence.ts';
+import { findClearingVerifications } from './testedBackups.ts';
+
+/** The backups matter most in an outage, so a failing store must not delay them for longer. */
+const storeTimeoutMs = 1_000;
+const pollIntervalMs = 15_000;
+
+export interface StoredEvidenceCacheOptions {
+  readonly clock: Clock;
+  readonly listingsOf: (vmid: number) => BackupListing[];
+  readonly changed: () => void;
+}
+
+/** Keeps a cluster's test results in memory. A failed read keeps the previous ones, and no method rejects. */
+export class StoredEvidenceCache {
+  /** `null` without a store. */
+  source: StoredEvidence | null = null;
+  readonly #options: StoredEvidenceCacheOptions;
+  #lastTests = new Map<number, StoredRestoreTest>();
+  #backups = new Map<number, TestedBackup[]>();
+  #reading: Promise<void> | null = null;
+  #nextPollMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: StoredEvidenceCacheOptions) {
+    this.#options = options;
+  }
+
+  testsOf(vmid: number): readonly TestedBackup[] | undefined {
+    return this.#backups.get(vmid);
+  }
+
+  /** Returns a guest's last test, unless it was of an earlier guest with its VMID. The name decides only if nothing else is known. */
+  lastTestOf(
+    { vmid, name }: Pick<Guest, 'vmid' | 'name'>,
+    { subject, saved }: BackupEvidence,
+  ): RestoreTest | undefined {
+    const stored = this.#lastTests.get(vmid);
+    if (stored === undefined) return undefined;
+    const { identity: storedIdentity, ...test } = stored;
+    const content = saved?.get(test.backup);
+    const identity = typeof content === 'object' ? content.identity : storedIdentity;
+    const isOwn =
+      identity === undefined || subject === undefined
+        ? name === null || test.name === null || name === test.name
+        : isSameGuest(identity, test.endedAtMs / 1000, subject);
+    return isOwn ? test : undefined;
+  }
+
+  /** Returns `null` if the store fails or is too slow. */
+  async readIdChanges(vmid: number): Promise<IdChange[] | null> {
+    if (this.source === null) return [];
+    let changes: IdChange[] | null = null;
+    await this.#attempt(
+      this.source.idChanges(vmid).then((read) => {
+        changes = read;
+      }),
+    );
+    return changes;
+  }
+
+  /** Reads the results if that is due. Another aggregator may have stored one. */
+  async poll(): Promise<void> {
+    if (this.#reading !== null || this.#options.clock.monotonicMs() >= this.#nextPollMs) await this.refresh();
+  }
+
+  async refresh(): Promise<void> {
+    if (this.source === null) return;
+    this.#nextPollMs = this.#options.clock.monotonicMs() + pollIntervalMs;
+    this.#reading ??= this.#read(this.source).finally(() => {
+      this.#reading = null;
+    });
+    await this.#attempt(this.#reading);
+  }
+
+  async #read(source: StoredEvidence): Promise<void> {
+    const lastTests = await source.lastTests();
+    const backups = groupBy(await source.testedBackups(), ({ vmid }) => vmid);
+    const hasChanged =
+      !deepEqual([...backups], [...this.#backups]) || !deepEqual(lastTests, [...this.#lastTests.values()]);
+    this.#lastTests = new Map(lastTests.map((test) => [test.vmid, test]));
+    this.#backups = backups;
+    if (hasChanged) this.#options.changed();
+    for (const [vmid, tests] of backups) {
+      if (!tests.some(({ result }) => result === 'damaged')) continue;
+      const passes = this.#options
+        .listingsOf(vmid)
+        .flatMap((listing) => findClearingVerifications(listing, tests));
+      for (const pass of passes) await source.saveTestedBackup(pass);
+    }
+  }
+
+  /** A failed store has its own alarm. */
+  #attempt(work: Promise<void>): Promise<void> {
+    return waitWithTimeout(
+      work.catch(() => undefined),
+      this.#options.clock,
+      storeTimeoutMs,
+    );
+  }
+}
