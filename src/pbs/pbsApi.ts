@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { internText } from '../base/interner.ts';
+import { internJson, internText } from '../base/interner.ts';
 import { defineListReader, defineReader } from '../pve/api/reader.ts';
 import { pveFlag, pveNumber, pveText, type RawRow, readNumber, readObject, readText } from '../pve/values.ts';
 
@@ -61,21 +61,26 @@ export interface PbsSnapshot {
   readonly key: string | null;
   /** Whether all of its data is encrypted, and not only signed. */
   readonly isEncrypted: boolean;
+  /** The disks of a finished VM backup, such as `scsi0`. A container has one archive for all of its volumes. */
+  readonly diskKeys?: readonly string[] | undefined;
   readonly verification: { readonly state: string; readonly upid: string } | null;
 }
 
 function readSnapshot(row: RawRow): PbsSnapshot | null {
   const time = readNumber(row['backup-time']);
   if (time === null) return null;
-  const modes = (Array.isArray(row.files) ? row.files : [])
-    .map(readObject)
+  const size = readNumber(row.size);
+  const files = (Array.isArray(row.files) ? row.files : []).map(readObject);
+  const names = files.map((file) => readText(file?.filename) ?? '');
+  const modes = files
     .filter((file) => file?.filename !== 'index.json.blob' && file?.filename !== 'client.log.blob')
     .map((file) => file?.['crypt-mode']);
   const key = readText(row.fingerprint) ?? (modes.includes('encrypt') ? '1' : null);
   const verification = readObject(row.verification);
   return {
     time,
-    size: readNumber(row.size),
+    size,
+    diskKeys: size !== null && names.includes('qemu-server.conf.blob') ? toDiskKeys(names) : undefined,
     key: key === null ? null : internText(key),
     isEncrypted: modes.length > 0 && modes.every((mode) => mode === 'encrypt'),
     verification: verification && {
@@ -83,6 +88,12 @@ function readSnapshot(row: RawRow): PbsSnapshot | null {
       upid: internText(readText(verification.upid) ?? ''),
     },
   };
+}
+
+function toDiskKeys(fileNames: readonly string[]): readonly string[] {
+  return internJson(
+    fileNames.flatMap((file) => /^drive-(\w+)(?:-backup)?\.img\.fidx$/.exec(file)?.[1] ?? []),
+  );
 }
 
 const taskSchema = z.object({
@@ -95,13 +106,31 @@ const taskSchema = z.object({
 });
 export type PbsTask = z.infer<typeof taskSchema>;
 
+const nodeStatusSchema = z.object({
+  info: z.object({ fingerprint: name }),
+  uptime: pveNumber,
+  /** Such as `Linux 6.14.8-2-pve #1 SMP …`, as on a Proxmox VE node. */
+  kversion: pveText,
+  cpuinfo: z.object({ model: pveText, cpus: pveNumber }).optional().catch(undefined),
+  memory: z.object({ total: pveNumber }).optional().catch(undefined),
+});
+
 /** The readers. A list silently omits the rows that the token may not see. */
 export const pbsApi = {
   version: defineReader('/version', z.object({ version: z.string(), release: pveText })),
   /** Since version 4.1.10. */
   identity: defineReader('/nodes/localhost/identity', z.object({ 'pbs-instance-id': name })),
   /** Needs Sys.Audit on /system/status. */
-  nodeStatus: defineReader('/nodes/localhost/status', z.object({ info: z.object({ fingerprint: name }) })),
+  nodeStatus: defineReader('/nodes/localhost/status', nodeStatusSchema),
+  /** Needs Sys.Audit on /system/network/interfaces. It reads the configuration, so it lacks addresses from DHCP. */
+  network: defineListReader('/nodes/localhost/network', z.object({ cidr: pveText, cidr6: pveText })),
+  /** Omits a datastore of which the token may audit only namespaces. `backend` is a property string. */
+  datastoreConfigs: defineListReader(
+    '/config/datastore',
+    z.object({ name, path: pveText, backend: pveText }),
+  ),
+  /** Since version 4.0. `endpoint` can contain `{{bucket}}` and `{{region}}`. */
+  s3Endpoints: defineListReader('/config/s3', z.object({ id: name, endpoint: name, region: pveText })),
   /** Maps paths to privileges, and those to whether they propagate. Paths without any privilege are omitted. */
   permissions: defineReader('/access/permissions', z.record(z.string(), z.record(z.string(), z.boolean()))),
   datastores: defineListReader(
@@ -112,6 +141,7 @@ export const pbsApi = {
     '/status/datastore-usage',
     z.object({
       store: name,
+      total: pveNumber,
       used: pveNumber,
       avail: pveNumber,
       'estimated-full-date': pveNumber,

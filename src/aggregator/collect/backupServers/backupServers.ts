@@ -7,7 +7,7 @@ import type { UsageLevels } from '../../../contract/model/thresholds.ts';
 import type { ServerBackups } from '../backups/serverBackups.ts';
 import type { StorageConfig } from '../backups/storageSites.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
-import { BackupTopology, type StorageUse } from './backupTopology.ts';
+import { BackupTopology, type Server, type StorageUse } from './backupTopology.ts';
 import { ClusterServerBackups, copyKey } from './clusterServerBackups.ts';
 import { ClusterStorages, type ClusterStoragesOptions } from './clusterStorages.ts';
 import { describeServer, placesOn } from './describeServer.ts';
@@ -61,6 +61,11 @@ export class BackupServers implements Disposable {
   /** The state of all servers as of their last poll. */
   get all(): readonly BackupServer[] {
     return this.#described;
+  }
+
+  /** The settings and the last known raw state of each server. */
+  get monitored(): readonly Server[] {
+    return this.#pollers;
   }
 
   /** Whether a server with this name is configured. */

@@ -186,6 +186,7 @@ function toVolumes(
       protected: null,
       notes: null,
       encrypted: key,
+      diskKeys: snapshot.diskKeys,
       verification: isInherited ? null : verification,
       hasInheritedVerification: isInherited,
     };

@@ -8,7 +8,9 @@ import { hasPbsPrivilege, type PbsPermissions } from '../../../pbs/pbsPermission
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
+import { readBackends } from './readIdentity.ts';
 import {
+  type DatastoreBackend,
   type DatastoreState,
   type Group,
   joinPath,
@@ -23,6 +25,8 @@ export interface DatastoreReadContext {
   readonly get: PveGet;
   readonly permissions: PbsPermissions;
   readonly node: string | null;
+  /** Otherwise, the backends are read only when a datastore is new. */
+  readonly areBackendsDue: boolean;
   readonly now: () => number;
   /** Returns whether a group may have been verified since its snapshots were listed. */
   readonly wasVerified: (store: string, path: string) => boolean;
@@ -41,11 +45,14 @@ export async function readDatastores(
   const rows = await pbsApi.datastores.readAll(get);
   // One hanging file system blocks the usage of all datastores.
   const usages = await pbsApi.usage.readAll(get).catch(() => null);
+  const hasNew = rows.some(({ store }) => !previous.some(({ name }) => name === store));
+  const backends = context.areBackendsDue || hasNew ? await readBackends(get) : null;
   const result: DatastoreState[] = [];
-  for (const { store: name, maintenance, 'mount-status': mount, 'backend-type': backend } of rows) {
+  for (const { store: name, maintenance, 'mount-status': mount, 'backend-type': type } of rows) {
     const before = previous.find((datastore) => datastore.name === name);
     const usage = usages?.find(({ store }) => store === name);
-    const { used = null, avail = null, error = null } = usage ?? {};
+    const backend = mergeBackend(type, backends?.get(name), before?.backend ?? null);
+    const { total = null, used = null, avail = null, error = null } = usage ?? {};
     const fullAtMs = (usage?.['estimated-full-date'] ?? 0) * 1000;
     const { head, pairs } = parsePropertyString(maintenance ?? '');
     const mode = maintenance === null ? null : (head ?? pairs.get('type') ?? 'offline');
@@ -55,8 +62,13 @@ export async function readDatastores(
       fullAtMs: null,
       listedAtMs: null,
       visibleNamespaces: null,
+      fileSystem: null,
       ...before,
       name,
+      backend,
+      ...(total !== null &&
+        total > 0 &&
+        avail !== null && { fileSystem: { totalBytes: total, availableBytes: avail } }),
       groups: markVerified(context, name, before?.groups ?? {}),
       state: mode === 'read-only' ? 'readOnly' : 'ok',
       reason: null,
@@ -65,7 +77,7 @@ export async function readDatastores(
       ...(used !== null &&
         avail !== null &&
         used + avail > 0 &&
-        backend !== 's3' && {
+        backend?.type !== 's3' && {
           usedRatio: Math.floor((used / (used + avail)) * 100) / 100,
           totalBytes: used + avail,
           fullAtMs: fullAtMs > context.now() ? fullAtMs : null,
@@ -84,6 +96,20 @@ export async function readDatastores(
   for (const datastore of hidden)
     result.push({ ...datastore, state: 'unknown', reason: messages.datastoreHidden() });
   return result.sort((a, b) => compareNatural(a.name, b.name));
+}
+
+/** @param type from the list of datastores, which has it since version 4.1.7, also for a limited token. */
+function mergeBackend(
+  type: string | null,
+  read: DatastoreBackend | undefined,
+  known: DatastoreBackend | null,
+): DatastoreBackend | null {
+  if (read !== undefined) {
+    const knownHost = known?.bucket === read.bucket ? known.endpointHost : null;
+    return { ...read, endpointHost: read.endpointHost ?? knownHost };
+  }
+  if (type === null || type === known?.type) return known;
+  return { type, path: null, bucket: null, endpointHost: null };
 }
 
 function markVerified(
@@ -151,9 +177,18 @@ async function listDatastore(
   }
 }
 
+/** Increases when more is kept of a snapshot, so that saved groups are listed again. */
+const listingFormat = 2;
+
 /** A group's first backup changes only its files when it finishes. */
 function signatureOf(row: PbsGroup): string {
-  return [row['last-backup'], row['backup-count'], row.owner, row.files.includes('index.json.blob')].join();
+  return [
+    listingFormat,
+    row['last-backup'],
+    row['backup-count'],
+    row.owner,
+    row.files.includes('index.json.blob'),
+  ].join();
 }
 
 async function readGroup(
@@ -166,7 +201,7 @@ async function readGroup(
   const rows = await pbsApi.snapshots.readAll(get, { ...row, store, ns: ns || undefined }, listTimeoutMs);
   const previous = new Map(known?.snapshots.map((snapshot) => [snapshot.time, snapshot]));
   const snapshots = rows.map((snapshot): Snapshot => {
-    const { time, size, key, isEncrypted, verification } = snapshot;
+    const { time, size, key, isEncrypted, diskKeys, verification } = snapshot;
     const before = previous.get(time);
     const isStillDamaged = before !== undefined && hidesDamage(before, snapshot, node, store);
     return {
@@ -174,6 +209,7 @@ async function readGroup(
       size,
       key,
       isEncrypted,
+      diskKeys,
       verification: isStillDamaged ? before.verification : verification && internJson(verification),
       seenAt: before?.size == null ? Math.ceil(now() / 1000) : before.seenAt,
     };

@@ -97,13 +97,14 @@ export class ServerPoller implements Disposable {
 
   async #save(): Promise<void> {
     const { repository, clock, logger } = this.#options;
-    const { jobs, failureCount, notChecked, datastores } = this.state;
+    const { jobs, failureCount, notChecked, datastores, node, addresses, machine } = this.state;
     const signature = JSON.stringify([
       this.revision,
       Math.min(failureCount, 2),
       notChecked,
+      [node, addresses, machine],
       jobs.map(({ runs }) => runs),
-      datastores.map(({ state, usedRatio }) => [state, usedRatio]),
+      datastores.map(({ state, usedRatio, backend }) => [state, usedRatio, backend]),
     ]);
     if (signature === this.#saved.signature && clock.monotonicMs() - this.#saved.atMs < saveIntervalMs)
       return;

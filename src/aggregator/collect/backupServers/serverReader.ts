@@ -9,6 +9,7 @@ import type { PveGet } from '../../../pve/api/reader.ts';
 import { toFleetError } from '../toFleetError.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { readDatastores } from './readDatastores.ts';
+import { readIdentity, type ServerIdentity } from './readIdentity.ts';
 import { type JobReadContext, jobReaders } from './readJobs.ts';
 import {
   type BackupServerAccess,
@@ -83,7 +84,10 @@ export class ServerReader implements Disposable {
     const timeoutMs = previous.failureCount === 0 ? firstRequestTimeoutMs : undefined;
     const permissions = await pbsApi.permissions.read(get, {}, timeoutMs);
     const readAtMs = this.#clock.now();
-    const identity = await this.#readIdentity();
+    const isIdentityDue = this.#clock.monotonicMs() - this.#identityReadAtMs >= identityIntervalMs;
+    if (isIdentityDue) this.#identityReadAtMs = this.#clock.monotonicMs();
+    const now = (): number => this.#clock.now();
+    const identity: ServerIdentity = isIdentityDue ? await readIdentity(get, previous, now) : previous;
     const missing = missingPbsPrivileges(permissions);
     const notChecked = missing.map((part) => messages[part]());
     const attempt = <T>(path: string, read: Promise<T>): Promise<T | null> =>
@@ -122,7 +126,7 @@ export class ServerReader implements Disposable {
     const node = parsePbsUpid(newestTask?.upid)?.node ?? context.nodes[0] ?? previous.node;
     const wasVerified = this.#findVerified(tasks, jobs);
     const datastores = await readDatastores(
-      { get, permissions, node, now: () => this.#clock.now(), wasVerified },
+      { get, permissions, node, now, wasVerified, areBackendsDue: isIdentityDue },
       previous.datastores,
     );
     const recent = (tasks ?? []).map(({ upid, starttime, endtime }) => ({
@@ -137,6 +141,7 @@ export class ServerReader implements Disposable {
       readAtMs,
       returnedAtMs: previous.failureCount > 0 ? readAtMs : previous.returnedAtMs,
       error: null,
+      certificate: undefined,
       failureCount: 0,
       notChecked,
       datastores,
@@ -149,21 +154,6 @@ export class ServerReader implements Disposable {
         ),
       ].slice(0, maxVerifications),
     };
-  }
-
-  async #readIdentity(): Promise<Pick<ServerState, 'version' | 'instanceId' | 'fingerprint'>> {
-    const get = this.#get;
-    const { version, instanceId, fingerprint } = this.state;
-    if (this.#clock.monotonicMs() - this.#identityReadAtMs < identityIntervalMs)
-      return { version, instanceId, fingerprint };
-    const release = await pbsApi.version.read(get);
-    const identity = {
-      version: [release.version, release.release ?? []].flat().join('.'),
-      instanceId: (await orNull(pbsApi.identity.read(get)))?.['pbs-instance-id'] ?? instanceId,
-      fingerprint: (await orNull(pbsApi.nodeStatus.read(get)))?.info.fingerprint ?? fingerprint,
-    };
-    this.#identityReadAtMs = this.#clock.monotonicMs();
-    return identity;
   }
 
   /** Reads the verification tasks that are new, or were running at the last poll. */

@@ -24,6 +24,7 @@ const snapshotSchema = z.object({
   size: number,
   key: text,
   isEncrypted: z.boolean(),
+  diskKeys: z.array(z.string()).readonly().optional(),
   verification: z.object({ state: z.string(), upid: z.string() }).nullable(),
   /** When it was first listed as finished, in epoch seconds on our clock. */
   seenAt: z.number(),
@@ -40,8 +41,31 @@ const groupSchema = z.object({
 });
 export type Group = z.infer<typeof groupSchema>;
 
+const backendSchema = z.object({
+  type: z.string(),
+  /** The directory. For S3 it is the local cache, and for a removable datastore it is relative to the device. */
+  path: text,
+  bucket: text,
+  /** The host name or address of the S3 service. */
+  endpointHost: text,
+});
+/** Where a datastore keeps its data. The known types are `filesystem` and `s3`. */
+export type DatastoreBackend = z.infer<typeof backendSchema>;
+
+const machineSchema = z.object({
+  cpuModel: text,
+  cpuCount: number,
+  memoryBytes: number,
+  /** In the format of a Proxmox VE node's `kversion`. */
+  kernel: text,
+  bootedAtMs: number,
+});
+
 const datastoreSchema = z.object({
   name: z.string(),
+  backend: backendSchema.nullable().default(null),
+  /** The sizes of the file system that contains its directory, as the server reports them. */
+  fileSystem: z.object({ totalBytes: z.number(), availableBytes: z.number() }).nullable().default(null),
   state: z.enum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed', 'unknown']),
   reason: text,
   isRemovable: z.boolean(),
@@ -95,7 +119,11 @@ export const serverStateSchema = z.object({
   certificate: certificateSchema.optional(),
   failureCount: z.number(),
   version: text,
+  /** The host name, without its domain. */
   node: text,
+  /** The statically configured IP addresses, or `null` if they were never read. */
+  addresses: z.array(z.string()).nullable().default(null),
+  machine: machineSchema.nullable().default(null),
   instanceId: text,
   fingerprint: text,
   notChecked: z.array(z.string()),
@@ -115,6 +143,8 @@ export const unreadServer: ServerState = {
   failureCount: 0,
   version: null,
   node: null,
+  addresses: null,
+  machine: null,
   instanceId: null,
   fingerprint: null,
   notChecked: [],

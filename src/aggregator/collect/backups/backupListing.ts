@@ -11,7 +11,11 @@ import type { PveVolume } from '../../../pve/storageRecords.ts';
 export const backupReadTimeoutMs = 25_000;
 
 /** A listed backup. A synced copy keeps the verification of its original, which is then removed. */
-export type ListedBackup = PveVolume & { readonly hasInheritedVerification?: boolean };
+export type ListedBackup = PveVolume & {
+  readonly hasInheritedVerification?: boolean;
+  /** The disks in a VM's backup, such as `scsi0`, if a backup server has listed its files. */
+  readonly diskKeys?: readonly string[] | undefined;
+};
 
 /** The backups that one node lists on one storage. */
 export interface BackupListing {
