@@ -68,7 +68,9 @@ export async function readDatastores(
       backend,
       ...(total !== null &&
         total > 0 &&
-        avail !== null && { fileSystem: { totalBytes: total, availableBytes: avail } }),
+        avail !== null && {
+          fileSystem: { totalBytes: total, usedBytes: used ?? total - avail, availableBytes: avail },
+        }),
       groups: markVerified(context, name, before?.groups ?? {}),
       state: mode === 'read-only' ? 'readOnly' : 'ok',
       reason: null,

@@ -65,7 +65,10 @@ const datastoreSchema = z.object({
   name: z.string(),
   backend: backendSchema.nullable().default(null),
   /** The sizes of the file system that contains its directory, as the server reports them. */
-  fileSystem: z.object({ totalBytes: z.number(), availableBytes: z.number() }).nullable().default(null),
+  fileSystem: z
+    .object({ totalBytes: z.number(), usedBytes: z.number(), availableBytes: z.number() })
+    .nullable()
+    .default(null),
   state: z.enum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed', 'unknown']),
   reason: text,
   isRemovable: z.boolean(),
