@@ -29,6 +29,7 @@ const benchmarks = {
   delivery: async () => (await import('./deliveryBench.ts')).measureDelivery(),
   documents: async () => (await import('./documentBench.ts')).measureDocuments(),
   quiet: async () => (await import('./alarmAccuracyBench.ts')).measureAlarmAccuracy(),
+  loss: async () => (await import('./hardwareLossBench.ts')).measureHardwareLoss(),
   storage: async () => (await import('./storageRequestBench.ts')).measureStorageRequestRate(),
   'backup-server': async () => (await import('./backupServerBench.ts')).measureBackupServer(),
   page: async () => (await import('./pageBench.ts')).measurePage(),

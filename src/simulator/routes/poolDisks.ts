@@ -45,7 +45,7 @@ export function vdevPaths(node: SimNode, pool: SimPool): string[] {
 export function poolDiskRows(node: SimNode, query: URLSearchParams): object[] {
   const health = query.get('skipsmart') === '1' ? 'UNKNOWN' : 'PASSED';
   return (node.pools ?? []).flatMap((pool) =>
-    pool.disks.flatMap((disk) => {
+    pool.disks.flatMap((disk): object[] => {
       const usages = [...(pool.holdsSystem ? ['BIOS boot', 'EFI'] : []), usageByKind[pool.kind]];
       const row = {
         devpath: `/dev/${disk}`,

@@ -46,6 +46,8 @@ export interface WatchedClusterOptions {
   readonly ha?: number;
   readonly release?: ReleaseName;
   readonly addressing?: Addressing;
+  /** Default: 5,000. */
+  readonly pollIntervalMs?: number;
   /** Divides the simulator's delays. */
   readonly speed?: number;
   /** The privileges of the aggregator's token. Default: all. */
@@ -62,7 +64,6 @@ export interface WatchedClusterOptions {
 const clusterKey = 'sim';
 const tokenId = 'root@pam!test';
 const tokenSecret = 'secret-of-the-test';
-const pollIntervalMs = 5_000;
 
 const backupStorage = {
   storage: 'backups',
@@ -91,6 +92,7 @@ export class WatchedCluster {
   /** The messages that a channel with the default settings has received, once {@link startNotifying} was called. */
   readonly notifications: Notification[] = [];
   #notifier: NotificationService | null = null;
+  readonly #pollIntervalMs: number;
   readonly #world: World;
   readonly #access: AccessControl;
   readonly #reader: PveClusterReader;
@@ -100,6 +102,8 @@ export class WatchedCluster {
   constructor(options: WatchedClusterOptions = {}) {
     const { seed = 1, nodes = 3, guests = 9, ha = 3, release = '9.2', addressing = 'everyNode' } = options;
     const { clock, logger } = this;
+    const { pollIntervalMs = 5_000 } = options;
+    this.#pollIntervalMs = pollIntervalMs;
     this.random = createRandom(seed).fork('test');
     const specs = generateClusterSpecs({
       clusterNames: [clusterKey],
@@ -174,7 +178,7 @@ export class WatchedCluster {
       readClusterTime: async () => null,
       logger,
     });
-    this.engine = new AlarmEngine({ collector, clock, logger, maxAgeMs: 5_000, waitMs: 1_000 });
+    this.engine = new AlarmEngine({ collector, clock, logger, maxAgeMs: pollIntervalMs, waitMs: 1_000 });
     if (options.startsIdle !== true) collector.watch({ guestConfigs: true });
   }
 
@@ -183,7 +187,7 @@ export class WatchedCluster {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
       alarms: this.engine,
-      polling: createFleetPolling(this.collector, this.engine, clock, () => pollIntervalMs),
+      polling: createFleetPolling(this.collector, this.engine, clock, () => this.#pollIntervalMs),
       store: transientOutboxStore,
       listNotices,
       clock,
