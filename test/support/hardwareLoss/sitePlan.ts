@@ -116,7 +116,8 @@ class SitePlanner {
   readonly #layout: Layout;
   readonly #nodes: readonly string[];
   readonly #hasTank: boolean;
-  readonly #hasFaults: boolean;
+  /** `oneCopy` is a long stoppage of the only copy, so that no other alarm can stand in for its own. */
+  readonly #faults: 'none' | 'any' | 'oneCopy';
   readonly #historyDays: number;
 
   constructor(seed: number) {
@@ -125,14 +126,15 @@ class SitePlanner {
     this.#layout = this.#random.pick<Layout>(['zfs', 'lvm', 'replicated', 'ceph']);
     this.#nodes = [firstNode, 'pve2', 'pve3'].slice(0, nodeCounts[this.#layout]);
     this.#hasTank = this.#chance(0.5);
-    this.#hasFaults = this.#chance(0.6);
-    this.#historyDays = this.#random.between(4, 90);
+    this.#faults = this.#random.pick(['none', 'any', 'any', 'any', 'any', 'oneCopy'] as const);
+    this.#historyDays = this.#random.between(this.#faults === 'oneCopy' ? 30 : 4, 90);
   }
 
   plan(): SitePlan {
     const { pick, between } = this.#random;
     const kinds = new Set([pick(['directory', 'nas', 'server', 'server'] as const)]);
-    if (this.#chance(0.5)) kinds.add(pick(['directory', 'nas', 'server'] as const));
+    if (this.#faults === 'oneCopy') kinds.add('server');
+    else if (this.#chance(0.5)) kinds.add(pick(['directory', 'nas', 'server'] as const));
     const jobs = [...kinds].map((kind, index) =>
       this.#job(kind === 'directory' ? this.#directory() : this.#host(kind), index),
     );
@@ -165,7 +167,7 @@ class SitePlanner {
   }
 
   #stoppage<const Kind>(probability: number, kinds: readonly Kind[]): Stoppage<Kind> | null {
-    if (!this.#hasFaults || !this.#chance(probability)) return null;
+    if (this.#faults !== 'any' || !this.#chance(probability)) return null;
     return { kind: this.#random.pick(kinds), days: this.#random.between(1, this.#historyDays - 1) };
   }
 
@@ -288,11 +290,16 @@ class SitePlanner {
   #copies(server: HostPlan): CopyPlan[] {
     const { pick } = this.#random;
     const offsiteKind = server.isMonitored && this.#chance(0.5) ? 'push' : 'pull';
-    const kinds = ([offsiteKind, 'removable', 's3'] as const).filter((kind) =>
-      this.#chance(kind === offsiteKind ? 0.5 : 0.25),
-    );
+    const allKinds = [offsiteKind, 'removable', 's3'] as const;
+    const faults = ['fails', 'hangs', 'unscheduled'] as const;
+    const isOnlyFault = this.#faults === 'oneCopy';
+    const kinds = isOnlyFault
+      ? [pick([offsiteKind, ...allKinds] as const)]
+      : allKinds.filter((kind) => this.#chance(kind === offsiteKind ? 0.5 : 0.25));
     return kinds.map((kind) => {
-      const stoppage = this.#stoppage(0.6, ['fails', 'hangs', 'unscheduled']);
+      const stoppage = isOnlyFault
+        ? { kind: pick(faults), days: this.#random.between(20, this.#historyDays - 1) }
+        : this.#stoppage(0.6, faults);
       let presence: CopyPlan['presence'] = 'present';
       if (kind === 'push' && this.#chance(0.4)) presence = 'leaves';
       if (kind === 'removable')
