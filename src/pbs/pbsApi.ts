@@ -163,8 +163,15 @@ export const pbsApi = {
   pruneJobs: defineListReader('/admin/prune', jobSchema),
   /** Since version 3.2. `upid` is that of the last success, and without one the result is omitted too. */
   garbageCollections: defineListReader('/admin/gc', jobSchema.omit({ id: true }).extend({ upid: pveText })),
-  /** Newest first, including running tasks. `typefilter` matches a substring, and `since` the start time. */
-  tasks: defineListReader('/nodes/localhost/tasks', taskSchema, ['typefilter', 'store', 'since', 'limit']),
+  /** Newest first, including running tasks. `typefilter` matches a substring, and `since` the start time. `errors` omits only successes. */
+  tasks: defineListReader('/nodes/localhost/tasks', taskSchema, [
+    'typefilter',
+    'store',
+    'since',
+    'limit',
+    'running',
+    'errors',
+  ]),
   remotes: defineListReader(
     '/config/remote',
     z.object({ name, host: name, port: pveNumber, fingerprint: pveText }),

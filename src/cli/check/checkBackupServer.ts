@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { backupServerMessages } from '../../aggregator/collect/backupServers/backupServerMessages.ts';
 import { ServerReader } from '../../aggregator/collect/backupServers/serverReader.ts';
 import type { ServerState } from '../../aggregator/collect/backupServers/serverState.ts';
 import type { ResolvedBackupServer } from '../../aggregator/config/config.ts';
@@ -17,7 +18,7 @@ export async function probeBackupServer(server: ResolvedBackupServer): Promise<S
 
 /** Tests the connection to a backup server and its token's privileges. */
 export async function checkBackupServer(server: ResolvedBackupServer): Promise<CheckResult[]> {
-  const { error, certificate, version, notChecked } = await probeBackupServer(server);
+  const { error, certificate, version, notChecked, isLimited, outage } = await probeBackupServer(server);
   const result = (state: CheckResult['state'], message: string): CheckResult => ({
     state,
     subject: `${server.name} ${server.url}`,
@@ -25,8 +26,9 @@ export async function checkBackupServer(server: ResolvedBackupServer): Promise<C
   });
   if (error !== null) {
     const reason = error.replace(/\.$/, '');
+    const isOff = server.mayBeOff === true && outage?.cause === 'noResponse';
     if (certificate === undefined)
-      return [result(server.mayBeOff ? 'warning' : 'failed', checkMessages.backupServerFailed({ reason }))];
+      return [result(isOff ? 'warning' : 'failed', checkMessages.backupServerFailed({ reason }))];
     const fingerprint = certificate.fingerprint256;
     return [result('failed', checkMessages.backupServerUntrusted({ reason, fingerprint }))];
   }
@@ -34,7 +36,9 @@ export async function checkBackupServer(server: ResolvedBackupServer): Promise<C
     /^https:/i.test(server.url) && (server.verifyTls !== false || server.fingerprint !== undefined);
   return [
     result('ok', checkMessages.backupServerConnected({ version: version ?? '?' })),
-    ...notChecked.map((message) => result('failed', message)),
+    ...(isLimited
+      ? [result('warning', backupServerMessages.limited())]
+      : notChecked.map((message) => result('failed', message))),
     ...(isVerified ? [] : [result('warning', checkMessages.notVerified())]),
   ];
 }

@@ -13,7 +13,7 @@ export const backupServerOptions = {
     .boolean()
     .optional()
     .describe(
-      'Raises no alarm while the server is unreachable, such as an off-site server that runs on a schedule. Default: `false`.',
+      'Raises no alarm while the server does not respond, such as an off-site server that runs on a schedule. `maxCopyLagDays` limits that time. Default: `false`.',
     ),
   maxCopyLagDays: z
     .number()
@@ -21,7 +21,7 @@ export const backupServerOptions = {
     .max(3_650)
     .optional()
     .describe(
-      'Days that a backup may wait for its copy on this server while the sync cannot run, such as with an unplugged datastore. Default: 14.',
+      'Days that a backup may wait for its copy on this server while the sync is not running on a schedule, such as with an unplugged datastore. Default: 14.',
     ),
   storages: z
     .array(z.string().regex(/^[^/\s]+\/[^/\s]+$/, configSchemaMessages.invalidStorageReference()))

@@ -7,6 +7,7 @@ export const backupServerStateMessages = defineMessages('backupServerState', {
   off: 'Off',
   offExplanation: 'The server is not responding, which its configuration allows.',
   unreachable: 'Unreachable',
+  tokenRejected: 'Token rejected',
   notChecked: 'Not checked',
   problems: '{count} {count:problem|problems}',
 
@@ -24,6 +25,9 @@ export const backupServerStateMessages = defineMessages('backupServerState', {
   behind: 'Behind',
   behindExplanation: 'The copy lacks newer backups of {groups}.',
   overdue: 'Overdue',
+  hangingExplanation: 'It has been running since {time}.',
+  notComparedExplanation:
+    'The job reports OK, but its source and target could not be compared. One of them is not monitored, or could not be listed after the run.',
   warnings: 'Warnings',
   waiting: 'Waiting',
   waitingExplanation: 'A datastore or a server that the job needs was not available.',
@@ -34,5 +38,7 @@ export const backupServerStateMessages = defineMessages('backupServerState', {
   sync: 'Sync {id}',
   verify: 'Verify {id}',
   prune: 'Prune {id}',
+  tape: 'Tape {id}',
+  host: 'Backup of {id}',
   gc: 'Garbage collection',
 });

@@ -1,4 +1,5 @@
 import { formatNameList, formatPercent } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupServer, BackupServerJob, Datastore } from '../../contract/model/storage/backupServer.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -12,8 +13,8 @@ export function backupServerState(server: BackupServer): StateView {
   const error = plainText(server.error ?? '');
   if (server.state === 'off')
     return stateView(messages.off, 'off', 'circle-slash', messages.offExplanation());
-  if (server.state === 'unreachable')
-    return stateView(messages.unreachable, 'warn', 'debug-disconnect', error);
+  if (server.state === 'unreachable' || server.state === 'tokenRejected')
+    return stateView(messages[server.state], 'warn', 'debug-disconnect', error);
   if (server.state !== 'ok')
     return stateView(
       messages[server.state === 'pending' ? 'pending' : 'notChecked'],
@@ -28,8 +29,8 @@ export function backupServerState(server: BackupServer): StateView {
   const notChecked = plainText(joinSentences(...server.notChecked), 600);
   if (problems.length > 0)
     return stateView(messages.problems.message({ count: problems.length }), 'warn', 'warning', notChecked);
-  return notChecked === ''
-    ? stateView(messages.responding, 'ok', 'pass', '')
+  return notChecked === '' || server.isLimited === true
+    ? stateView(messages.responding, 'ok', 'pass', notChecked)
     : stateView(messages.notChecked, 'unknown', 'question', notChecked);
 }
 
@@ -79,11 +80,15 @@ const jobLooks = {
 /** Returns the state of a backup server's job. */
 export function serverJobState(
   server: BackupServer,
-  { state, result, behindGroups }: BackupServerJob,
+  { type, state, result, behindGroups, hangingSinceMs }: BackupServerJob,
 ): StateView {
   const [tone, icon] = jobLooks[state];
   const explanation = joinSentences(
     state === 'waiting' ? messages.waitingExplanation() : null,
+    state === 'unknown' && type === 'sync' ? messages.notComparedExplanation() : null,
+    hangingSinceMs === undefined
+      ? null
+      : messages.hangingExplanation({ time: formatDayAndTime(hangingSinceMs) }),
     behindGroups.length === 0 ? null : messages.behindExplanation({ groups: groupList(behindGroups) }),
     result === 'OK' ? null : plainText(result ?? ''),
   );

@@ -6,6 +6,10 @@ export const backupServerMessages = defineMessages('backupServerRead', {
   tasks:
     'Manual verifications are noticed late, because tasks are hidden. Grant the role Audit on / to the token and its user.',
   remotes: 'Sync jobs are hidden. Grant the role RemoteAudit on /remote to the token and its user.',
+  limited:
+    'The token is limited to datastores or namespaces. Their backups are checked, but jobs and tasks may be hidden.',
+  notMonitored: 'Backup server {server} is not monitored.',
+  offTooLong: 'It has not responded for {duration}, which is longer than maxCopyLagDays allows.',
   datastoreHidden: 'The token may no longer audit this datastore.',
   listFailed: 'The request for {path} failed: {reason}',
   unreachable: 'Backup server {server} is not responding.',

@@ -8,10 +8,10 @@ import type { ServerBackups } from '../backups/serverBackups.ts';
 import type { StorageConfig } from '../backups/storageSites.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
 import { BackupTopology, type Server, type StorageUse } from './backupTopology.ts';
-import { ClusterServerBackups, copyKey } from './clusterServerBackups.ts';
+import { ClusterServerBackups } from './clusterServerBackups.ts';
 import { ClusterStorages, type ClusterStoragesOptions } from './clusterStorages.ts';
 import { describeServer, placesOn } from './describeServer.ts';
-import { findMissingCopies } from './missingCopies.ts';
+import { compareSync, copyKey } from './missingCopies.ts';
 import { ServerPoller, type ServerPollerOptions } from './serverPoller.ts';
 import type { BackupServerAccess } from './serverState.ts';
 
@@ -37,6 +37,7 @@ export class BackupServers implements Disposable {
   #pollers: readonly ServerPoller[] = [];
   #topology = new BackupTopology([], new Map(), () => false);
   #described: readonly BackupServer[] = [];
+  #behindSinceMs: ReadonlyMap<string, number> = new Map();
   #views = new Map<string, ServerBackups>();
   /** Changes with everything that the verdict on a guest depends on. */
   #signature = '';
@@ -199,13 +200,15 @@ export class BackupServers implements Disposable {
     const topology = new BackupTopology(this.#pollers, this.#storages.byCluster, (use) =>
       this.#isReportedDown(use),
     );
-    const missing = new Map(
-      topology.routes.map((route) => [route, findMissingCopies(topology, route, clock.now())]),
+    const comparisons = new Map(
+      topology.routes.map((route) => [route, compareSync(topology, route, this.#behindSinceMs, clock.now())]),
     );
-    const behindSinceMs = new Map([...missing.values()].flat().map((copy) => [copyKey(copy), copy.sinceMs]));
+    const missing = [...comparisons.values()].flatMap((comparison) => comparison.missing);
+    const behindSinceMs = new Map(missing.map((copy) => [copyKey(copy), copy.sinceMs]));
+    this.#behindSinceMs = behindSinceMs;
     this.#topology = topology;
     this.#described = this.#pollers.map((server) =>
-      describeServer(topology, server, missing, this.#options.storageLevels()),
+      describeServer(topology, server, comparisons, this.#options.storageLevels(), clock.now()),
     );
     const signature = JSON.stringify([
       [...behindSinceMs],
@@ -214,6 +217,9 @@ export class BackupServers implements Disposable {
         state.instanceId,
         state.fingerprint,
         state.remotes,
+        state.node,
+        state.addresses,
+        state.failureCount > 1,
       ]),
       topology.routes.map(({ job }) => [job.store, job.ns, job.sync]),
       topology.uses.flatMap(({ place }) =>

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { StorageConfig } from '../backups/storageSites.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
-import { findBestMatch, rateMatch, type ServerAddress } from './matchServer.ts';
+import { findBestMatches, isSameServer, rateMatch, type ServerAddress } from './matchServer.ts';
 import {
   type BackupServerAccess,
   type DatastoreState,
@@ -134,10 +134,17 @@ export class BackupTopology {
     );
   }
 
+  /** Whether a server is unreachable without any sign that it is running. */
+  isDown(server: Server): boolean {
+    return this.isUnreachable(server) && (server.state.outage?.cause ?? 'noResponse') === 'noResponse';
+  }
+
   /** Returns why the known content of a place is not current, or `null` if it is. */
   staleReason(place: Place, nowMs: number): string | null {
     const params = { server: place.server?.access.name ?? '', datastore: place.store };
-    if (place.server !== undefined && this.isUnreachable(place.server)) return messages.unreachable(params);
+    if (place.server === undefined) return messages.notMonitored({ server: place.address.host ?? '?' });
+    if (this.isUnreachable(place.server))
+      return this.isDown(place.server) ? messages.unreachable(params) : messages.datastoreUnavailable(params);
     const datastore = datastoreOf(place);
     if (
       (datastore?.state !== 'ok' && datastore?.state !== 'readOnly') ||
@@ -159,7 +166,7 @@ export class BackupTopology {
         target.store === store &&
         source.store === store &&
         source.server !== server &&
-        (source.server?.state.node ?? node) === node,
+        (node === null || (source.server?.state.node ?? node) === node),
     );
     const results = new Map<string | undefined, boolean>();
     return (snapshot) => {
@@ -177,14 +184,40 @@ export class BackupTopology {
 
   #toUse(cluster: string, config: StorageConfig): StorageUse {
     const address = { ...config, host: config.address };
-    const server =
-      this.servers.find(({ access }) => access.storages?.includes(`${cluster}/${config.name}`)) ??
-      findBestMatch(this.servers, (candidate) => rateMatch(addressOf(candidate), address));
+    const place = { address, store: config.datastore ?? '', ns: config.namespace ?? '' };
+    const declared = this.servers.find(({ access }) =>
+      access.storages?.includes(`${cluster}/${config.name}`),
+    );
     return {
       cluster,
       config,
-      place: { server, address, store: config.datastore ?? '', ns: config.namespace ?? '' },
+      place: this.#normalize({ ...place, server: declared ?? this.#findServer(address) }),
     };
+  }
+
+  /** Returns `undefined` if different servers match equally well. */
+  #findServer(address: ServerAddress): Server | undefined {
+    const [first, ...others] = findBestMatches(this.servers, (server) => {
+      const own = addressOf(server);
+      const interfaces = (server.state.addresses ?? []).map((host) => ({ ...own, host, port: null }));
+      // The configured address counts for more, because two sites can use the same private network.
+      return (
+        rateMatch(own, address) +
+        Math.max(0, ...interfaces.map((other) => rateMatch(other, address)), rateMatch(own, address))
+      );
+    });
+    return first && others.every(({ state }) => isSameServer(first.state, state)) ? first : undefined;
+  }
+
+  /** If a server is configured several times, a place belongs to the first entry that can list it. */
+  #normalize(place: Place): Place {
+    const { server } = place;
+    if (server === undefined) return place;
+    const entries = this.servers
+      .filter(({ state }) => isSameServer(server.state, state))
+      .map((entry) => ({ ...place, server: entry }))
+      .filter(wasListed);
+    return entries.find((entry) => entry.server.state.failureCount < maxFailures) ?? entries[0] ?? place;
   }
 
   #toRoute(owner: Server, job: Job): SyncRoute | null {
@@ -198,7 +231,7 @@ export class BackupTopology {
       (address.fingerprint === null && /^(?:localhost|127\.|::1$)/.test(address.host ?? ''));
     const server = isLocal
       ? owner
-      : (findBestMatch(this.servers, (candidate) => rateMatch(addressOf(candidate), address)) ??
+      : (this.#findServer(address) ??
         this.uses.find(({ place }) => place.server !== undefined && rateMatch(place.address, address) > 0)
           ?.place.server);
     const other = { server, address, store: settings.remoteStore, ns: settings.remoteNs };
@@ -206,8 +239,8 @@ export class BackupTopology {
       owner,
       job,
       settings,
-      source: settings.isPush ? local : other,
-      target: settings.isPush ? other : local,
+      source: this.#normalize(settings.isPush ? local : other),
+      target: this.#normalize(settings.isPush ? other : local),
     };
   }
 }
@@ -220,6 +253,12 @@ function addressOf({ access, state }: Server): ServerAddress {
 /** Returns the last known state of a place's datastore. */
 export function datastoreOf({ server, store }: Place): DatastoreState | undefined {
   return server?.state.datastores.find(({ name }) => name === store);
+}
+
+/** Returns whether a place was part of the last listing of its datastore. */
+export function wasListed(place: Place): boolean {
+  const datastore = datastoreOf(place);
+  return datastore?.listedAtMs != null && datastore.visibleNamespaces?.includes(place.ns) !== false;
 }
 
 /** Returns where a sync job copies the groups of a place, or `null` if it does not. */
@@ -242,7 +281,8 @@ function isSameDatastore(a: Place, b: Place): boolean {
   );
 }
 
-function isWithin(ns: string, parent: string): boolean {
+/** Returns whether a namespace is `parent` or below it. */
+export function isWithin(ns: string, parent: string): boolean {
   return parent === '' || `${ns}/`.startsWith(`${parent}/`);
 }
 

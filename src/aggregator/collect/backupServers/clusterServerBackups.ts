@@ -8,8 +8,9 @@ import {
   isSamePlace,
   type Place,
   type StorageUse,
+  targetOf,
 } from './backupTopology.ts';
-import type { MissingCopy } from './missingCopies.ts';
+import { copyKey } from './missingCopies.ts';
 import { type Group, joinPath, type Snapshot } from './serverState.ts';
 
 export interface ClusterServerBackupsOptions {
@@ -30,11 +31,6 @@ interface Source extends StorageUse {
 
 const groupTypes = ['vm', 'ct'] as const;
 
-/** Identifies a group in a place. */
-export function copyKey({ target, group }: Pick<MissingCopy, 'target' | 'group'>): string {
-  return `${target.server?.access.name}:${target.store}:${joinPath(target.ns, group)}`;
-}
-
 /** Selects the backups of one cluster from the servers. A backup records no cluster, so its place and owner decide. */
 export class ClusterServerBackups implements ServerBackups {
   readonly servers: readonly string[];
@@ -48,12 +44,18 @@ export class ClusterServerBackups implements ServerBackups {
     this.#options = options;
     const othersIn = (place: Place) =>
       topology.uses.filter((other) => other.cluster !== cluster && isSamePlace(other.place, place));
+    const unmonitoredCopiesOf = (from: Place): CopyPlace[] =>
+      topology.routes.flatMap((route) => {
+        const place = targetOf(route, from);
+        return place === null || place.server !== undefined ? [] : { place, from };
+      });
     const sources = topology.usesOf(cluster).map((use) => ({
       ...use,
       neighbors: othersIn(use.place),
-      copies: topology
-        .copiesOf(use.place)
-        .map((copy) => ({ ...copy, isMixed: topology.isMixed(copy) || othersIn(copy.place).length > 0 })),
+      copies: [...topology.copiesOf(use.place), ...unmonitoredCopiesOf(use.place)].map((copy) => ({
+        ...copy,
+        isMixed: topology.isMixed(copy) || othersIn(copy.place).length > 0,
+      })),
     }));
     this.#sources = new Map(sources.map((source) => [source.config.name, source]));
     const places = sources.flatMap(({ place, copies }) => [place, ...copies.map((copy) => copy.place)]);
@@ -120,17 +122,29 @@ export class ClusterServerBackups implements ServerBackups {
         if (found.some((other) => isSamePlace(other.place, place))) continue;
         const isOriginal = (time: number | null): boolean =>
           originals.some((original) => original.time === time);
-        const listed = this.#list(source, place, vmid, isMixed ? isOriginal : undefined);
+        const listed =
+          this.#list(source, place, vmid, isMixed ? isOriginal : undefined) ?? this.#unlisted(source, place);
         const [behindSinceMs = null] = groupTypes.flatMap(
           (type) =>
             this.#options.behindSinceMs.get(copyKey({ target: place, group: `${type}/${vmid}` })) ?? [],
         );
-        if (listed === null || (listed.listing.volumes.length === 0 && behindSinceMs === null)) continue;
+        if (listed.listing.volumes.length === 0 && behindSinceMs === null) continue;
         const storage = sources.find((other) => isSamePlace(other.place, place))?.config.name ?? null;
         found.push({ ...listed, place, storage, behindSinceMs });
       }
     }
     return found;
+  }
+
+  /** A place that was never listed has no known backups, but its sync can be behind. */
+  #unlisted({ config }: Source, place: Place): ServerListing {
+    const { topology, now } = this.#options;
+    return {
+      ...describePlace(place),
+      staleReason: topology.staleReason(place, now()),
+      listedAtMs: 0,
+      listing: { node: '', storage: config.name, key: config.key, volumes: [] },
+    };
   }
 
   #isOwner(source: Source, vmid: number): boolean {
@@ -174,7 +188,7 @@ function toVolumes(
 ): ListedBackup[] {
   return snapshots.map((snapshot) => {
     const { time, size, key, verification } = snapshot;
-    const isInherited = verification !== null && !isVerifiedHere(snapshot);
+    const isInherited = verification?.state === 'ok' && !isVerifiedHere(snapshot);
     return {
       volid: `${config.name}:backup/${type}/${vmid}/${new Date(time * 1000).toISOString().slice(0, 19)}Z`,
       vmid,
@@ -197,8 +211,8 @@ function pickVerification({ verification, hasInheritedVerification = false }: Li
   return { verification, hasInheritedVerification };
 }
 
-function describePlace({ server, store, ns }: Place) {
-  return { server: server?.access.name ?? null, datastore: store, namespace: ns };
+function describePlace({ server, address, store, ns }: Place) {
+  return { server: server?.access.name ?? address.host, datastore: store, namespace: ns };
 }
 
 function groupsOf(place: Place, vmid: number): (readonly ['vm' | 'ct', Group])[] {

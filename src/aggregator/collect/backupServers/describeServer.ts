@@ -1,3 +1,4 @@
+import { formatCoarseDuration } from '../../../base/format.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type {
   BackupServer,
@@ -7,9 +8,18 @@ import type {
 import type { UsageLevels } from '../../../contract/model/thresholds.ts';
 import { usageLevel } from '../../../contract/model/usageLevel.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
-import type { BackupTopology, Place, Server, SyncRoute } from './backupTopology.ts';
-import { isSyncWaiting, type MissingCopy, mayFindOff } from './missingCopies.ts';
-import { type DatastoreState, type Job, joinPath } from './serverState.ts';
+import { type BackupTopology, type Place, type Server, type SyncRoute, wasListed } from './backupTopology.ts';
+import { isSyncWaiting, mayFindOff, type SyncComparison } from './missingCopies.ts';
+import {
+  type DatastoreState,
+  isSuccess,
+  type Job,
+  joinPath,
+  namesDatastore,
+  type Snapshot,
+} from './serverState.ts';
+import { dueAtMs, hangingSinceMs, maxCopyLagMs } from './timeLimits.ts';
+import { describeUnlistedJobs } from './unlistedJobs.ts';
 
 /** Evaluates the state of a backup server, its datastores and its jobs. */
 
@@ -22,30 +32,49 @@ const catchUpMs = 10 * 60_000;
 export function describeServer(
   topology: BackupTopology,
   server: Server,
-  missingCopies: ReadonlyMap<SyncRoute, readonly MissingCopy[]>,
+  comparisons: ReadonlyMap<SyncRoute, SyncComparison>,
   levels: UsageLevels,
+  nowMs: number,
 ): BackupServer {
   const { access, state } = server;
-  const offState = access.mayBeOff === true ? 'off' : 'unreachable';
-  const isUnreachable = topology.isUnreachable(server);
+  const isLimited =
+    state.isLimited && topology.uses.every(({ place }) => place.server !== server || wasListed(place));
   return {
     name: access.name,
     url: access.url,
     version: state.version,
-    state: isUnreachable ? offState : state.readAtMs === null ? 'pending' : 'ok',
-    error: isUnreachable || state.readAtMs === null ? state.error : null,
+    ...describeConnection(topology, server, nowMs),
     ...(state.certificate && { certificate: state.certificate }),
     readAtMs: state.readAtMs,
-    notChecked: state.notChecked,
+    notChecked: isLimited ? [messages.limited()] : state.notChecked,
+    ...(isLimited && { isLimited }),
     clusters: [...new Set(placesOn(topology, server).map(({ cluster }) => cluster))],
     datastores: state.datastores.map((datastore) => describeDatastore(topology, server, datastore, levels)),
     jobs: state.jobs
       .map((job) => {
         const route = topology.routes.find((candidate) => candidate.job === job);
-        return describeJob(topology, server, job, route, (route && missingCopies.get(route)) ?? []);
+        return describeJob(topology, server, job, route, route && comparisons.get(route));
       })
+      .concat(state.datastores.flatMap((datastore) => describeUnlistedJobs(topology, server, datastore)))
       .sort((a, b) => compareNatural(`${a.datastore} ${a.type} ${a.id}`, `${b.datastore} ${b.type} ${b.id}`)),
   };
+}
+
+function describeConnection(
+  topology: BackupTopology,
+  server: Server,
+  nowMs: number,
+): Pick<BackupServer, 'state' | 'error'> {
+  const { error, outage, readAtMs } = server.state;
+  if (!topology.isUnreachable(server))
+    return readAtMs === null ? { state: 'pending', error } : { state: 'ok', error: null };
+  if (outage?.cause === 'tokenRejected') return { state: 'tokenRejected', error };
+  if (server.access.mayBeOff !== true || !topology.isDown(server)) return { state: 'unreachable', error };
+  const offForMs = nowMs - (outage?.sinceMs ?? nowMs);
+  // The lag of its copies already limits how long the target of a known sync can be off.
+  const isSyncTarget = topology.routes.some(({ target }) => target.server === server);
+  if (isSyncTarget || offForMs <= maxCopyLagMs(server.access)) return { state: 'off', error };
+  return { state: 'unreachable', error: messages.offTooLong({ duration: formatCoarseDuration(offForMs) }) };
 }
 
 /** Returns the places on a server that keep the backups of a cluster, or copies of them. */
@@ -66,6 +95,14 @@ function describeDatastore(
   const { name, state, reason, usedRatio, totalBytes, fullAtMs, listedAtMs } = datastore;
   const groups = Object.entries(datastore.groups);
   const isOwn = topology.ownVerificationTest(server, name);
+  const routes = topology.routes.filter(({ target }) => target.server === server && target.store === name);
+  // The source raises the alarm for its own failure. Any other name can be an earlier one of this server or datastore.
+  const isFromSource = (snapshot: Snapshot): boolean =>
+    !isOwn(snapshot) &&
+    routes.some(
+      ({ source }) =>
+        source.server !== undefined && namesDatastore(snapshot, source.server.state.node, source.store),
+    );
   return {
     name,
     state,
@@ -78,7 +115,7 @@ function describeDatastore(
     snapshotCount: listedAtMs === null ? null : groups.reduce((sum, [, { count }]) => sum + count, 0),
     damagedGroups: groups
       .filter(([, { snapshots }]) =>
-        snapshots.some((snapshot) => snapshot.verification?.state === 'failed' && isOwn(snapshot)),
+        snapshots.some((snapshot) => snapshot.verification?.state === 'failed' && !isFromSource(snapshot)),
       )
       .map(([path]) => path)
       .sort(compareNatural),
@@ -90,7 +127,7 @@ function describeJob(
   server: Server,
   job: Job,
   route: SyncRoute | undefined,
-  missing: readonly MissingCopy[],
+  comparison: SyncComparison | undefined,
 ): BackupServerJob {
   const { id, type, store, schedule, nextRunMs } = job;
   const [run] = job.runs;
@@ -100,22 +137,28 @@ function describeJob(
     route === undefined
       ? datastore?.state !== 'ok' && datastore?.state !== 'unknown'
       : isSyncWaiting(topology, route) && !topology.isUnreachable(server);
+  const hangsSinceMs = hangingSinceMs(job, readAtMs ?? 0);
+  const dueMs = dueAtMs(job);
   const isLate =
-    nextRunMs !== null &&
-    (readAtMs ?? 0) - nextRunMs > overdueAfterMs &&
+    dueMs !== null &&
+    (readAtMs ?? 0) - dueMs > overdueAfterMs &&
     (readAtMs ?? 0) - (returnedAtMs ?? 0) > catchUpMs &&
     datastore?.isRemovable !== true;
   const hasWarnings = run?.result.startsWith('WARNINGS:') === true;
-  const hasFailed = run !== undefined && run.result !== 'OK' && !hasWarnings;
+  const hasFailed = run !== undefined && !isSuccess(run);
+  const isUnconfirmed = comparison?.isCompared === false && run?.result === 'OK';
   const candidates: readonly (readonly [BackupServerJob['state'], boolean])[] = [
     ['disabled', job.isDisabled],
     ['failed', hasFailed && !isWaiting && !(route !== undefined && mayFindOff(route))],
-    ['behind', missing.length > 0],
+    ['behind', comparison?.isBehind === true],
+    ['overdue', hangsSinceMs !== null],
+    ['unknown', isWaiting && isUnconfirmed],
     ['waiting', isWaiting || hasFailed],
     ['warnings', hasWarnings],
-    ['running', job.isRunning],
+    ['running', job.runningSinceMs !== null],
     ['overdue', isLate],
     ['notRun', run === undefined],
+    ['unknown', isUnconfirmed],
   ];
   const label = ({ server: end, address, store: name, ns }: Place): string =>
     `${end?.access.name ?? address.host ?? job.sync?.remote}:${joinPath(name, ns)}`;
@@ -128,10 +171,12 @@ function describeJob(
     result: run?.result ?? null,
     lastRunMs: run?.endMs ?? null,
     nextRunMs,
+    ...(hangsSinceMs !== null && { hangingSinceMs: hangsSinceMs }),
+    ...(job.lastSuccess !== null && { lastSuccessMs: job.lastSuccess.endMs }),
     route:
       route === undefined
         ? null
         : messages.route({ source: label(route.source), target: label(route.target) }),
-    behindGroups: missing.map(({ path }) => path).sort(compareNatural),
+    behindGroups: (comparison?.missing ?? []).map(({ path }) => path).sort(compareNatural),
   };
 }

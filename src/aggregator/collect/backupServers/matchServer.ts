@@ -1,5 +1,6 @@
 import { defaultPbsPort } from '../../../contract/config/backupServerConfig.ts';
 import { normalizeFingerprint } from '../../../http/tlsConnect.ts';
+import type { ServerState } from './serverState.ts';
 
 /** What a storage, a remote or a configuration knows about a backup server. */
 export interface ServerAddress {
@@ -26,10 +27,26 @@ export function rateMatch(a: ServerAddress, b: ServerAddress): number {
   return (id ? 4 : 0) + (certificate ? 2 : 0) + (address ? 1 : 0);
 }
 
-/** Returns the candidate that matches best, or `undefined` if none does or two match equally well. */
-export function findBestMatch<T>(candidates: readonly T[], rate: (candidate: T) => number): T | undefined {
-  const [first, second] = candidates
-    .map((candidate) => ({ candidate, rating: rate(candidate) }))
-    .sort((a, b) => b.rating - a.rating);
-  return first !== undefined && first.rating > (second?.rating ?? 0) ? first.candidate : undefined;
+/** Returns the candidates that match best. */
+export function findBestMatches<T>(candidates: readonly T[], rate: (candidate: T) => number): T[] {
+  const ratings = candidates.map(rate);
+  const best = Math.max(1, ...ratings);
+  return candidates.filter((_candidate, index) => ratings[index] === best);
+}
+
+/** Returns whether two configured servers are one. A clone has the same ID and certificate, but is another machine. */
+export function isSameServer(a: ServerState, b: ServerState): boolean {
+  const identityOf = ({ instanceId, fingerprint }: ServerState) => ({
+    host: null,
+    port: null,
+    instanceId,
+    fingerprint,
+  });
+  const differs = (key: 'node' | 'fingerprint'): boolean =>
+    a[key] !== null && b[key] !== null && a[key] !== b[key];
+  if (rateMatch(identityOf(a), identityOf(b)) === 0 || differs('node') || differs('fingerprint'))
+    return false;
+  if (a.addresses?.length && b.addresses?.length) return a.addresses.join() === b.addresses.join();
+  if (a.machine?.bootedAtMs == null || b.machine?.bootedAtMs == null) return true;
+  return Math.abs(a.machine.bootedAtMs - b.machine.bootedAtMs) < 15_000;
 }

@@ -2,7 +2,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PbsJob, type PbsSyncJob, pbsApi } from '../../../pbs/pbsApi.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
-import type { Job, JobRun } from './serverState.ts';
+import { isSuccess, type Job, type JobRun } from './serverState.ts';
 
 /** Reads the jobs of a backup server. */
 
@@ -11,10 +11,15 @@ export interface JobReadContext {
   readonly version: string | null;
   /** Converts epoch seconds on the server's clock to milliseconds on ours. */
   readonly toLocalMs: (seconds: number) => number;
+  readonly nowMs: number;
+  readonly mayReadTasks: boolean;
   readonly previous: readonly Job[];
   /** Receives the node names in the task IDs of the last runs. */
   readonly nodes: string[];
 }
+
+/** Enough for the default copy lag if a job fails every five minutes. */
+const maxSyncTasks = 5_000;
 
 /** The readers by job type. Each rejects with `HttpFailure`. */
 export const jobReaders: Readonly<Record<Job['type'], (context: JobReadContext) => Promise<Job[]>>> = {
@@ -24,7 +29,12 @@ export const jobReaders: Readonly<Record<Job['type'], (context: JobReadContext) 
     const rows = await pbsApi.syncJobs.readAll(context.get, {
       'sync-direction': hasPush ? 'all' : undefined,
     });
-    return rows.map((row) => ({ ...toJob(context, 'sync', row), sync: toSyncSettings(row) }));
+    const jobs: Job[] = [];
+    for (const row of rows)
+      jobs.push(
+        await withLastSuccess(context, { ...toJob(context, 'sync', row), sync: toSyncSettings(row) }),
+      );
+    return jobs;
   },
   verify: async (context) =>
     (await pbsApi.verifyJobs.readAll(context.get)).map((row) => toJob(context, 'verify', row)),
@@ -33,7 +43,12 @@ export const jobReaders: Readonly<Record<Job['type'], (context: JobReadContext) 
   gc: readGarbageCollections,
 };
 
-function toJob({ previous, toLocalMs, nodes }: JobReadContext, type: Job['type'], row: PbsJob): Job {
+function findPrevious({ previous }: JobReadContext, type: Job['type'], id: string): Job | undefined {
+  return previous.find((job) => job.type === type && job.id === id);
+}
+
+function toJob(context: JobReadContext, type: Job['type'], row: PbsJob): Job {
+  const { toLocalMs, nodes, nowMs } = context;
   const {
     id,
     store,
@@ -50,8 +65,11 @@ function toJob({ previous, toLocalMs, nodes }: JobReadContext, type: Job['type']
     result === null || end === null || start === null
       ? null
       : { startMs: toLocalMs(start), endMs: toLocalMs(end), result };
+  const before = findPrevious(context, type, id);
+  const startMs = start === null ? null : toLocalMs(start);
+  const isRescheduled = before !== undefined && before.schedule !== schedule;
   // A running job has no result, but an earlier failure lasts until a run has succeeded.
-  const known = previous.find((job) => job.type === type && job.id === id)?.runs ?? [];
+  const known = before?.runs ?? [];
   return {
     type,
     id,
@@ -59,10 +77,40 @@ function toJob({ previous, toLocalMs, nodes }: JobReadContext, type: Job['type']
     ns,
     schedule,
     isDisabled: row.disable === true,
-    isRunning: result === null && row['last-run-upid'] !== null,
+    runningSinceMs: result === null ? startMs : null,
+    rescheduledAtMs: isRescheduled ? nowMs : (before?.rescheduledAtMs ?? null),
+    knownSinceMs: before?.knownSinceMs ?? startMs ?? nowMs,
+    lastSuccess: run !== null && isSuccess(run) ? run : (before?.lastSuccess ?? null),
     nextRunMs: next === null ? null : toLocalMs(next),
     runs: run === null ? known : [run, ...known.filter(({ endMs }) => endMs < run.startMs)].slice(0, 2),
     sync: null,
+  };
+}
+
+/** The list of jobs has only the latest run, so an earlier success that no poll saw comes from the tasks. */
+async function withLastSuccess(context: JobReadContext, job: Job): Promise<Job> {
+  const { get, toLocalMs, mayReadTasks } = context;
+  const before = findPrevious(context, 'sync', job.id);
+  const latestStartOf = ({ runningSinceMs, runs }: Job) => runningSinceMs ?? runs[0]?.startMs;
+  const isUnchanged = before?.knownSinceMs != null && latestStartOf(before) === latestStartOf(job);
+  if (!mayReadTasks || isUnchanged || latestStartOf(job) === job.lastSuccess?.startMs) return job;
+  const seenUntilMs = before?.knownSinceMs == null ? undefined : latestStartOf(before);
+  const since = seenUntilMs && Math.floor((seenUntilMs - toLocalMs(0)) / 1000);
+  const tasks = await pbsApi.tasks.readAll(get, {
+    typefilter: 'syncjob',
+    store: job.store,
+    since,
+    limit: maxSyncTasks,
+  });
+  const runs = tasks.flatMap(({ worker_id: id, starttime, endtime, status }) =>
+    id?.endsWith(`:${job.id}`) && endtime !== null && status !== null
+      ? { startMs: toLocalMs(starttime), endMs: toLocalMs(endtime), result: status }
+      : [],
+  );
+  return {
+    ...job,
+    knownSinceMs: Math.min(job.knownSinceMs ?? context.nowMs, ...runs.map(({ startMs }) => startMs)),
+    lastSuccess: runs.find(isSuccess) ?? job.lastSuccess,
   };
 }
 
@@ -79,7 +127,7 @@ function toSyncSettings(row: PbsSyncJob): Job['sync'] {
   };
 }
 
-/** A garbage collection that has never succeeded looks as if it never ran, so its result comes from the tasks. */
+/** The list has no result for a garbage collection that is running or has never succeeded, so the tasks supply it. */
 async function readGarbageCollections(context: JobReadContext): Promise<Job[]> {
   const { get } = context;
   const rows = await pbsApi.garbageCollections.readAll(get).catch(async (error: unknown) => {
@@ -90,13 +138,8 @@ async function readGarbageCollections(context: JobReadContext): Promise<Job[]> {
   });
   const jobs: Job[] = [];
   for (const row of rows) {
-    const job: PbsJob = {
-      ...row,
-      id: row.store,
-      'last-run-upid': row['last-run-state'] === null ? row.upid : null,
-    };
     const [task] =
-      row.upid === null
+      row['last-run-state'] === null
         ? await pbsApi.tasks.readAll(get, { typefilter: 'garbage_collection', store: row.store, limit: 1 })
         : [];
     const result = task && {
@@ -104,7 +147,11 @@ async function readGarbageCollections(context: JobReadContext): Promise<Job[]> {
       'last-run-state': task.status,
       'last-run-endtime': task.endtime,
     };
-    jobs.push(toJob(context, 'gc', { ...job, ...result }));
+    const job = toJob(context, 'gc', { ...row, id: row.store, ...result });
+    const isRunningUnseen =
+      !context.mayReadTasks && task === undefined && row.upid !== null && row['last-run-state'] === null;
+    const firstSeenMs = findPrevious(context, 'gc', row.store)?.runningSinceMs ?? context.nowMs;
+    jobs.push(isRunningUnseen ? { ...job, runningSinceMs: firstSeenMs } : job);
   }
   return jobs;
 }

@@ -97,13 +97,16 @@ export class ServerPoller implements Disposable {
 
   async #save(): Promise<void> {
     const { repository, clock, logger } = this.#options;
-    const { jobs, failureCount, notChecked, datastores, node, addresses, machine } = this.state;
+    const { jobs, failureCount, notChecked, datastores, node, addresses, machine, outage, watched } =
+      this.state;
     const signature = JSON.stringify([
       this.revision,
       Math.min(failureCount, 2),
       notChecked,
       [node, addresses, machine],
-      jobs.map(({ runs }) => runs),
+      outage,
+      watched?.tasks,
+      jobs.map(({ runs, schedule, runningSinceMs }) => [runs, schedule, runningSinceMs]),
       datastores.map(({ state, usedRatio, backend }) => [state, usedRatio, backend]),
     ]);
     if (signature === this.#saved.signature && clock.monotonicMs() - this.#saved.atMs < saveIntervalMs)

@@ -6,13 +6,15 @@ import { type PbsTask, pbsApi } from '../../../pbs/pbsApi.ts';
 import { hasPbsPrivilege, missingPbsPrivileges, type PbsPermissions } from '../../../pbs/pbsPermissions.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
-import { toFleetError } from '../toFleetError.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { readDatastores } from './readDatastores.ts';
 import { readIdentity, type ServerIdentity } from './readIdentity.ts';
 import { type JobReadContext, jobReaders } from './readJobs.ts';
+import { readWatchedTasks } from './readWatchedTasks.ts';
+import { withFailure } from './serverOutage.ts';
 import {
   type BackupServerAccess,
+  type DatastoreState,
   type Job,
   joinPath,
   type ServerState,
@@ -56,9 +58,7 @@ export class ServerReader implements Disposable {
       this.state = await this.#read();
     } catch (error) {
       this.#identityReadAtMs = Number.NEGATIVE_INFINITY;
-      const { message, certificate } = toFleetError(error, this.#clock.now(), null);
-      const failureCount = this.state.failureCount + 1;
-      this.state = { ...this.state, error: message, certificate: certificate ?? undefined, failureCount };
+      this.state = withFailure(this.state, error, this.access, this.#clock.now());
     }
   }
 
@@ -101,6 +101,8 @@ export class ServerReader implements Disposable {
       get,
       version: identity.version,
       toLocalMs: (seconds) => seconds * 1000 - offsetMs,
+      nowMs: readAtMs,
+      mayReadTasks: !missing.includes('tasks'),
       previous: previous.jobs,
       nodes: [],
     };
@@ -121,6 +123,8 @@ export class ServerReader implements Disposable {
     const tasks = missing.includes('tasks')
       ? null
       : await attempt('/nodes/localhost/tasks', this.#readVerifications());
+    const watched =
+      tasks && (await attempt('/nodes/localhost/tasks', readWatchedTasks(context, previous.watched)));
     // Only root may ask for the node's name, so it comes from a task ID.
     const [newestTask] = (await orNull(pbsApi.tasks.readAll(get, { limit: 1 }))) ?? [];
     const node = parsePbsUpid(newestTask?.upid)?.node ?? context.nodes[0] ?? previous.node;
@@ -135,8 +139,18 @@ export class ServerReader implements Disposable {
       isRunning: endtime === null,
     }));
     const recentUpids = new Set(recent.map(({ upid }) => upid));
+    const neverGranted = missing.filter((part) => previous.neverGranted?.includes(part) ?? true);
+    const isLimited =
+      neverGranted.some((part) => part !== 'remotes') &&
+      neverGranted.length === notChecked.length &&
+      datastores.length > 0 &&
+      datastores.every((datastore) => isStillVisible(datastore, permissions));
     return {
       ...identity,
+      outage: null,
+      neverGranted,
+      isLimited,
+      watched: watched ?? previous.watched,
       node,
       readAtMs,
       returnedAtMs: previous.failureCount > 0 ? readAtMs : previous.returnedAtMs,
@@ -193,6 +207,23 @@ export class ServerReader implements Disposable {
     return (store, path) =>
       scopes.size > 0 && (scopes.has(store) || scopes.has(`${store}:${splitGroupPath(path).group}`));
   }
+}
+
+/** Whether the token may audit a part of a datastore, and every group that was ever listed there. */
+function isStillVisible(
+  { name, groups, visibleNamespaces }: DatastoreState,
+  permissions: PbsPermissions,
+): boolean {
+  return (
+    visibleNamespaces?.length !== 0 &&
+    Object.keys(groups).every((path) =>
+      hasPbsPrivilege(
+        permissions,
+        joinPath(`/datastore/${name}`, splitGroupPath(path).ns),
+        'Datastore.Audit',
+      ),
+    )
+  );
 }
 
 /** Missing privileges hide jobs, and an unavailable datastore hides its garbage collection. */

@@ -94,8 +94,13 @@ const jobSchema = z.object({
   ns: z.string(),
   schedule: text,
   isDisabled: z.boolean(),
-  isRunning: z.boolean(),
+  runningSinceMs: number.default(null),
   nextRunMs: number,
+  /** When a change of its schedule was noticed. */
+  rescheduledAtMs: number.default(null),
+  /** The earliest time at which it is known to have existed. */
+  knownSinceMs: number.default(null),
+  lastSuccess: runSchema.nullable().default(null),
   /** The last two finished runs that were seen, newest first. */
   runs: z.array(runSchema),
   sync: z
@@ -113,6 +118,19 @@ const jobSchema = z.object({
 });
 export type Job = z.infer<typeof jobSchema>;
 
+const taskSchema = z.object({
+  upid: z.string(),
+  type: z.enum(['host', 'tape']),
+  store: z.string(),
+  /** The group without its namespace, such as `host/files`, or the ID of the tape job. */
+  id: z.string(),
+  startMs: z.number(),
+  endMs: number,
+  result: text,
+});
+/** A task whose job is in no list that the token can read. */
+export type WatchedTask = z.infer<typeof taskSchema>;
+
 export const serverStateSchema = z.object({
   readAtMs: number,
   /** Since when it has responded, if it failed before that. */
@@ -121,6 +139,11 @@ export const serverStateSchema = z.object({
   /** The certificate that was refused. */
   certificate: certificateSchema.optional(),
   failureCount: z.number(),
+  /** Why and since when polls have failed. Only a server without a response can be off. */
+  outage: z
+    .object({ cause: z.enum(['noResponse', 'tokenRejected', 'other']), sinceMs: z.number() })
+    .nullable()
+    .default(null),
   version: text,
   /** The host name, without its domain. */
   node: text,
@@ -130,6 +153,15 @@ export const serverStateSchema = z.object({
   instanceId: text,
   fingerprint: text,
   notChecked: z.array(z.string()),
+  /** The privileges for monitoring that the token has never had. */
+  neverGranted: z.array(z.string()).nullable().default(null),
+  /** Whether `notChecked` is only due to a token that has always been limited to datastores or namespaces. */
+  isLimited: z.boolean().default(false),
+  /** Newest first. `untilMs` is when they were read. */
+  watched: z
+    .object({ untilMs: z.number(), tasks: z.array(taskSchema) })
+    .nullable()
+    .default(null),
   datastores: z.array(datastoreSchema),
   jobs: z.array(jobSchema),
   remotes: z.array(z.object({ name: z.string(), host: z.string(), port: number, fingerprint: text })),
@@ -144,6 +176,7 @@ export const unreadServer: ServerState = {
   returnedAtMs: null,
   error: null,
   failureCount: 0,
+  outage: null,
   version: null,
   node: null,
   addresses: null,
@@ -151,11 +184,24 @@ export const unreadServer: ServerState = {
   instanceId: null,
   fingerprint: null,
   notChecked: [],
+  neverGranted: null,
+  isLimited: false,
+  watched: null,
   datastores: [],
   jobs: [],
   remotes: [],
   verifications: [],
 };
+
+/** Returns whether a run did its work, possibly with warnings. */
+export function isSuccess({ result }: Pick<JobRun, 'result'>): boolean {
+  return result === 'OK' || result.startsWith('WARNINGS:');
+}
+
+/** Returns the finished snapshots of a group, newest first. */
+export function finishedSnapshots(group: Group | undefined): Snapshot[] {
+  return group?.snapshots.filter(({ size }) => size !== null) ?? [];
+}
 
 /** Joins a namespace and what is below it. */
 export function joinPath(namespace: string, rest: string): string {
@@ -168,14 +214,14 @@ export function splitGroupPath(path: string): { readonly ns: string; readonly gr
   return { ns: parts.slice(0, -2).join('/'), group: parts.slice(-2).join('/') };
 }
 
-/** Returns whether a verification names this node and datastore. A sync copies that of the original. */
+/** Returns whether a verification names this datastore, and this node if that is known. A sync copies that of the original. */
 export function namesDatastore(
   { verification }: Pick<Snapshot, 'verification'>,
   node: string | null,
   store: string,
 ): boolean {
   const upid = parsePbsUpid(verification?.upid);
-  return upid?.datastore === store && upid.node === node;
+  return upid?.datastore === store && upid.node === (node ?? upid.node);
 }
 
 /** How many snapshots of a group are saved, apart from damaged ones. */

@@ -32,7 +32,7 @@ export const backupServerMetrics: readonly Metric<BackupServer>[] = [
   },
   {
     name: 'proxbox_backup_server_job_ok',
-    help: 'Whether the sync, verify, prune or gc job works. 0 if it failed, had warnings, is overdue or has left copies behind.',
+    help: 'Whether the job works. 0 if it failed, had warnings, is overdue or has left copies behind.',
     samples: ifResponding(({ jobs }) =>
       jobs.map(({ id, type, datastore, state }) => [
         { type, backup_job: id, datastore },

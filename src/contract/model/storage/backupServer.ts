@@ -5,8 +5,12 @@ import { certificateSchema } from '../fleetError.ts';
 /** A Proxmox Backup Server with its datastores and jobs. Times are epoch milliseconds. */
 
 export const backupServerJobSchema = z.object({
-  id: z.string().describe('The ID of the job, or the datastore for a garbage collection.'),
-  type: openEnum(['sync', 'verify', 'prune', 'gc']),
+  id: z
+    .string()
+    .describe('The ID of the job, the datastore for a garbage collection, or the group for a host.'),
+  type: openEnum(['sync', 'verify', 'prune', 'gc', 'tape', 'host']).describe(
+    '`host`: the backups of a host, which are listed only while they have a problem.',
+  ),
   datastore: z.string(),
   schedule: lenientText,
   state: openEnum([
@@ -20,11 +24,17 @@ export const backupServerJobSchema = z.object({
     'ok',
     'disabled',
   ]).describe(
-    '`behind`: backups lack their copy, whatever the job reports. `waiting`: a datastore or server that it needs is off.',
+    '`behind`: backups lack their copy, whatever the job reports. `waiting`: a datastore or server that it needs is off. `unknown`: the ends of a sync could not be compared.',
   ),
   result: lenientText.describe('The result of the last run, as the server reports it.'),
   lastRunMs: lenientNumber.describe('When the last run ended.'),
+  lastSuccessMs: z.number().optional().catch(undefined).describe('When the last known successful run ended.'),
   nextRunMs: lenientNumber,
+  hangingSinceMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('When the current run started, if it has lasted too long.'),
   route: lenientText.describe('For a sync, its source and target.'),
   behindGroups: z
     .array(z.string())
@@ -55,7 +65,7 @@ export const backupServerSchema = z.object({
   name: z.string(),
   url: z.string(),
   version: lenientText,
-  state: openEnum(['ok', 'pending', 'off', 'unreachable']).describe(
+  state: openEnum(['ok', 'pending', 'off', 'unreachable', 'tokenRejected']).describe(
     '`off`: it does not respond, which its configuration allows.',
   ),
   error: lenientText,
@@ -65,6 +75,11 @@ export const backupServerSchema = z.object({
     .describe('Its certificate, if that was refused.'),
   readAtMs: lenientNumber.describe('When it last responded. The rest is the state at that time.'),
   notChecked: z.array(z.string()).catch([]).describe('What could not be read, as one sentence each.'),
+  isLimited: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Whether the token has always been limited, but can list the backups of its clusters.'),
   clusters: z.array(z.string()).catch([]).describe('The clusters whose backups it keeps.'),
   datastores: lenientRows(datastoreSchema),
   jobs: lenientRows(backupServerJobSchema).describe('Empty for a caller that is limited to clusters.'),

@@ -46,13 +46,19 @@ export const serverKinds = {
 export const backupServerKinds = {
   backupServerUnreachable: {
     name: 'Backup server unreachable',
-    description: 'Two polls in a row have failed, and `mayBeOff` is not set.',
+    description: 'Two polls in a row have failed, and `mayBeOff` does not excuse that.',
+    severities: ['warning'],
+  },
+  backupServerTokenRejected: {
+    name: 'Backup server token rejected',
+    description: 'The server responds, but rejects the API token. `mayBeOff` does not apply.',
     severities: ['warning'],
   },
   backupServerNotChecked: {
     name: 'Backup server not checked',
-    description: 'The token lacks a privilege, or a list cannot be read.',
-    severities: ['warning'],
+    description:
+      'The token lacks a privilege, or a list cannot be read. It is info if the token has always been limited to datastores or namespaces, and can list those of the clusters.',
+    severities: ['info', 'warning'],
   },
   datastoreFull: {
     name: 'Datastore full',
@@ -73,18 +79,20 @@ export const backupServerKinds = {
   },
   backupServerJobFailed: {
     name: 'Backup server job failed',
-    description: 'The last sync, verification, prune or garbage collection failed or had warnings.',
+    description:
+      'The last sync, verification, prune, garbage collection or tape job failed or had warnings, or two backups of a host failed in a row.',
     severities: ['info', 'warning'],
   },
   backupServerJobOverdue: {
     name: 'Backup server job overdue',
-    description: 'A scheduled job has not started within an hour.',
+    description:
+      'A scheduled job has not started within an hour, a run has lasted too long, or the regular backups of a host have stopped.',
     severities: ['warning'],
   },
   backupCopyBehind: {
     name: 'Copy behind',
     description:
-      'A sync has run without copying a finished backup that its filters include, or could not run for `maxCopyLagDays`.',
+      'A sync has run without copying a finished backup that its filters include, or a backup has waited `maxCopyLagDays` for its copy.',
     severities: ['warning'],
   },
 } as const satisfies Record<string, KindDescription>;

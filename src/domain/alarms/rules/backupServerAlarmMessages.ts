@@ -5,7 +5,13 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   unreachable: 'Backup server {server} is unreachable',
   usedBy: 'It keeps the backups of {clusters}.',
   unreachableNextStep:
-    'Check the server, the network and the API token. If it is off on a schedule, set mayBeOff for it.',
+    'Check the server and the network. With mayBeOff, a server can be off for up to maxCopyLagDays.',
+  certificateNextStep: 'If its certificate was replaced, update the fingerprint or the CA in its settings.',
+  tokenRejected: 'Backup server {server} rejected the API token',
+  tokenRejectedNextStep:
+    'Renew the token on the backup server, or enter a new one. Until then, its jobs and copies are not checked.',
+  limitedNextStep:
+    'A hosted server needs no action. On your own server, grant the roles Audit on / and RemoteAudit on /remote.',
   notChecked: 'Backup server {server} is not fully checked',
   notCheckedNextStep: 'Until this is corrected, the alarms of the hidden parts do not change.',
   pending: 'Backup server {server} has not been read yet',
@@ -33,6 +39,8 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   verify: 'Verify job {job} on {server}',
   prune: 'Prune job {job} on {server}',
   gc: 'Garbage collection of {job} on {server}',
+  tape: 'Tape job {job} on {server}',
+  host: 'Backup of {job} on {server}',
   jobFailed: '{job} failed',
   jobWarnings: '{job} ended with warnings',
   jobResult: 'The last run ended at {time} with "{result}".',
@@ -44,9 +52,18 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   overdue: '{job} is overdue',
   overdueExplanation: 'The run that was due at {time} has not started.',
   overdueNextStep: 'Run "systemctl status proxmox-backup-proxy" on the backup server, then run the job now.',
+  hostNextStep:
+    'Check the backup timer on that host. If the host is retired, remove its group or acknowledge this alarm.',
+  hanging: '{job} is not finishing',
+  hangingExplanation: 'It has been running since {time}, and no other run can start until it ends.',
+  hangingNextStep:
+    'Read the log of the task on the backup server. If it makes no progress, stop it and run it again.',
+  stopped: '{job} is not copying backups',
+  lastSuccess: 'Its last successful run ended at {time}.',
+  noSuccess: 'No successful run is known.',
+  noSchedule: 'The job has no schedule.',
   behind: '{job} has not copied {count} {count:guest|guests}',
   behindExplanation: 'The sync from {route} lacks newer backups of {groups}.',
-  behindDespiteOk: 'The job reports OK.',
   behindNextStep:
-    "Check that the job's credential may read these groups; the role DatastoreBackup shows only its own. If the target is off or unplugged, connect it and run the job.",
+    'Connect the target if it is off or unplugged, and run the job. If the job skips these groups, check that its credential may read them; the role DatastoreBackup shows only its own.',
 });

@@ -42,13 +42,20 @@ export function backupServerAlarms(server: BackupServer): BackupServerAlarm[] {
     raise('backupServerUnreachable', null, null, {
       summary: messages.unreachable({ server: name }),
       explanation: joinSentences(error && toSentence(error), usedBy),
-      nextStep: messages.unreachableNextStep(),
+      nextStep: server.certificate ? messages.certificateNextStep() : messages.unreachableNextStep(),
+    });
+  if (state === 'tokenRejected')
+    raise('backupServerTokenRejected', null, null, {
+      summary: messages.tokenRejected({ server: name }),
+      explanation: joinSentences(error && toSentence(error), usedBy),
+      nextStep: messages.tokenRejectedNextStep(),
     });
   if (notChecked.length > 0)
     raise('backupServerNotChecked', null, null, {
       summary: messages.notChecked({ server: name }),
       explanation: joinSentences(...notChecked),
-      nextStep: messages.notCheckedNextStep(),
+      severity: server.isLimited ? 'info' : 'warning',
+      nextStep: server.isLimited ? messages.limitedNextStep() : messages.notCheckedNextStep(),
     });
   for (const datastore of server.datastores) {
     const level = datastore.usageLevel;
@@ -70,12 +77,22 @@ export function backupServerAlarms(server: BackupServer): BackupServerAlarm[] {
       });
   }
   for (const job of server.jobs) {
+    if (job.type === 'unknown') continue;
+    const label = messages[job.type]({ job: plainText(job.id, 60), server: name });
+    const topic = `${job.type}/${job.id}`;
+    // This alarm is independent of the state, so that it does not end when the copies fall behind.
+    if (job.hangingSinceMs !== undefined)
+      raise('backupServerJobOverdue', job.datastore, topic, {
+        summary: messages.hanging({ job: label }),
+        explanation: messages.hangingExplanation({ time: formatDayAndTime(job.hangingSinceMs) }),
+        nextStep: messages.hangingNextStep(),
+      });
     const datastore = server.datastores.find((candidate) => candidate.name === job.datastore);
     const isDamage =
       (job.type === 'verify' && job.state === 'failed') || (job.type === 'gc' && job.state === 'warnings');
     if (isDamage && (datastore?.damagedGroups.length ?? 0) > 0) continue;
-    const found = jobAlarm(name, job);
-    if (found !== null) raise(found.kind, job.datastore, `${job.type}/${job.id}`, found);
+    const found = jobAlarm(label, job);
+    if (found !== null) raise(found.kind, job.datastore, topic, found);
   }
   return alarms;
 }
@@ -112,29 +129,37 @@ function unavailableDetails({ state, reason }: Datastore, params: DatastoreParam
       };
 }
 
-function jobAlarm(
-  server: string,
-  { id, type, state, result, lastRunMs, nextRunMs, route, behindGroups }: BackupServerJob,
-): (Details & Pick<BackupServerAlarm, 'kind'>) | null {
-  if (type === 'unknown') return null;
-  const job = messages[type]({ job: plainText(id, 60), server });
+function jobAlarm(job: string, record: BackupServerJob): (Details & Pick<BackupServerAlarm, 'kind'>) | null {
+  const { type, state, result, lastRunMs, lastSuccessMs, nextRunMs, route, behindGroups } = record;
   const lag =
     behindGroups.length === 0
       ? null
       : messages.behindExplanation({ route: plainText(route ?? ''), groups: groupList(behindGroups) });
+  const lastResult = messages.jobResult({
+    time: formatDayAndTime(lastRunMs ?? 0),
+    result: plainText(result ?? '', 200),
+  });
   if (state === 'behind')
     return {
       kind: 'backupCopyBehind',
-      summary: messages.behind({ job, count: behindGroups.length }),
-      explanation: joinSentences(lag, result === 'OK' ? messages.behindDespiteOk() : null),
+      summary:
+        lag === null ? messages.stopped({ job }) : messages.behind({ job, count: behindGroups.length }),
+      explanation: joinSentences(
+        lag,
+        lastSuccessMs === undefined
+          ? messages.noSuccess()
+          : messages.lastSuccess({ time: formatDayAndTime(lastSuccessMs) }),
+        result === null || result === 'OK' ? null : lastResult,
+        record.schedule === null ? messages.noSchedule() : null,
+      ),
       nextStep: messages.behindNextStep(),
     };
-  if (state === 'overdue')
+  if (state === 'overdue' && record.hangingSinceMs === undefined)
     return {
       kind: 'backupServerJobOverdue',
       summary: messages.overdue({ job }),
       explanation: messages.overdueExplanation({ time: formatDayAndTime(nextRunMs ?? 0) }),
-      nextStep: messages.overdueNextStep(),
+      nextStep: type === 'host' ? messages.hostNextStep() : messages.overdueNextStep(),
     };
   if (state !== 'failed' && state !== 'warnings') return null;
   const hints = {
@@ -146,11 +171,7 @@ function jobAlarm(
     kind: 'backupServerJobFailed',
     severity: state === 'failed' || type === 'gc' ? 'warning' : 'info',
     summary: state === 'failed' ? messages.jobFailed({ job }) : messages.jobWarnings({ job }),
-    explanation: joinSentences(
-      messages.jobResult({ time: formatDayAndTime(lastRunMs ?? 0), result: plainText(result ?? '', 200) }),
-      hintsByType[type],
-      lag,
-    ),
+    explanation: joinSentences(lastResult, hintsByType[type], lag),
     nextStep: messages.jobFailedNextStep(),
   };
 }

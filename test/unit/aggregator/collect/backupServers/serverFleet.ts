@@ -26,6 +26,8 @@ export class ServerFleet {
   /** The row of each cluster's storage `pbs`, by cluster. */
   readonly storages = new Map<string, object>([['prod', {}]]);
   settings: Partial<Record<string, Partial<BackupServerAccess>>> = {};
+  /** Replaces the response to a path, unless it returns `undefined`. It can also throw. */
+  intercept: (server: SimBackupServer, path: string) => unknown = () => undefined;
   monitored = [this.main, this.offsite];
   readonly #repository = createMemoryBackupInventories();
   #servers: BackupServers | null = null;
@@ -125,11 +127,22 @@ export class ServerFleet {
       storageLevels: () => defaultThresholds.storage,
     });
     await this.#servers.configure(
-      this.monitored.map((server) => ({
-        ...inProcessBackupServer(server, this.requests),
-        ...this.settings[server.name],
+      this.monitored.map((server, index) => ({
+        ...this.#accessTo(server),
+        // A second entry for a server has another name and address.
+        ...(this.monitored.indexOf(server) < index && { name: 'vpn', host: '203.0.113.9' }),
       })),
     );
     return this.#servers;
+  }
+
+  #accessTo(server: SimBackupServer): BackupServerAccess {
+    const access = inProcessBackupServer(server, this.requests);
+    const client = access.connect();
+    const get = async (path: string): Promise<unknown> => {
+      const data = await client.get(path);
+      return this.intercept(server, path.replace(/\?.*/, '')) ?? data;
+    };
+    return { ...access, connect: () => ({ ...client, get }), ...this.settings[server.name] };
   }
 }
