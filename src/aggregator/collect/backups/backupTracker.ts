@@ -29,6 +29,7 @@ import { BackupLogReader } from './backupLogReader.ts';
 import { backupMessages } from './backupMessages.ts';
 import { judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
 import { DeletedGuests } from './deletedGuests.ts';
+import { FailedRestores } from './failedRestores.ts';
 import type { NodeTaskState } from './guestJobState.ts';
 import { type JobObservation, observeJobs } from './jobChanges.ts';
 import type { BackupEvidence, JudgedBackup } from './judgeBackups.ts';
@@ -85,6 +86,7 @@ export class BackupTracker implements Disposable {
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
+  readonly #restores: FailedRestores;
   readonly #logs: BackupLogReader;
   readonly #jobs: KeyedPoller<readonly ScheduledJob[]>;
   /** When each node's history was read. */
@@ -131,6 +133,7 @@ export class BackupTracker implements Disposable {
       listingsOf,
       replacedAtMs: (vmid) => this.#history.replacedAtMs(vmid),
     });
+    this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
     this.#logs = new BackupLogReader(get, clock);
     this.#jobs = new KeyedPoller({
       clock,
@@ -230,6 +233,7 @@ export class BackupTracker implements Disposable {
   recordTasks(tasks: readonly ClusterTask[]): Promise<void> {
     this.#isOutdated ||= !this.#hasClusterTasks;
     this.#hasClusterTasks = true;
+    this.#restores.recordTasks(tasks);
     this.#history.add(tasks);
     return this.#update();
   }
@@ -276,6 +280,7 @@ export class BackupTracker implements Disposable {
     const nodes = this.#onlineNodes;
     await Promise.all([
       isReadingAll ? this.stored.poll() : null,
+      isReadingAll ? this.#restores.poll(nodes.filter((node) => this.#canSeeTasks(node))) : null,
       isReadingAll ? this.#taskLists.readDue(nodes.filter((node) => this.#canSeeTasks(node))) : null,
       isReadingAll || this.#history.version > 0 ? this.#readSchedules(nodes) : null,
     ]);

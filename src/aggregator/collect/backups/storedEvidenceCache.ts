@@ -20,7 +20,7 @@ export interface StoredEvidenceCacheOptions {
   readonly changed: () => void;
 }
 
-/** Keeps a cluster's test results in memory. A failed read keeps the previous ones, and no method rejects. */
+/** Keeps a cluster's test results in memory. A failed read keeps the previous ones, and only `add` rejects. */
 export class StoredEvidenceCache {
   /** `null` without a store. */
   source: StoredEvidence | null = null;
@@ -36,6 +36,23 @@ export class StoredEvidenceCache {
 
   testsOf(vmid: number): readonly TestedBackup[] | undefined {
     return this.#backups.get(vmid);
+  }
+
+  /** When the oldest known damage was found; infinite if there is none. */
+  get firstDamageAtMs(): number {
+    const damaged = [...this.#backups.values()].flat().filter(({ result }) => result === 'damaged');
+    return Math.min(...damaged.map(({ atMs }) => atMs));
+  }
+
+  /** Adds a result, unless its backup has a later one. Without a store, it is kept in memory. */
+  async add(backup: TestedBackup): Promise<void> {
+    const isSame = ({ storage, node, name }: TestedBackup): boolean =>
+      storage === backup.storage && node === backup.node && name === backup.name;
+    const known = (await this.source?.testedBackups(backup.vmid)) ?? this.testsOf(backup.vmid) ?? [];
+    if (known.some((other) => isSame(other) && other.atMs >= backup.atMs)) return;
+    this.#backups.set(backup.vmid, [...known.filter((other) => !isSame(other)), backup]);
+    this.#options.changed();
+    await this.source?.saveTestedBackup(backup);
   }
 
   /** Returns a guest's last test, unless it was of an earlier guest with its VMID. The name decides only if nothing else is known. */

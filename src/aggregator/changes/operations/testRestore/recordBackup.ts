@@ -1,6 +1,7 @@
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { judgeFailedRestore } from '../../../../pve/commandFailure.ts';
+import { storageAliases } from '../../../../pve/restoreLog.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { backupNameOf } from '../../../collect/backups/testedBackups.ts';
 import type { TestedBackup } from '../../../store/repositories/restoreTestRepository.ts';
@@ -27,7 +28,7 @@ export async function recordBackup(
     (row) => row.storage === source && row.node === item.node && !row.shared,
   );
   const backup = { vmid, node: local?.node ?? '', name: backupNameOf(volume), result, atMs: clock.now() };
-  const storages = await withAliases(cluster.api, source);
+  const storages = storageAliases(source, (await orNull(pveApi.storages.read(cluster.api)))?.rows ?? []);
   try {
     for (const storage of storages) await store.restoreTests.saveBackup(cluster.key, { ...backup, storage });
     return true;
@@ -45,20 +46,4 @@ async function judgeTask(
   if (status !== 'failed' || upid === null) return null;
   const log = await readLogTail(api, upid);
   return log.length === 0 ? 'doubtful' : judgeFailedRestore(log);
-}
-
-/** Several storages can lead to the same namespace of a backup server. */
-async function withAliases(api: ClusterApi, storage: string): Promise<string[]> {
-  const rows = (await orNull(pveApi.storages.read(api)))?.rows ?? [];
-  const own = rows.find(({ name }) => name === storage);
-  if (own?.datastore == null) return [storage];
-  return rows
-    .filter(
-      (row) =>
-        row.server === own.server &&
-        row.port === own.port &&
-        row.datastore === own.datastore &&
-        row.namespace === own.namespace,
-    )
-    .map(({ name }) => name);
 }

@@ -1,0 +1,54 @@
+import type * as z from 'zod';
+import type { pveStorageConfig } from './storageRecords.ts';
+
+/** Finds the backup that a restore task has read. The task's own ID is that of the guest that it creates. */
+
+type StorageConfig = z.infer<typeof pveStorageConfig>;
+
+/** Returns the volume ID of the backup in a restore's log, or `null` if it is on none of these storages. */
+export function findRestoredVolume(
+  log: readonly string[],
+  storages: readonly StorageConfig[],
+): string | null {
+  for (const line of log) {
+    const volume =
+      /^(?:restoring|recovering backed-up configuration from) '([^':/]+:backup\/[^']+)'/.exec(line)?.[1] ??
+      findSnapshot(line, storages) ??
+      findFile(line, storages);
+    if (volume !== null) return volume;
+  }
+  return null;
+}
+
+/** Returns a storage's name, and those of the others that lead to the same namespace of a backup server. */
+export function storageAliases(storage: string, storages: readonly StorageConfig[]): string[] {
+  const own = storages.find(({ name }) => name === storage);
+  if (own?.datastore == null) return [storage];
+  const keys = ['server', 'port', 'datastore', 'namespace'] as const;
+  return storages.filter((row) => keys.every((key) => row[key] === own[key])).map(({ name }) => name);
+}
+
+function findSnapshot(line: string, storages: readonly StorageConfig[]): string | null {
+  const snapshot = / ((?:vm|ct)\/\d+\/[\dT:-]+Z) /.exec(line)?.[1];
+  const repository = /--repository \S+@\[?([^\s@\]]+?)\]?(?::(\d+))?:([\w.-]+)(?:[' ]|$)/.exec(line);
+  if (snapshot === undefined || repository === null) return null;
+  const [, server, port = '8007', datastore] = repository;
+  const namespace = /--ns ([\w./-]+)/.exec(line)?.[1] ?? '';
+  const storage = storages.find(
+    (row) =>
+      row.server === server &&
+      (row.port ?? 8007) === Number(port) &&
+      row.datastore === datastore &&
+      (row.namespace ?? '') === namespace,
+  );
+  return storage === undefined ? null : `${storage.name}:backup/${snapshot}`;
+}
+
+function findFile(line: string, storages: readonly StorageConfig[]): string | null {
+  const [, directory, file] = /[' ](\/[^' ]*)\/dump\/(vzdump-[\w.-]+)/.exec(line) ?? [];
+  if (directory === undefined) return null;
+  const storage = storages.find(
+    ({ path, content }) => path?.replace(/\/+$/, '') === directory && content?.includes('backup'),
+  );
+  return storage === undefined ? null : `${storage.name}:backup/${file}`;
+}
