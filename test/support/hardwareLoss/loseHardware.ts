@@ -109,7 +109,9 @@ async function ask(
 
 function describeRemains(remains: Remains, nowMs: number): string {
   const lost = `loses ${remains.lostDisks.map(({ key }) => key).join(', ') || 'no disk'}`;
-  const best = bestSource(remains) ?? remains.sources.at(-1);
+  // An intact guest is judged by its backups.
+  const sources = remains.sources.filter(({ isReplica }) => !isReplica || remains.lostDisks.length > 0);
+  const best = bestSource({ ...remains, sources }) ?? sources.at(-1);
   if (best === undefined) return `${lost}; no source is left`;
   const salvage = best.needsSalvage ? ', after salvage' : '';
   return `${lost}; ${best.names[0]} has ${best.disks.join(', ')}, ${formatHours(nowMs - best.timeMs)} old${salvage}`;
