@@ -102,15 +102,16 @@ export function compareSync(
     const oldest = waiting.at(-1);
     if (oldest === undefined) continue;
     const oldestMs = oldest.time * 1000;
+    const isSkipped =
+      isKnown(place) &&
+      waiting.some((snapshot) => wasSkipped(snapshot, snapshots[snapshots.indexOf(snapshot) - 1]));
+    const isUnverified = settings.isVerifiedOnly && oldest.verification === null;
     const sinceMs = estimateWaitStartMs(timing, {
       oldestMs,
       copiedUntilMs,
       periodMs: newestGapMs(snapshots) ?? newestGapMs(copies),
-      isHeldBack: settings.isVerifiedOnly && oldest.verification === null && oldestMs < timing.succeededAtMs,
+      isHeldBack: (isSkipped || isUnverified) && oldestMs < timing.succeededAtMs,
     });
-    const isSkipped =
-      isKnown(place) &&
-      waiting.some((snapshot) => wasSkipped(snapshot, snapshots[snapshots.indexOf(snapshot) - 1]));
     const wasPrunedUncopied = knownMs > copiedUntilMs && knownMs < oldestMs && knownMs < timing.succeededAtMs;
     if (wasPrunedUncopied) missing.push({ path, target: place, group, sinceMs: knownMs });
     else if (isSkipped || sinceMs < timing.lateBeforeMs)
@@ -130,7 +131,7 @@ interface Backlog {
   /** 0 without a copy. */
   readonly copiedUntilMs: number;
   readonly periodMs: number | null;
-  /** Whether the last successful run left them out because they were not verified. */
+  /** Whether the last successful run left them out. */
   readonly isHeldBack: boolean;
 }
 

@@ -126,6 +126,17 @@ describe('the time limits of a backup server', () => {
     assert.deepEqual(await fleet.poll(2), ['backupCopyBehind', 'backupServerUnreachable']);
   });
 
+  it('the lag of a skipped guest starts at its first missing backup, which was pruned', async () => {
+    const hiddenGroups: string[] = [];
+    const job = fleet.addPull({ hiddenGroups });
+    const copied = fleet.backUp();
+    fleet.offsite.run(job);
+    hiddenGroups.push('vm/100');
+    passDays(40, () => fleet.offsite.run(job));
+    await fleet.poll();
+    assert.equal(fleet.copies()[0]?.behindSinceMs, copied.time * 1000 + dayMs);
+  });
+
   it('a server that is configured twice is still compared with its copies', async () => {
     fleet.monitored.push(fleet.main);
     fleet.storages.set('prod', { server: '203.0.113.9' });
