@@ -6,30 +6,40 @@ import { alarmKinds } from '../../src/domain/alarms/alarmKinds.ts';
 import { waitUntil } from '../support/processes.ts';
 import { fieldsOf } from './currentGuarantees.ts';
 import { type MonitoringStore, switchNode } from './monitoringStore.ts';
-import { aggregatorProgram, runNode } from './runningStore.ts';
+import { aggregatorProgram, type RunningStore, runNode } from './runningStore.ts';
 
-/** The simulated clusters have no series of thin pool metadata, and the recorded configuration has no backup server. */
-const unsimulatedMetrics = /^proxbox_(?:thin_pool_metadata_used_ratio$|backup_server_|datastore_)/;
+/** The simulated clusters have no series of thin pool metadata. */
+const unsimulatedMetric = 'proxbox_thin_pool_metadata_used_ratio';
+const backupServerMetric = /\bproxbox_(?:backup_server|datastore)_/;
 
 /** Returns the sorted list of guarantees. It powers a node of `prod` off and on. */
 export async function monitoringGuarantees(running: MonitoringStore, key: string): Promise<string[]> {
   const lines = [
     ...alarmKinds.map((kind) => `Alarm kind ${kind}`),
-    ...(await metricGuarantees(running, key)),
+    ...(await metricGuarantees(running, key, 'clusters')),
     ...(await outageGuarantees(running)),
   ];
   // This optional field is present only at some moments of an outage. The schema of the alarm routes covers it.
   return [...new Set(lines)].filter((line) => !line.includes('.isStatusUnknown')).sort();
 }
 
-async function metricGuarantees(running: MonitoringStore, key: string): Promise<string[]> {
+/** Lists the names, types and labels of the metrics about clusters, or about backup servers. */
+export async function metricGuarantees(
+  running: RunningStore,
+  key: string,
+  subject: 'clusters' | 'backupServers',
+): Promise<string[]> {
+  const isSelected = (text: string): boolean =>
+    backupServerMetric.test(text) === (subject === 'backupServers');
   const reference = readFileSync(path.join(rootDir, 'docs/reference/metrics.md'), 'utf8');
   const names = [...reference.matchAll(/^\| `(\w+)`/gm)].map(([, name = '']) => name);
   const scrape = await waitUntil(
     'a series of every metric',
     async () => {
       const { text } = await running.request(key, 'GET', '/metrics');
-      return names.every((name) => unsimulatedMetrics.test(name) || text.includes(`# TYPE ${name} `))
+      return names
+        .filter(isSelected)
+        .every((name) => name === unsimulatedMetric || text.includes(`# TYPE ${name} `))
         ? text
         : undefined;
     },
@@ -41,7 +51,7 @@ async function metricGuarantees(running: MonitoringStore, key: string): Promise<
     ...[...scrape.matchAll(/^(\w+)\{(.*)\}/gm)].flatMap(([, name, labels = '']) =>
       [...labels.matchAll(/(\w+)="/g)].map(([, label]) => `Metric ${name} has the label ${label}`),
     ),
-  ];
+  ].filter(isSelected);
 }
 
 /** Lists the fields of the notifications and command outputs during the outage of a node. */

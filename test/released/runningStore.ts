@@ -71,7 +71,16 @@ export async function startWithStore(
   writeFileSync(
     config,
     JSON.stringify({
-      clusters: simulator.clusters.map(({ name, url, token }) => ({ name, endpoints: [{ url, token }] })),
+      clusters: simulator.clusters.map(({ name, url, token, fingerprint }) => ({
+        name,
+        endpoints: [{ url, token, fingerprint: fingerprint ?? undefined }],
+      })),
+      backupServers: simulator.backupServers.map(({ url, server: { name, token, fingerprint } }) => ({
+        name,
+        url,
+        token,
+        fingerprint,
+      })),
       store,
       history: { retentionDays: 3650, readAlways: true },
       netboxPlugin: { encryptionKey: 'invented-key-for-credentials-of-the-plugin' },

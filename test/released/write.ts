@@ -9,6 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
 import { recordAccessStore, startAccess } from './accessStore.ts';
+import { backupGuarantees, recordBackupStore, startBackups } from './backupStore.ts';
 import { clientGuarantees } from './clientGuarantees.ts';
 import { currentGuarantees } from './currentGuarantees.ts';
 import { monitoringGuarantees } from './monitoringGuarantees.ts';
@@ -77,6 +78,12 @@ async function recordSample<Recorded, Running extends RunningStore>({
 }
 
 try {
+  await recordSample({
+    folder: path.join(draft, 'backups'),
+    record: recordBackupStore,
+    start: startBackups,
+    guarantees: (running, { keys }) => backupGuarantees(running, keys.asker ?? ''),
+  });
   await recordSample({
     folder: path.join(draft, 'access'),
     record: recordAccessStore,
