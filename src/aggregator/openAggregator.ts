@@ -19,6 +19,7 @@ import { RollingService } from './changes/rolling/rollingService.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { startRunRetention } from './changes/runs/runRetention.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
+import { readLostVmids } from './collect/details/lostVmids.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
 import {
   type HistoryRecorder,
@@ -123,6 +124,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const clusters = new ClusterSet(config, clock, (key) => ({
     readWorkInProgress: async () => store && readWorkInProgress(store, key),
     storedEvidence: storedEvidence(key),
+    readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
   }));
   let { enforceNodeSafety, publicUrl } = config;
   const { readers } = clusters;

@@ -19,7 +19,11 @@ export function parseVolumeId(volume: string): VolumeId | null {
   const [, baseName, baseOwner, name = fullName] =
     /^((?:\d+\/)?base(?:vol)?-(\d+)-[^/]+)\/(.+)$/.exec(fullName) ?? [];
   // On a file-based storage, the folder determines the owner, whatever the file is called.
-  const owner = /^(\d+)\//.exec(name)?.[1] ?? /^(?:vm|base|subvol|basevol)-(\d+)-/.exec(name)?.[1];
+  // LINSTOR puts the owner at the end.
+  const owner =
+    /^(\d+)\//.exec(name)?.[1] ??
+    /^(?:vm|base|subvol|basevol)-(\d+)-/.exec(name)?.[1] ??
+    /^pm-[\da-f]{8}_(\d+)$/.exec(name)?.[1];
   return {
     storage,
     name,

@@ -55,7 +55,15 @@ function referencesIn(config: RawRow, snapshot: string | null): VolumeReference[
   return references;
 }
 
-/** Returns whether Proxmox frees a volume with the guest that refers to it. It keeps the volumes of other owners. */
+/** Files and iSCSI LUNs, which belong to no guest. */
+const unownedPattern = /^(?:(?:iso|vztmpl|snippets|import|backup)\/|\d+\.\d+\.\d+\.|lun\d+$)/;
+
+/**
+ * Returns whether Proxmox may free a volume with the guest that refers to it. It keeps the volumes of other owners. A
+ * storage plugin can have its own naming scheme, so an unknown owner may be this guest.
+ */
 export function isOwnedBy(vmid: number, { volume, role }: Pick<VolumeReference, 'volume' | 'role'>): boolean {
-  return role !== 'cdrom' && parseVolumeId(volume)?.owner === vmid;
+  const id = parseVolumeId(volume);
+  if (role === 'cdrom' || id === null) return false;
+  return id.owner === null ? !unownedPattern.test(id.name) : id.owner === vmid;
 }

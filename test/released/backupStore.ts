@@ -64,7 +64,7 @@ export async function readBackupStore(running: RunningStore, keys: Record<string
     ...(await readStore(running, keys)),
     'last known guests': lastKnown,
     'changed settings': byId(
-      (await get(`/fleet/history?cluster=lab&vmid=${testedVmids.passed}`)).entries.filter(isChangedSetting),
+      (await get(`/fleet/history?cluster=lab&vmid=${testedVmids.passed}`)).events.filter(isChangedSetting),
       'id',
     ),
     silences: byId((await get('/fleet/silences')).silences, 'id', ['expiresAtMs']),
@@ -105,7 +105,7 @@ async function fillBackupStore(running: RunningStore) {
     const [{ volume: backup }] = (await call('GET', `/operate/clusters/lab/backups?vmid=${vmid}`)).backups;
     if (vmid === testedVmids.failed)
       await controlSimulator(running, '/clusters/lab/storages/nas/damage', { volid: backup, part: 'data' });
-    const steps = [{ operation: 'test_restore', vmid: vmid + 100, node: 'pve1', options: { backup } }];
+    const steps = [{ verb: 'test_restore', vmid: vmid + 100, node: 'pve1', options: { backup } }];
     const { run_uuid: uuid } = await call('POST', '/operate', {
       cluster: 'lab',
       run_uuid: randomUUID(),
@@ -123,7 +123,7 @@ async function fillBackupStore(running: RunningStore) {
   running.simulator.world.cluster('lab').world.guests.get(testedVmids.passed)?.config.set('swap', '777');
   await waitUntil(
     'the changed setting',
-    async () => (await readHistory()).entries.some(isChangedSetting),
+    async () => (await readHistory()).events.some(isChangedSetting),
     deadlineMs,
   );
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
@@ -74,7 +75,14 @@ describe('an aggregator that syncs to NetBox', () => {
   it('leaves out the copy of a test restore, also while it is being restored', async () => {
     await start(false);
     const { world } = service.simulator.world.cluster('lab');
-    putGuest(world, { vmid: 700, node: 'pve1', tags: [testCopyTag] });
+    const { config } = putGuest(world, {
+      vmid: 700,
+      node: 'pve1',
+      tags: [testCopyTag],
+      status: 'stopped',
+      onboot: false,
+    });
+    config.set('description', copyMark('0'.repeat(24), 700)).delete('net0');
     putGuest(world, { vmid: 701, node: 'pve1', status: 'stopped' }).lock = 'create';
     putGuest(world, { vmid: 702, node: 'pve1' });
     const added = async () =>

@@ -113,7 +113,7 @@ describe('restoring backups', () => {
       });
     }
 
-    it('lists the backups of a deleted guest, and suggests its own VMID', async () => {
+    it('lists the backups of a deleted guest, and gives it its VMID and identity back', async () => {
       const { guest, vmid, backup } = backedUp();
       removeGuest(world, guest);
       world.revision += 1;
@@ -121,8 +121,13 @@ describe('restoring backups', () => {
       assert.deepEqual([backups.find(({ volume }) => volume === backup)?.vmid, problems], [vmid, []]);
       const suggested = await preview({ backup });
       assert.deepEqual(
-        [suggested.vmid, suggested.storage, suggested.name, suggested.findings],
-        [vmid, 'nas', guest.name, []],
+        [suggested.vmid, suggested.storage, suggested.name, suggested.findings.map(({ code }) => code)],
+        [vmid, 'nas', guest.name, ['identity_kept']],
+      );
+      await restore(vmid, { backup });
+      assert.deepEqual(
+        [macOf(guestOf(vmid)), guestOf(vmid).config.get('smbios1')],
+        [macOf(guest), guest.config.get('smbios1')],
       );
     });
 
@@ -133,6 +138,39 @@ describe('restoring backups', () => {
       world.revision += 1;
       assert.ok((await preview({ backup })).vmid > vmid);
       assert.deepEqual(await codesOf({ backup, vmid }), ['vmid_has_backups']);
+    });
+
+    it('keeps creations and clones from the VMID of a deleted guest that has backups', async () => {
+      const { vmid: source, backup } = backedUp();
+      const { vmid } = await preview({ backup });
+      removeGuest(world, backedUp({ vmid }).guest);
+      world.revision += 1;
+      const diffs = [{ op: 'create', kind: 'qemu', payload: { vmid, node, name: 'typed' } }];
+      await eventually(
+        () => service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs }),
+        ({ text }) => text.includes('"vmid_has_backups"'),
+      );
+      const { outcome } = await complete(
+        runRequest(service, [{ operation: 'clone', vmid: source, options: { name: 'cloned' } }]),
+      );
+      const clone = [...world.guests.values()].find(({ name }) => name === 'cloned');
+      assert.deepEqual([outcome, (clone?.vmid ?? 0) > vmid], ['done', true]);
+    });
+
+    it('names a missing hookscript, and does not take an unrelated guest for the original', async () => {
+      const { guest, backup } = backedUp({}, { hookscript: 'lost:snippets/hook.sh' });
+      guest.config.set('name', 'unrelated').set('smbios1', 'uuid=00000000-0000-4000-a000-000000000002');
+      assert.deepEqual(await codesOf({ backup, keep_mac_addresses: true }), ['hookscript_missing']);
+      assert.ok((await codesOf({ backup, overwrite: true })).includes('unrelated_guest'));
+    });
+
+    it('restores a container without its bind mounts on request', async () => {
+      const options = {
+        backup: backedUp({ type: 'lxc' }, { mp0: '/srv,mp=/srv' }).backup,
+        skip_bind_mounts: true,
+      };
+      assert.deepEqual(await codesOf(options), ['bind_mounts_skipped']);
+      assert.equal((await restore(nextVmid++, options)).outcome, 'done');
     });
 
     it('warns about duplicate addresses, unsaved mount points and a privileged container', async () => {

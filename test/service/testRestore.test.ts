@@ -6,6 +6,7 @@ import type { RunItem } from '../../src/contract/intent/run.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { fleetBackupsSchema } from '../../src/contract/model/storage/backupCoverage.ts';
 import { testRestoreRoutes } from '../../src/contract/operate/testRestore.ts';
+import { limitedPermissions } from '../../src/simulator/limitedToken.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
@@ -144,7 +145,7 @@ describe('test restores', function () {
   it('announces that a copy with a hookscript will only be restored', async () => {
     const { vmid } = backedUp({}, { hookscript: 'nas:snippets/hook.sh' });
     const [test] = await plan([vmid]);
-    assert.equal(test?.copy?.notStartedReason ?? test?.refusal, messages.hostAccess({ keys: 'hookscript' }));
+    assert.equal(test?.copy?.notStartedReason, messages.hostAccess({ keys: 'hookscript' }));
   });
 
   it('records a start without an answer from the agent, and stops the copy', async () => {
@@ -157,6 +158,40 @@ describe('test restores', function () {
     const { stage, problem } = await resultOf(vmid);
     assert.deepEqual([stage, guestOf(copyVmid).status], ['started', 'stopped']);
     assert.match(problem ?? '', messagePattern(messages.agentSilent));
+  });
+
+  it('starts a container without its bind mount, and keeps its volumes', async () => {
+    const { vmid, backup } = backedUp(
+      { type: 'lxc' },
+      { mp0: '/srv,mp=/srv', mp1: 'nas:1/vm-1-disk-1.raw,mp=/data,backup=1,size=512M' },
+    );
+    const omission = messages.withoutBindMounts({ keys: 'mp0' });
+    assert.deepEqual((await plan([vmid]))[0]?.copy?.omissions, [omission]);
+    const copyVmid = nextVmid++;
+    const { outcome, message } = await run(copyVmid, { backup });
+    assert.deepEqual([outcome, message?.includes(omission)], ['done', true], message ?? '');
+    assert.partialDeepStrictEqual(
+      { ...writes[0]?.params },
+      { rootfs: 'nas:1', mp1: 'nas:0.5,mp=/data,backup=1' },
+    );
+    assert.equal(guestOf(copyVmid).config.has('mp0'), false);
+  });
+
+  it('ejects a deleted ISO image from the copy', async () => {
+    const { backup } = backedUp({}, { ide2: 'local:iso/deleted.iso,media=cdrom' });
+    const copyVmid = nextVmid++;
+    const { outcome, message } = await run(copyVmid, { backup });
+    assert.deepEqual(
+      [outcome, guestOf(copyVmid).config.get('ide2')],
+      ['done', 'none,media=cdrom'],
+      message ?? '',
+    );
+  });
+
+  it('gives different VMIDs to tests that are planned together', async () => {
+    const { vmid } = backedUp();
+    const plans = await Promise.all([plan([vmid]), plan([vmid]), plan([vmid])]);
+    assert.equal(new Set(plans.flatMap(([test]) => test?.copy?.vmid ?? [])).size, 3);
   });
 
   it('records a failed start', async () => {
@@ -233,7 +268,7 @@ describe('test restores', function () {
       runOperatorCommandLine,
     );
 
-  it('finds a guest by its name although the copy from an earlier test has that name', async () => {
+  it('finds a guest by its name after a test', async () => {
     const { vmid } = backedUp({ name: 'tested-twice' });
     await eventually(
       () => cli(`show ${vmid}`),
@@ -244,7 +279,7 @@ describe('test restores', function () {
       () => cli('guests tested-twice tag:proxbox-test-restore --json'),
       ({ stdout }) => JSON.parse(stdout).guests.length === 1,
     );
-    assert.equal((await cli('show tested-twice')).code, exitCodes.failed);
+    assert.equal((await cli('show tested-twice')).code, exitCodes.ok);
     const again = await cli('test-restore tested-twice --yes');
     assert.equal(again.code, exitCodes.ok, again.stderr);
   });
@@ -259,5 +294,18 @@ describe('test restores', function () {
     const passed = await cli(`test-restore ${good} --yes`);
     assert.equal(passed.code, exitCodes.ok, passed.stdout + passed.stderr);
     assert.equal((await cli(`test-restore ${good} ${bare} --yes --json`)).code, exitCodes.incomplete);
+  });
+
+  it('tests a VM like one without an agent if the token may not query it', async () => {
+    const { vmid, backup } = backedUp();
+    const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
+    const permissions = limitedPermissions().map(({ path, privileges }) => ({
+      path,
+      privileges: privileges.filter((name) => !name.includes('GuestAgent')),
+    }));
+    await service.admin('/tokens', { action: 'set', id, secret, permissions });
+    const { outcome, message } = await run(nextVmid++, { backup });
+    assert.equal(outcome, 'done', message ?? '');
+    assert.partialDeepStrictEqual(await resultOf(vmid), { stage: 'started', problem: null });
   });
 });

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { groupBy } from '../../base/groupBy.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AuditJournal } from '../store/audit/auditJournal.ts';
@@ -58,6 +59,12 @@ export class CleanupScheduler implements Disposable {
       () => store.approvalRequests.expired(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => requests.expiry.expire(record),
+    );
+    await this.#processAll(
+      'requests for test copies',
+      async () => [...groupBy(await store.approvalRequests.listOpenTestCopies(), ({ cluster }) => cluster)],
+      ([cluster]) => `test copies ${cluster}`,
+      ([cluster, records]) => requests.expiry.closeForDeletedCopies(cluster, records),
     );
     await this.#processAll(
       'tags of closed requests',

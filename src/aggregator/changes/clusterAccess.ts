@@ -26,6 +26,10 @@ export interface ClusterApi {
   localMacAddresses?(): Promise<readonly string[]>;
   /** Returns `null` without a store. Rejects if the store fails. */
   readWorkInProgress?(): Promise<WorkInProgress | null>;
+  /** Returns the VMIDs that have backups on a storage, as far as that is known within a few seconds. */
+  readBackedUpVmids?(node: string, storage: string): Promise<ReadonlySet<number>>;
+  /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
+  readLostVmids?(): Promise<readonly number[]>;
   /** `null` without a store. */
   readonly storedEvidence?: StoredEvidence | null;
 }

@@ -432,6 +432,7 @@ export class ClusterCollector {
   }
 
   #readStorageHealth(): void {
+    if (this.#isReadable) void this.metadata.testCopies.readDue();
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
     void this.disks.readDue(this.#records);
     void this.metadata.backups.readAll();
@@ -539,6 +540,7 @@ export class ClusterCollector {
         localResources: this.localResources.known,
         disks: this.disks.disksByNode,
         guestBackups: this.metadata.backups.availability,
+        copiesInUse: this.metadata.testCopies.inUse,
         metadata: {
           ...this.metadata.known,
           ...this.#stopCauses.describe(this.metadata.stops.list),

@@ -9,6 +9,7 @@ import { UnexpectedStopDetector } from './detectors/unexpectedStopDetector.ts';
 import { missingOperationPrivileges, missingReadPrivileges } from './model/missingPrivileges.ts';
 import type { KnownMetadata } from './model/recordInputs.ts';
 import { SlowPoller } from './slowPoller.ts';
+import { CopyUsePoller } from './testCopies/copyUsePoller.ts';
 
 /** Polls the cluster data that changes slowly, such as the token's privileges and the node certificates. */
 
@@ -41,6 +42,7 @@ export interface ClusterMetadataOptions extends Omit<BackupTrackerOptions, 'perm
 export class ClusterMetadata {
   readonly stops = new UnexpectedStopDetector();
   readonly backups: BackupTracker;
+  readonly testCopies: CopyUsePoller;
   readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
 
@@ -54,6 +56,7 @@ export class ClusterMetadata {
       ...options,
       permissions: () => this.#privileges.value?.permissions ?? null,
     });
+    this.testCopies = new CopyUsePoller(options);
     this.#localNode = localNode;
     this.#changed = options.changed;
     this.#privileges = new SlowPoller<Privileges>({

@@ -2,12 +2,15 @@ import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
 import { readLocalMacAddresses } from '../changes/preflight/ownGuest.ts';
+import { BackedUpVmids } from '../changes/probe/backedUpVmids.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
 import { createReaders } from './createReaders.ts';
 
-type StoreAccess = (key: string) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence'>;
+type StoreAccess = (
+  key: string,
+) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence' | 'readLostVmids'>;
 
 /**
  * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in
@@ -115,6 +118,7 @@ export class ClusterSet {
   }
 
   #toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {
+    const backedUpVmids = new BackedUpVmids(endpoints.changeClient.getWithoutFailover, this.#clock);
     return {
       key,
       endpointIds: addresses.map(({ endpointId }) => endpointId),
@@ -122,6 +126,7 @@ export class ClusterSet {
       api: {
         ...endpoints.changeClient,
         localMacAddresses: async () => readLocalMacAddresses(),
+        readBackedUpVmids: (node, storage) => backedUpVmids.read(node, storage),
         ...this.#storeAccess(key),
       },
       knownQuorumDevice: () => this.#collector?.records(key)?.clusters[0]?.quorum.device,

@@ -1,4 +1,5 @@
 import { systemClock } from '../../base/clock.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import {
   type ApprovalRequest,
   approvalRequestListSchema,
@@ -12,6 +13,9 @@ import {
   lossDetails,
 } from '../../ui/approvals/requestConfirmations.ts';
 import { isOpen } from '../../ui/approvals/requestContent.ts';
+import { isUnchangedCopy } from '../../ui/approvals/requestVerdict.ts';
+import { readOpenRequests, reviewCopies } from '../../ui/approvals/testCopyCleanup.ts';
+import { testCopyMessages } from '../../ui/approvals/testCopyMessages.ts';
 import { permissionFor, requestResultText } from '../../ui/changes/approvalRequestStates.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { actionMessagesOf, dataLossWarning } from '../../ui/changes/requestActions.ts';
@@ -29,8 +33,6 @@ import { tableLines } from './table.ts';
 
 /** The commands that list, approve, reject and execute approval requests. */
 
-const pageSize = 500;
-
 export const approvalsCommand = defineCommand(
   messages.approvals(),
   (command) => command.argument('[ID]'),
@@ -44,13 +46,7 @@ export const approvalsCommand = defineCommand(
       );
       return isOpen(request) && comparison.liveState === 'unknown' ? exitCodes.unknown : exitCodes.ok;
     }
-    const query = { action: 'any', states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
-    let page = await server.approvalRequests(query);
-    const requests = [...page.rows];
-    while (page.nextBefore !== null) {
-      page = await server.approvalRequests({ ...query, before: page.nextBefore });
-      requests.push(...page.rows);
-    }
+    const requests = await readOpenRequests(server);
     printResult(options, toWire(approvalRequestListSchema, { requests }), () => requestTable(requests));
     if (requests.length === 0) printNotes(messages.noMatches());
     return exitCodes.ok;
@@ -81,23 +77,64 @@ export const executeCommand = defineCommand(
   (command) => command.argument('<ID>').option('--confirm <NAME>', messages.confirmOption()),
   async (server, [id = ''], options) => {
     const request = await confirmDecision(server, id, 'execute', options);
-    const result = await trackChange<ApprovalRequest>(server, {
-      subject: `request ${id}`,
-      async start() {
-        await server.executeRequest(request.id, targetOf(request));
-        return { ...request, state: 'executing' };
-      },
-      read: () => server.approvalRequest(request.id),
-      progress: ({ state, executed_at }) =>
-        state === 'executing' || (state === 'approved' && executed_at !== null)
-          ? actionMessagesOf(request).progress({ guest: requestGuestLabel(request) })
-          : null,
-    });
+    const result = await execute(server, request);
     printRequest(options, result);
     if (result.outcome === 'unknown') return exitCodes.unknown;
     return result.state === 'succeeded' ? exitCodes.ok : exitCodes.incomplete;
   },
 );
+
+export const deleteTestCopiesCommand = defineCommand(
+  messages.deleteTestCopies(),
+  (command) => command.argument('<ID>').option('--confirm <COUNT>', messages.confirmOption()),
+  async (server, [id = ''], options) => {
+    const member = await server.approvalRequest(parseId(id));
+    if (member.is_test_copy !== true) throw new CommandError(testCopyMessages.notACopy({ id }));
+    const { requests, skipped, confirmation } = await reviewCopies(server, member);
+    printNotes(...skipped);
+    if (requests.length === 0) throw new CommandError(testCopyMessages.noneLeft());
+    await confirm(confirmation, options, '--confirm');
+    const results: ApprovalRequest[] = [];
+    for (const request of requests) results.push(await deleteCopy(server, request));
+    printResult(options, toWire(approvalRequestListSchema, { requests: results }), () =>
+      requestTable(results),
+    );
+    if (results.some(({ outcome }) => outcome === 'unknown')) return exitCodes.unknown;
+    const isComplete = skipped.length === 0 && results.every(({ state }) => state === 'succeeded');
+    return isComplete ? exitCodes.ok : exitCodes.incomplete;
+  },
+);
+
+/** A refusal does not keep the other copies from being deleted. */
+async function deleteCopy(server: ServerConnection, request: ApprovalRequest): Promise<ApprovalRequest> {
+  try {
+    if (request.state === 'pending') await server.approveRequest(request.id, targetOf(request));
+    const result = await execute(server, request);
+    if (result.outcome !== 'done') printNotes(requestResultText(result));
+    return result;
+  } catch (error) {
+    if (!(error instanceof ServerRejectionError)) throw error;
+    printNotes(
+      testCopyMessages.notDeleted({ guest: formatGuestLabel(request), reason: server.explain(error) }),
+    );
+    return server.approvalRequest(request.id);
+  }
+}
+
+function execute(server: ServerConnection, request: ApprovalRequest): Promise<ApprovalRequest> {
+  return trackChange<ApprovalRequest>(server, {
+    subject: `request ${request.id}`,
+    async start() {
+      await server.executeRequest(request.id, targetOf(request));
+      return { ...request, state: 'executing' };
+    },
+    read: () => server.approvalRequest(request.id),
+    progress: ({ state, executed_at }) =>
+      state === 'executing' || (state === 'approved' && executed_at !== null)
+        ? actionMessagesOf(request).progress({ guest: requestGuestLabel(request) })
+        : null,
+  });
+}
 
 /** Reads a request, and compares it with the live guest. */
 async function review(server: ServerConnection, id: string) {
@@ -112,7 +149,11 @@ async function review(server: ServerConnection, id: string) {
     request,
     comparison,
     losses,
-    details: [dataLossWarning(request, nowMs), ...losses],
+    details: [
+      ...(isUnchangedCopy(request, comparison) ? [testCopyMessages.bannerExplanation()] : []),
+      dataLossWarning(request, nowMs),
+      ...losses,
+    ],
     blocker: approvalBlocker(request, comparison),
   };
 }

@@ -36,5 +36,6 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   approve: ['12'],
   reject: ['12 --reason needed'],
   execute: ['12'],
+  'delete-test-copies': ['12'],
   completion: ['bash'],
 };

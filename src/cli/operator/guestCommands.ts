@@ -82,10 +82,9 @@ export async function resolveGuests(
   server: ServerConnection,
   names: readonly string[],
   key: string | undefined,
-  ignoresName?: (guest: GuestState) => boolean,
 ) {
   const found: GuestState[] = [];
-  for (const name of names) found.push(await resolveGuest(server, name, key, ignoresName));
+  for (const name of names) found.push(await resolveGuest(server, name, key));
   const [cluster = '', ...others] = new Set(found.map((guest) => guest.cluster));
   if (others.length > 0) throw new CommandError(messages.oneCluster());
   return { cluster, guests: [...new Map(found.map((guest) => [guest.vmid, guest])).values()] };

@@ -24,7 +24,13 @@ import {
   silencesCommand,
   unsilenceCommand,
 } from './alarmCommands.ts';
-import { approvalsCommand, approveCommand, executeCommand, rejectCommand } from './approvalCommands.ts';
+import {
+  approvalsCommand,
+  approveCommand,
+  deleteTestCopiesCommand,
+  executeCommand,
+  rejectCommand,
+} from './approvalCommands.ts';
 import { attentionCommand } from './attentionCommand.ts';
 import { backupServersCommand, backupsCommand, whatIfLostCommand } from './backupCommands.ts';
 import { createCompletionCommand } from './completionCommand.ts';
@@ -90,6 +96,7 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['approve', approveCommand],
   ['reject', rejectCommand],
   ['execute', executeCommand],
+  ['delete-test-copies', deleteTestCopiesCommand],
   ['completion', createCompletionCommand(() => operatorCommands)],
 ]);
 

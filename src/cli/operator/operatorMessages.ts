@@ -46,6 +46,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   approve: 'approve a request',
   reject: 'reject a request',
   execute: 'execute an approved request',
+  deleteTestCopies: "approve and delete all copies of a request's test restore",
   completion: 'print the completion script for bash, zsh or fish',
 
   urlArgument: 'the address of the aggregator',

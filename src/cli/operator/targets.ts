@@ -2,6 +2,7 @@ import { closestName } from '../../base/closestName.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import type { DataStatus, GuestQueryResult, GuestState } from '../../contract/model/fleetQueries.ts';
+import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { CommandError, UnknownAnswerError } from '../commandLine.ts';
@@ -27,23 +28,18 @@ export async function readGuests(
   }
 }
 
-/**
- * Returns the one guest that has this VMID or this exact name.
- *
- * @param ignoresName whether a guest can be selected only by its VMID.
- */
+/** Returns the one guest that has this VMID or this exact name. A test copy never makes a name ambiguous. */
 export async function resolveGuest(
   server: ServerConnection,
   name: string,
   cluster: string | undefined,
-  ignoresName: (guest: GuestState) => boolean = () => false,
 ): Promise<GuestState> {
   const { guests, clusters } = await readGuests(server, `"${name.split('"')[0]}"`, cluster);
-  const matches = guests.filter(
-    (guest) =>
-      String(guest.vmid) === name ||
-      (guest.name?.toLowerCase() === name.toLowerCase() && !ignoresName(guest)),
+  const named = guests.filter(
+    (guest) => String(guest.vmid) === name || guest.name?.toLowerCase() === name.toLowerCase(),
   );
+  const originals = named.filter((guest) => String(guest.vmid) === name || !isTestCopy(guest));
+  const matches = originals.length > 0 ? originals : named;
   if (matches.length === 0 && clusters.every(({ error }) => error === null)) {
     const names = (await readGuests(server, '', cluster)).guests.flatMap((guest) => guest.name ?? []);
     throw notFound(name, names);

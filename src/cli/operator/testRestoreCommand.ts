@@ -1,6 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
-import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import { defaultAgentTimeoutSeconds, maxTestedGuests } from '../../contract/operate/testRestore.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
@@ -37,8 +36,7 @@ export const testRestoreCommand = defineCommand<Options>(
     if (names.length > maxTestedGuests)
       throw new UsageError(testRestoreViewMessages.tooMany({ count: maxTestedGuests }));
     const timeoutSeconds = options.agentTimeout === undefined ? undefined : parseId(options.agentTimeout);
-    // The copy from an earlier test has the name of its original.
-    const { cluster, guests } = await resolveGuests(server, names, options.cluster, isTestCopy);
+    const { cluster, guests } = await resolveGuests(server, names, options.cluster);
     const body = {
       cluster,
       vmids: guests.map(({ vmid }) => vmid),

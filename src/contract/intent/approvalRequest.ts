@@ -136,6 +136,8 @@ export const approvalRequestSchema = z.object({
   executed_by: lenientText,
   executed_at: lenientNumber,
   run_uuid: lenientText,
+  /** Not in proxbox-api: set if a test restore created the request for its copy. */
+  is_test_copy: z.boolean().optional().catch(undefined),
   executor_run_uuid: lenientText,
   upid: lenientText,
   /** Why the request failed, or what blocked the last attempt to execute an approved request. */

@@ -69,7 +69,7 @@ export const nodeSuggestionSchema = z.object({
 export type NodeSuggestion = z.infer<typeof nodeSuggestionSchema>;
 
 export const placementSuggestionSchema = z.object({
-  /** The cluster's next free VMID. It is not reserved. */
+  /** The cluster's next free VMID that has no backups. It is not reserved. */
   vmid: z.number(),
   /** The candidate nodes, best first. */
   nodes: lenientRows(nodeSuggestionSchema),

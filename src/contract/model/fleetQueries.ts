@@ -24,6 +24,7 @@ export const guestStateSchema = guestSchema
     name: true,
     node: true,
     tags: true,
+    isCopyInUse: true,
     pool: true,
     haManaged: true,
   })

@@ -23,10 +23,12 @@ const restoreOptionsSchema = z.strictObject({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
-  /** Keeps the MAC addresses and the SMBIOS UUID. By default, Proxmox generates new ones. */
+  /** Keeps the MAC addresses and the SMBIOS UUID. Default: only if the guest gets its own VMID back. */
   keep_mac_addresses: z.boolean().optional(),
   /** Disconnects all network devices, so that the guest can run beside the original. */
   disconnect_network: z.boolean().optional(),
+  /** Restores a container without its bind and device mount points, which only `root@pam` can restore. */
+  skip_bind_mounts: z.boolean().optional(),
 });
 export type RestoreOptions = z.output<typeof restoreOptionsSchema>;
 
@@ -73,7 +75,7 @@ export type BackupQuery = z.output<typeof backupQuerySchema>;
 
 const previewRequestSchema = restoreOptionsSchema.extend({
   cluster: z.string().min(1).max(63),
-  /** Default: the backup's VMID if it is free, otherwise a free VMID that has no backups on the backup's storage. */
+  /** Default: the backup's VMID if it is free, otherwise a free VMID that has no backups. */
   vmid: vmidSchema.optional(),
   /** Default: a suggested node. Required for a backup on a local storage that several nodes have. */
   node: z.string().min(1).max(63).optional(),

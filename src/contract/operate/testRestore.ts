@@ -8,6 +8,7 @@ import { backupVolumeSchema, storageNameSchema } from './restore.ts';
 /** Schemas and routes of test restores. */
 
 export const defaultAgentTimeoutSeconds = 180;
+export const maxAgentTimeoutSeconds = 3_600;
 
 /** The maximum number of guests in one test. */
 export const maxTestedGuests = 100;
@@ -16,7 +17,7 @@ const optionsSchema = z.strictObject({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
-  agent_timeout_seconds: z.number().int().min(1).max(3_600).optional(),
+  agent_timeout_seconds: z.number().int().min(1).max(maxAgentTimeoutSeconds).optional(),
 });
 export type TestRestoreOptions = z.output<typeof optionsSchema>;
 
@@ -49,6 +50,11 @@ const plannedTestSchema = z.object({
       backup: z.string().describe("The guest's newest usable backup."),
       takenAtSeconds: lenientNumber,
       notStartedReason: lenientText.describe('Why the copy will only be restored.'),
+      omissions: z
+        .array(z.string())
+        .optional()
+        .catch(undefined)
+        .describe('What the copy will lack, as one sentence each.'),
     })
     .nullable()
     .catch(null),

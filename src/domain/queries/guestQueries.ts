@@ -147,6 +147,7 @@ function toGuestState(model: FleetModel, { id, guest, protection }: QueriedGuest
   const { code, label, explanation, nextStep } = displayedState(model, id) ?? notReportedState();
   return {
     ...{ cluster, vmid, kind, name, node, tags, pool, haManaged },
+    ...(guest.isCopyInUse === true && { isCopyInUse: true }),
     state: effectiveState(model, id),
     reportedStatus: guest.status,
     ...{ code, label, explanation, nextStep },

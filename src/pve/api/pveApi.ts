@@ -163,6 +163,7 @@ export const pveApi = {
   agentInterfaces: defineReader('/nodes/{node}/qemu/{vmid}/agent/network-get-interfaces', agentInterfaces),
   agentHostName: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-host-name', agentHostName),
   agentOsName: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-osinfo', agentOsName),
+  agentOsInfo: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-osinfo', readObject),
   agentFilesystems: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-fsinfo', readGuestFilesystems),
 
   clusterCephStatus: defineReader('/cluster/ceph/status', parseCephStatus),

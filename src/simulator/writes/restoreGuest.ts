@@ -158,6 +158,7 @@ class Restore {
       view.cluster.release.haRules
     )
       requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
+    if (type === 'lxc') this.#selectMountPoints(config);
     const isUnique = params.unique === '1';
     for (const [key, value] of config)
       if (isUnique && /^net\d+$/.test(key)) config.set(key, withNewMac(type, value, newMac(random)));
@@ -165,12 +166,25 @@ class Restore {
     if (config.has('vmgenid')) config.set('vmgenid', newUuid(random));
     for (const [key, value] of overrides) {
       if (value === '') config.delete(key);
+      else if (/^(?:rootfs|mp\d+)$/.test(key))
+        config.set(key, `${value},size=${Number(/:([\d.]+)/.exec(value)?.[1]) * 1024}M`);
       else if (!/^net\d+$/.test(key)) config.set(key, value);
       else if (type === 'qemu') config.set(key, withMac(value, random));
       // `unique` takes precedence over a container's network parameters.
       else if (!isUnique) config.set(key, withHwaddr(value, random));
     }
     this.#config = config;
+  }
+
+  /** With `rootfs`, only the passed mount points are restored. Otherwise, a saved bind mount needs `root@pam`. */
+  #selectMountPoints(config: Map<string, string>): void {
+    const { params, user } = this.#context;
+    for (const [key, value] of config) {
+      if (!/^mp\d+$/.test(key)) continue;
+      if (params.rootfs !== undefined) config.delete(key);
+      else if (value.startsWith('/') && user !== 'root@pam')
+        throw new Error(`restoring '${key}' to bind mount is only possible for root`);
+    }
   }
 
   /** A VM loses its old disks before the new ones are allocated, and a container afterward. */

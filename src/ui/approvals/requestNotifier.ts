@@ -71,9 +71,16 @@ export class RequestNotifier {
       ...request,
       cluster: request.cluster && clusterNameOf(request.cluster),
     });
+    // Only the first copy of a test run is announced.
+    const announcedRuns = new Set(
+      requests.filter(({ id }) => previous.states.has(id)).map(({ run_uuid }) => run_uuid),
+    );
     const [first, ...others] = requests.filter(
       (request) =>
-        needsMyApproval(request) && !isSelfApprovable(request, me) && !previous.states.has(request.id),
+        needsMyApproval(request) &&
+        !isSelfApprovable(request, me) &&
+        !previous.states.has(request.id) &&
+        !(request.is_test_copy === true && announcedRuns.has(request.run_uuid)),
     );
     const newestKnownId = Math.max(0, ...previous.states.keys());
     const decided = requests.filter((request) => {
@@ -84,6 +91,7 @@ export class RequestNotifier {
         previousState !== request.state &&
         // A request can be created and decided between two polls.
         (previousState !== undefined || request.id > newestKnownId) &&
+        (request.is_test_copy !== true || request.state === 'failed') &&
         announcedStates.includes(request.state) &&
         reviewerOf(request) !== me.actor
       );

@@ -3,6 +3,7 @@ import { formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import {
   type ApprovalRequest,
+  type RequestComparison,
   type RequestSubject,
   volumeInUse,
   volumeUseUnknown,
@@ -17,6 +18,7 @@ import { verdictBanner } from '../pages/blocks.ts';
 import type { ComparisonResult } from './requestComparison.ts';
 import { backupCaveats, backupLine } from './requestImpact.ts';
 import { requestPageMessages as messages } from './requestPageMessages.ts';
+import { testCopyMessages } from './testCopyMessages.ts';
 
 /** Builds the banners that summarize an approval request's effect or result on its page. */
 
@@ -51,7 +53,8 @@ export function verdictBanners(
   const headline = (request.state === 'pending' ? messages.awaitingApproval : messages.awaitingExecution)({
     action,
   });
-  const excluded = excludedDiskKeys(request);
+  const isCopy = comparison.kind === 'read' && isUnchangedCopy(request, comparison.comparison);
+  const excluded = isCopy ? [] : excludedDiskKeys(request);
   return [
     verdictBanner(
       'verdict',
@@ -61,10 +64,22 @@ export function verdictBanners(
       nextStep,
     ),
     ...sharedVolumeBanners(comparison),
-    backupBanner(comparison, serverNowMs, excluded?.length === 0),
+    isCopy
+      ? verdictBanner(
+          'testCopy',
+          { tone: 'off', icon: 'info' },
+          testCopyMessages.banner(),
+          testCopyMessages.bannerExplanation(),
+        )
+      : backupBanner(comparison, serverNowMs, excluded?.length === 0),
     ...(excluded?.length ? [excludedDisksBanner(excluded)] : []),
     ...(request.action === 'destroy' && haComment ? [haCommentBanner(haComment)] : []),
   ];
+}
+
+/** Whether a request is for a test copy that is still as its test left it. */
+export function isUnchangedCopy(request: ApprovalRequest, { liveState, status }: RequestComparison): boolean {
+  return request.is_test_copy === true && liveState === 'same' && status === 'stopped';
 }
 
 /** Returns the keys of the affected disks that backups omit, or `null` if the configuration is unknown. */

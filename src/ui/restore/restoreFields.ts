@@ -19,6 +19,7 @@ export interface Restore {
   readonly node?: string | undefined;
   readonly shouldKeepMacs?: boolean;
   readonly isDisconnected?: boolean;
+  readonly shouldSkipBindMounts?: boolean;
   readonly shouldStart?: boolean;
 }
 
@@ -76,11 +77,18 @@ export function restoreFields(
     shouldKeepMacs: fields.checkbox('keepMacs', {
       label: messages.keepMacs(),
       hint: messages.keepMacsHint(),
+      initial: guest === null && (vmid ?? preview?.vmid ?? backup.vmid) === backup.vmid,
     }),
     isDisconnected: fields.checkbox('disconnect', {
       label: messages.disconnect(),
       hint: messages.disconnectHint(),
     }),
+    shouldSkipBindMounts:
+      backup.kind === 'lxc' &&
+      fields.checkbox('skipBindMounts', {
+        label: messages.skipBindMounts(),
+        hint: messages.skipBindMountsHint(),
+      }),
     shouldStart: fields.checkbox('start', { label: messages.start() }),
   };
 }

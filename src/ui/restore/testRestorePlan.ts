@@ -27,6 +27,7 @@ export function describeTests(tests: readonly PlannedTest[], guests: readonly Na
           ? messages.plannedOnSavedStorages(params)
           : messages.planned({ ...params, storage: plainText(storage, 100) }),
         notStartedReason && plainText(notStartedReason),
+        ...(copy.omissions ?? []).map((sentence) => plainText(sentence)),
       );
     });
 }

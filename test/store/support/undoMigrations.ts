@@ -42,7 +42,15 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     keys: ['earlier_rotations_json', 'clusters_json'],
     intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
     intent_run_items: ['outcome', 'options_json', 'sent_json'],
-    deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running', 'key_issuers_json'],
+    deletion_requests: [
+      'outcome',
+      'warning',
+      'action',
+      'target_json',
+      'was_running',
+      'key_issuers_json',
+      'is_test_copy',
+    ],
   };
   for (const [table, columns] of Object.entries(later))
     for (const column of columns) await db.schema.alterTable(table).dropColumn(column).execute();

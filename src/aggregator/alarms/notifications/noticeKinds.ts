@@ -12,6 +12,7 @@ const endTexts = {
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
   unsafeNodeOutage: null,
+  testCopyRunning: messages.testCopyEnded,
 } as const satisfies Record<keyof typeof noticeKinds, unknown>;
 
 type NoticeKind = keyof typeof endTexts;

@@ -34,6 +34,7 @@ function pageOf(alarm: FleetAlarm): string {
     case 'rollingUpdateEnded':
       return `${linkedPages.rollingUpdate}?id=${subjectId}`;
     case 'unsafeNodeOutage':
+    case 'testCopyRunning':
       return linkedPages.activity;
     default:
       return `${linkedPages.alarm}?${new URLSearchParams({ id: incidentKey(alarm) })}`.replace(

@@ -41,6 +41,13 @@ export const notificationTextMessages = defineMessages('notificationText', {
   requestReason: 'Reason: {reason}',
   approvalNextStep: 'Approve or reject the request in Proxbox.',
   openLink: 'Open in Proxbox',
+  testCopiesWaiting: 'Test restore ended, {count} {count:copy awaits|copies await} deletion',
+  testsPassed: '{passed} of {count} {count:test|tests} passed.',
+  testCopiesNextStep: 'Approve request {id} and select all copies, or run "proxbox delete-test-copies {id}".',
+  testCopyRunning: 'Test copy {guest} may still be running',
+  testCopyRunningNextStep:
+    'Check the connection to the cluster and its write access, or stop the copy in Proxmox.',
+  testCopyEnded: 'The test has ended. Its result says whether the copy was stopped.',
   approvalEnded: 'The request is no longer waiting for a decision.',
   destroyRequest: 'Request {id} to destroy {guest}',
   restoreRequest: 'Request {id} to overwrite {guest} with a backup',

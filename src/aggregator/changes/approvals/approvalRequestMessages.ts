@@ -44,6 +44,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   deletionTargetWithSnapshot: 'deletion of {guest} on {node} (snapshot {snapshot})',
   expiredBeforeApproval: 'Request {id} expired before it was approved.',
   expiredBeforeExecution: 'Request {id} was approved, but expired before it was executed.',
+  copyAlreadyDeleted: 'The test copy was deleted in Proxmox.',
   rejectedOnExpiry: 'Expired requests are rejected automatically.',
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',

@@ -41,6 +41,7 @@ export function toWireApprovalRequest(
     approved_at: seconds(record.approved_at_ms),
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
+    ...(record.is_test_copy === 1 && { is_test_copy: true }),
     ...toWireTarget(record.target),
     metadata_snapshot: record.snapshot,
     history: history.map((step) => ({

@@ -41,6 +41,8 @@ export interface CreateRequestOptions {
 export interface NewApprovalRequest extends ActionRequest {
   readonly reason: string | null;
   readonly runUuid: string | null;
+  /** Only a test restore sets this, never a client. */
+  readonly isTestCopy?: boolean;
   /** Default: `destroy`. */
   readonly action?: RequestAction;
 }
@@ -155,6 +157,7 @@ export async function createRequest(
       key_issuers_json: JSON.stringify(actor.keyIssuers),
       reason: request.reason,
       run_uuid: request.runUuid,
+      is_test_copy: request.isTestCopy === true ? 1 : 0,
       snapshot: live.snapshot,
     },
     actorEntry(actor, entry, request.reason),

@@ -1,4 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
   ApprovalRequestRecord,
@@ -8,12 +10,13 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { readClusterTime } from '../clusterTime.ts';
 import type { IntentSettings } from '../intentSettings.ts';
+import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { systemEntry } from './historyEntries.ts';
 import type { PendingTagManager } from './pendingTagManager.ts';
 
-/** Rejects approval requests that were not decided or executed in time. */
+/** Rejects approval requests that were not decided or executed in time, or whose test copy is gone. */
 
 export interface RequestExpiryOptions {
   readonly store: ApprovalRequestStore;
@@ -46,7 +49,18 @@ export class RequestExpiry {
    * starts with a wrong clock does not reject valid requests.
    */
   async expire(record: ApprovalRequestRecord): Promise<void> {
-    if ((await this.#isExpired(record)) === true) await this.#rejectExpired(record);
+    if ((await this.#isExpired(record)) === true) await this.#reject(record, 'TTL');
+  }
+
+  /** Rejects those requests of a cluster whose test copies were deleted in Proxmox. */
+  async closeForDeletedCopies(clusterKey: string, records: readonly ApprovalRequestRecord[]): Promise<void> {
+    const api = this.#options.clusterOf(clusterKey)?.api;
+    const resources = api && (await orNull(pveApi.resources.read(api, { type: 'vm' })));
+    if (api === undefined || resources == null) return;
+    const listed = new Set(resources.guests.rows.map(({ vmid }) => vmid));
+    for (const record of records)
+      if (!listed.has(record.vmid) && (await orNull(isVmidFree(api, record.vmid))) === true)
+        await this.#reject(record, approvalRequestMessages.copyAlreadyDeleted());
   }
 
   /** Rejects an expired request and throws a 409 that starts with `expiredText`. Does nothing for a valid request. */
@@ -54,7 +68,7 @@ export class RequestExpiry {
     if (this.#options.clock.now() < record.expires_at_ms) return;
     const isExpired = await this.#isExpired(record);
     if (isExpired === false) return;
-    if (isExpired === true) await this.#rejectExpired(record);
+    if (isExpired === true) await this.#reject(record, 'TTL');
     throw new ChangeRejectedError(
       409,
       'expired',
@@ -78,7 +92,7 @@ export class RequestExpiry {
     return timeMs === null ? null : timeMs >= record.expires_at_ms - clockToleranceMs;
   }
 
-  async #rejectExpired(record: ApprovalRequestRecord): Promise<void> {
+  async #reject(record: ApprovalRequestRecord, reason: string): Promise<void> {
     const { store, clock, journal } = this.#options;
     const entry = await journal.begin({
       actor: 'proxbox',
@@ -86,13 +100,13 @@ export class RequestExpiry {
       action: 'deletion_request_reject',
       cluster: record.cluster,
       target: `${record.kind}/${record.vmid}`,
-      details: { deletion_request_id: record.id, reason: 'TTL' },
+      details: { deletion_request_id: record.id, reason },
     });
     const nowMs = clock.now();
     const rejected = await store.change(
       record,
-      { state: 'rejected', reject_reason: 'TTL', updated_at_ms: nowMs },
-      systemEntry('TTL', entry),
+      { state: 'rejected', reject_reason: reason, updated_at_ms: nowMs },
+      systemEntry(reason, entry),
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
     if (rejected !== null) await this.#options.pendingTags.remove(rejected);

@@ -8,6 +8,7 @@ import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
+import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
@@ -46,7 +47,7 @@ const fieldOrder = [
   'cloud_init',
 ] as const;
 
-/** Returns the document in YAML. Rejects with `HttpFailure` or `ChangeRejectedError` rather than omit a guest. */
+/** Returns the document in YAML, with test copies only if they are named. Rejects with `HttpFailure` or `ChangeRejectedError` rather than omit a guest. */
 export async function exportDocument(
   api: ClusterApi,
   cluster: string,
@@ -54,11 +55,14 @@ export async function exportDocument(
 ): Promise<string> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
-  const guests = selectGuests(facts, cluster, selection);
-  const exported: ReturnType<typeof exportGuest>[] = [];
-  await forEachBounded(guests.entries(), maxConcurrentEntries, async ([index, guest]) => {
-    exported[index] = exportGuest(guest, (await probe.guestState(guest.node, guest.kind, guest.vmid)).next);
+  const selected = selectGuests(facts, cluster, selection);
+  const settings = new Map<GuestAddress, GuestState['next']>();
+  await forEachBounded(selected, maxConcurrentEntries, async (guest) => {
+    const { next } = await probe.guestState(guest.node, guest.kind, guest.vmid);
+    if (selection.vmids !== undefined || !hasCopySettings(guest.vmid, next)) settings.set(guest, next);
   });
+  const guests = selected.filter((guest) => settings.has(guest));
+  const exported = guests.map((guest) => exportGuest(guest, settings.get(guest) ?? {}));
   const isWholeCluster = selection.vmids === undefined && selection.pool === undefined;
   const { sections, note } = exportSections(facts, isWholeCluster ? null : guests);
   const entries = exported.map(({ entry }) => ({ ...entry, ...exportMembership(facts, entry) }));

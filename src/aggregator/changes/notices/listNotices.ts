@@ -10,6 +10,7 @@ import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
 import { parseSentRecord } from '../runs/sentRecord.ts';
 import { approvalNotice, decisionNotice } from './approvalNotice.ts';
+import { cleanupNotices, runningCopyNotices } from './testRestoreNotices.ts';
 
 /** Derives the current notices from the store, so that a restart neither loses nor repeats one. */
 
@@ -19,13 +20,13 @@ const maxRemarks = 10;
 
 const unacknowledged = { guests: [], acknowledgement: null } satisfies Partial<Notice>;
 
-interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs'> {
+interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs' | 'restoreTests'> {
   readonly leases: Pick<Store['leases'], 'isHeld'>;
 }
 
 /** Lists the notices of all clusters. Rejects if the store fails. */
 export async function listNotices(
-  { approvalRequests, rolling, runs, leases }: NoticeSources,
+  { approvalRequests, rolling, runs, restoreTests, leases }: NoticeSources,
   nowMs: number,
 ): Promise<Notice[]> {
   const requests = await approvalRequests.list({ states: ['pending'], limit: 10_000 });
@@ -39,8 +40,18 @@ export async function listNotices(
     }),
   );
   return [
-    ...requests.map(approvalNotice),
-    ...decisions.flatMap(([request, step]) => decisionNotice(request, step)),
+    ...requests.filter((request) => request.is_test_copy === 0).map(approvalNotice),
+    ...(await cleanupNotices(
+      runs,
+      requests.filter((request) => request.is_test_copy === 1),
+    )),
+    ...(await runningCopyNotices({ runs, restoreTests }, nowMs)),
+    // The deletion of a test copy is reported only if it has a problem.
+    ...decisions
+      .filter(
+        ([request]) => request.is_test_copy === 0 || request.state === 'failed' || request.warning !== null,
+      )
+      .flatMap(([request, step]) => decisionNotice(request, step)),
     ...updateNotices.flat(),
     ...outages.flatMap(unsafeOutageNotice),
   ];

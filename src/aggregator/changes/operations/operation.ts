@@ -66,7 +66,7 @@ export interface FollowUpContext extends TaskContext {
     report(message: string): Promise<void>;
     /** Checks another operation as for a step of the same user, and returns why it is refused. */
     findRefusal(name: OperationName, operation: Operation<Subject, unknown>): Promise<string | null>;
-    /** Files a deletion request in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
+    /** Requests the deletion of a test copy in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
     requestDeletion(guest: GuestAddress, reason: string): Promise<number>;
   } | null;
 }

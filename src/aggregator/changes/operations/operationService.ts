@@ -33,6 +33,7 @@ import { adviceForFailedRead } from '../clusterUnreadable.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { listBackups } from '../restore/backupList.ts';
+import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
 import { previewRestore } from '../restore/previewRestore.ts';
 import { finishItem } from '../runs/auditedItem.ts';
@@ -84,10 +85,12 @@ export interface OptionQuery {
 /** Starts and checks runs of operations, and recovers their steps after a crash. */
 export class OperationService {
   readonly #options: OperationServiceOptions;
+  readonly #plannedVmids: PlannedVmids;
   readonly #vmids = new VmidAllocator();
 
   constructor(options: OperationServiceOptions) {
     this.#options = options;
+    this.#plannedVmids = new PlannedVmids(options.clock);
   }
 
   /**
@@ -280,8 +283,10 @@ export class OperationService {
   }
 
   /** Plans test restores. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
-  planTestRestores(cluster: IntentCluster, request: TestRestorePlanRequest): Promise<PlannedTest[]> {
-    return mapReadErrors(cluster, planTestRestores(cluster, request));
+  async planTestRestores(cluster: IntentCluster, request: TestRestorePlanRequest): Promise<PlannedTest[]> {
+    const steps = await this.#options.store.runs.listUnfinishedTests();
+    const queued = steps.filter((step) => step.cluster === cluster.key).map(({ vmid }) => vmid);
+    return mapReadErrors(cluster, planTestRestores(cluster, request, this.#plannedVmids, queued));
   }
 
   /**

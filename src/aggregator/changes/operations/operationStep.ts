@@ -43,7 +43,7 @@ export interface StepOptions extends RunControl, CheckOptions {
 export type RequestDeletion = (
   cluster: IntentCluster,
   actor: IntentActor,
-  request: GuestAddress & { readonly reason: string; readonly runUuid: string },
+  request: GuestAddress & { readonly reason: string; readonly runUuid: string; readonly isTestCopy: boolean },
 ) => Promise<{ readonly id: number }>;
 
 class OutdatedCheckError extends Error {}
@@ -132,7 +132,7 @@ function liveFollowUp(
     },
     async requestDeletion(guest, reason) {
       const { id } = await options.withStoreRetry(() =>
-        options.requestDeletion(cluster, actor, { ...guest, reason, runUuid }),
+        options.requestDeletion(cluster, actor, { ...guest, reason, runUuid, isTestCopy: true }),
       );
       await update({ deletion_request_id: id });
       return id;

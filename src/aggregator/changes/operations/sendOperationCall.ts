@@ -12,7 +12,8 @@ export type OperationCall =
   /** Path of the DELETE request. */
   | { readonly deletePath: string };
 
-type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
+/** A parameter is allowed by its name, or by a pattern for `name=value`. */
+type AllowedCall = readonly [path: RegExp, parameters: readonly (string | RegExp)[]];
 
 /** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendDelete}. */
 function guestCalls({ isDelete, path, parameters = [] }: GuestOperationDeclaration['call']): AllowedCall[] {
@@ -33,6 +34,10 @@ const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disab
 const nicKeys = Array.from({ length: 32 }, (_, index) => `net${index}`);
 const guestConfigPath = /^\/nodes\/[^/]+\/(?:qemu|lxc)\/\d+\/config$/;
 
+/** A restore would unpack the backup into an existing volume. */
+const newVolume = /^(?:rootfs|mp\d+)=[\w.-]+:\d+(?:\.\d+)?(?:,|$)/;
+const emptyDrive = /^(?:ide|sata|scsi)\d+=none,media=cdrom$/;
+
 /** Without `force`, Proxmox rejects a restore to a VMID that is in use. */
 const restoreSettings = [
   'vmid',
@@ -48,10 +53,13 @@ const restoreSettings = [
 /** The paths that operations may call, each with its allowed parameters. */
 const allowedCalls: readonly AllowedCall[] = [
   ...guestOperationNames.flatMap((operation) => guestCalls(guestOperations[operation].call)),
-  [/^\/nodes\/[^/]+\/qemu$/, ['archive', ...restoreSettings]],
-  [/^\/nodes\/[^/]+\/lxc$/, ['ostemplate', 'restore', 'unprivileged', ...restoreSettings]],
-  // Marks and disconnects the copy of a test restore.
-  [guestConfigPath, ['digest', 'delete', 'tags', 'description', ...nicKeys]],
+  [/^\/nodes\/[^/]+\/qemu$/, ['archive', 'name', ...restoreSettings]],
+  [
+    /^\/nodes\/[^/]+\/lxc$/,
+    ['ostemplate', 'restore', 'unprivileged', 'hostname', newVolume, ...restoreSettings],
+  ],
+  // Marks and disconnects the copy of a test restore, and ejects its images.
+  [guestConfigPath, ['digest', 'delete', 'tags', 'description', emptyDrive, ...nicKeys]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [
@@ -81,10 +89,12 @@ export function sendOperationCall(cluster: IntentCluster, call: OperationCall): 
   const names = Object.keys(params);
   // Deleting any other setting of a guest could detach or destroy a disk.
   const deleted = guestConfigPath.test(path) && 'delete' in params ? String(params.delete).split(',') : [];
+  const isAllowed = (name: string, rules: AllowedCall[1]): boolean =>
+    rules.some((rule) => (typeof rule === 'string' ? rule === name : rule.test(`${name}=${params[name]}`)));
   if (
     !deleted.every((key) => nicKeys.includes(key)) ||
     !allowedCalls.some(
-      ([pattern, allowedNames]) => pattern.test(path) && names.every((name) => allowedNames.includes(name)),
+      ([pattern, rules]) => pattern.test(path) && names.every((name) => isAllowed(name, rules)),
     )
   )
     throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);

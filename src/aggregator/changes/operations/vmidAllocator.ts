@@ -1,5 +1,6 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { isVmidFree, readNextVmid } from '../probe/vmidAvailability.ts';
 
 /** Allocates VMIDs for clones. */
@@ -13,11 +14,12 @@ export interface VmidReservation extends Disposable {
 export class VmidAllocator {
   readonly #reserved = new Set<string>();
 
-  /** Reserves the lowest VMID that is free. Rejects with `HttpFailure`. */
+  /** Reserves the lowest VMID that is free and has no backups. Rejects with `HttpFailure`. */
   async reserve({ key, api }: IntentCluster): Promise<VmidReservation> {
+    const backedUp = await new ClusterProbe(api).backedUpVmids();
     for (let vmid = await readNextVmid(api); ; vmid += 1) {
       const id = `${key}/${vmid}`;
-      if (this.#reserved.has(id)) continue;
+      if (this.#reserved.has(id) || backedUp.has(vmid)) continue;
       this.#reserved.add(id);
       let isFree = false;
       try {

@@ -160,8 +160,6 @@ export const planFindingMessages = defineMessages('planFinding', {
     '{guest} has a minimum memory (balloon) of {balloon} MiB, which exceeds the new memory size. Lower the minimum in Proxmox first.',
   protectedVolumes:
     '{guest} is protected, so Proxmox does not allow changes to its volumes. Disable protection first.',
-  tagNotAllowed:
-    'The datacenter options do not allow the API token to add or remove {tags}. Choose other tags, or allow them in Proxmox.',
 
   cloudInitWillRerun:
     'Changing {keys} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.',

@@ -19,6 +19,7 @@ import { resizeCalls } from '../guest/resizeCalls.ts';
 import { cloneSourceFindings } from '../preflight/diskAccessFindings.ts';
 import { blocked } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
+import { tagFindings } from '../preflight/tagFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
@@ -29,7 +30,6 @@ import { existingSettingFindings } from './existingSettingFindings.ts';
 import { inheritedAddressFindings } from './harmfulValues.ts';
 import { cpuFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { tagFindings } from './tagFindings.ts';
 
 /** Plans the cloning of a guest from a template. */
 

@@ -14,6 +14,8 @@ import {
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
+import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
+import { tagFindings } from '../preflight/tagFindings.ts';
 import { hasArmCpu } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
@@ -25,7 +27,6 @@ import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
 import { fileFindings } from './storageFindings.ts';
-import { tagFindings } from './tagFindings.ts';
 
 /** Plans the creation of a VM or container. */
 
@@ -56,6 +57,7 @@ export async function prepareCreate(
     );
   else if (!(await probe.isVmidFree(vmid)))
     findings.push(blocked('vmid_taken', planFindingMessages.vmidTakenByHiddenGuest({ vmid }), 'vmid'));
+  else findings.push(...reusedVmidFindings(vmid, await probe.backedUpVmids()));
   findings.push(...nodeFindings(facts, node, true), ...(await outageFindings(probe, node)));
   if (name === null)
     findings.push(

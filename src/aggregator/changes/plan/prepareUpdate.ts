@@ -20,6 +20,7 @@ import { resizeCalls } from '../guest/resizeCalls.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
+import { tagFindings } from '../preflight/tagFindings.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
@@ -35,7 +36,6 @@ import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { stopFindings } from './stopFindings.ts';
-import { tagFindings } from './tagFindings.ts';
 
 /** Plans the update of an existing guest. */
 

@@ -45,6 +45,10 @@ export const preflightMessages = defineMessages('preflight', {
   wouldNotStart: '{guest} would fail to start.',
   hostPathNotClonable: '{key} is a path on the node, which Proxmox cannot clone. Detach it first.',
 
+  vmidHasBackups:
+    'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',
+  tagNotAllowed:
+    'The datacenter options do not allow the API token to add or remove {tags}. Choose other tags, or allow them in Proxmox.',
   tpmNotClonable: 'Proxmox cannot clone the TPM state of a running VM. Shut down the VM first.',
   ownGuest:
     'The aggregator runs in {guest}, and could not continue after stopping it. Move or stop that guest in Proxmox, or use an aggregator that runs elsewhere.',

@@ -134,15 +134,41 @@ export class ClusterProbe {
     return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.#api, vmid));
   }
 
+  /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */
+  backedUpVmids(): Promise<ReadonlyMap<number, string>> {
+    return this.#memoize('backed-up VMIDs', async () => {
+      const { nodes, storages } = await this.facts();
+      const online = new Set(nodes.flatMap((node) => (node.online === true ? node.name : [])));
+      const rows = storages
+        .filter(({ node, available, content }) => available && online.has(node) && content.includes('backup'))
+        .sort((a, b) => compareNatural(a.node, b.node));
+      const locations = new Map(
+        rows.map((row) => [row.shared ? row.storage : `${row.node}/${row.storage}`, row]),
+      );
+      const found = new Map<number, string>();
+      await Promise.all(
+        [...locations.values()].map(async ({ node, storage }) => {
+          for (const vmid of (await this.#api.readBackedUpVmids?.(node, storage)) ?? [])
+            found.set(vmid, storage);
+        }),
+      );
+      return found;
+    });
+  }
+
   /**
-   * Returns the next free VMID. The result is cached, so later checks with this probe agree with it. If none is found,
-   * returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
+   * Returns the next free VMID that has no backups. The result is cached, so later checks with this probe agree with it.
+   * If none is found, returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
    */
-  async nextVmid(excluded: ReadonlySet<number | null> = new Set()): Promise<number> {
-    const [lowest, { guests }] = await Promise.all([readNextVmid(this.#api), this.facts()]);
+  async nextVmid(excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set()): Promise<number> {
+    const [lowest, { guests }, backedUp] = await Promise.all([
+      readNextVmid(this.#api),
+      this.facts(),
+      this.backedUpVmids(),
+    ]);
     let vmid = lowest;
     for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
-      while (excluded.has(vmid) || guests.has(vmid)) vmid += 1;
+      while (excluded.has(vmid) || guests.has(vmid) || backedUp.has(vmid)) vmid += 1;
       if (await this.isVmidFree(vmid)) return vmid;
     }
     return vmid - 1;

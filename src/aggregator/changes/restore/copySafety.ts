@@ -17,11 +17,18 @@ const guestTextPattern = /^(?:description|entrypoint|env|rootfs|mp\d+)$/;
  * Returns why a guest with these settings must not be started, apart from its network; `null` if it may be.
  *
  * @param ownVmid the VMID that its volumes must belong to. It is `null` for the settings in a backup, whose volumes the restore replaces.
+ * @param listedVolumes the volumes that their storage lists for this VMID, if their names show no owner.
  */
-export function startRefusal(settings: Settings, ownVmid: number | null): string | null {
+export function startRefusal(
+  settings: Settings,
+  ownVmid: number | null,
+  listedVolumes: readonly string[] = [],
+): string | null {
   const keys = new Set([
     ...Object.entries(settings).flatMap(([key, value]) => (reachesHost(key, value) ? key : [])),
-    ...parseDisks(settings).flatMap((disk) => (isSafeDisk(disk, ownVmid) ? [] : disk.key)),
+    ...parseDisks(settings).flatMap((disk) =>
+      isSafeDisk(disk, ownVmid) || listedVolumes.includes(disk.volume) ? [] : disk.key,
+    ),
   ]);
   if (keys.size > 0) return messages.hostAccess({ keys: [...keys].sort().join(', ') });
   return settings.template === '1' ? messages.template() : null;

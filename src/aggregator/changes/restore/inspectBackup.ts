@@ -1,8 +1,11 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { compareIdentities, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { canSeeBackups } from '../../../pve/permissions.ts';
 import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
@@ -18,6 +21,7 @@ import type { JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../collect/backups/judgeBackups.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { blocked } from '../preflight/findings.ts';
+import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toListedBackups, usableLocations } from './backupList.ts';
 import { restoreMessages } from './restoreMessages.ts';
@@ -126,4 +130,19 @@ export async function damageFindings(
   return verdict === 'doubtful'
     ? [blocked('backup_doubtful', restoreMessages.backupDoubtful({ volume }))]
     : [];
+}
+
+/** Returns the guest that has the backup's VMID, unless it is known to be an unrelated one. Rejects with `HttpFailure`. */
+export async function findOriginal(
+  probe: ClusterProbe,
+  { listEntry, config }: InspectedBackup,
+): Promise<GuestFacts | undefined> {
+  const { guests, nodes } = await probe.facts();
+  const guest = guests.get(listEntry.vmid ?? 0);
+  if (guest?.kind !== listEntry.kind) return undefined;
+  const node = nodes.find(({ name, online }) => name === guest.node && online === true);
+  const current = node && (await orNull(probe.guestConfig(node.name, guest.kind, guest.vmid)));
+  if (current == null) return guest;
+  const saved = toGuestIdentity(parseGuestConfig(config.values));
+  return compareIdentities(saved, toGuestIdentity(current)) === 'different' ? undefined : guest;
 }

@@ -5,7 +5,8 @@ import { blocked, note, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
-import { type NewGuestOptions, newGuestCall } from './restoreCall.ts';
+import { findOriginal } from './inspectBackup.ts';
+import { bindMountsOf, type NewGuestOptions, newGuestCall } from './restoreCall.ts';
 import {
   haStateOf,
   isPrivileged,
@@ -21,18 +22,20 @@ import { restoreMessages } from './restoreMessages.ts';
 export async function newGuestFindings(
   check: RestoreCheck,
   options: NewGuestOptions,
+  call = newGuestCall(check.backup, check.target, options),
 ): Promise<PlanFinding[]> {
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { listEntry, config } = backup;
+  const skippedKeys = options.skip_bind_mounts === true ? bindMountsOf(backup) : [];
   const allocateRequirement = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
   const [facts, isFree, ...checkResults] = await Promise.all([
     readRestoreFacts(probe, target.node),
     probe.isVmidFree(vmid),
     outageFindings(probe, target.node),
     missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
-    restorePrivilegeFindings(check, newGuestCall(backup, target, options), isPrivileged(backup)),
-    settingFindings(check),
+    restorePrivilegeFindings(check, call, isPrivileged(backup)),
+    settingFindings(check, skippedKeys),
   ]);
   const findings: PlanFinding[] = [];
   const haState = haStateOf(facts, vmid);
@@ -41,13 +44,21 @@ export async function newGuestFindings(
   else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
   findings.push(...checkResults.flat(), ...spaceFindings(backup, target, facts));
 
-  const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
+  if (skippedKeys.length > 0)
+    findings.push(
+      warning('bind_mounts_skipped', restoreMessages.bindMountsSkipped({ keys: skippedKeys.join(', ') })),
+    );
+  const keys = config.disks
+    .flatMap(({ key, hasData }) => (hasData || bindMountsOf(backup).includes(key) ? [] : [key]))
+    .join(', ');
   const notInBackupMessage =
     listEntry.kind === 'qemu' ? restoreMessages.disksNotInBackup : restoreMessages.mountsNotInBackup;
   if (keys !== '') findings.push(warning('disks_not_in_backup', notInBackupMessage({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
-  const original = listEntry.vmid === null ? undefined : facts.guests.get(listEntry.vmid);
+  const original = await findOriginal(probe, backup);
+  if (isFree && vmid === listEntry.vmid && options.keep_mac_addresses !== false)
+    findings.push(note('identity_kept', restoreMessages.identityKept()));
   if (original !== undefined && options.disconnect_network !== true) {
     const addresses = staticAddresses(config.values).join(', ');
     if (addresses !== '')

@@ -1,16 +1,16 @@
-import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { BackupList, ListedBackup } from '../../../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import { parseTags } from '../guest/tags.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { listBackups, usableLocations } from './backupList.ts';
 import { type InspectedBackup, inspectBackup, judgeForGuest } from './inspectBackup.ts';
+import type { PlannedVmids } from './plannedVmids.ts';
 import { suggestNodes, suggestStorage } from './previewRestore.ts';
 import { readRestoreFacts } from './restoreFindings.ts';
-import { predictStartRefusal, testRestoreBlocker } from './testRestoreFindings.ts';
+import { describeOmissions, predictStartRefusal, testRestoreBlocker } from './testRestoreFindings.ts';
 import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 
 /** Chooses the backup, VMID, node and storage of test restores. */
@@ -21,20 +21,34 @@ const maxCandidates = 3;
 interface PlanContext extends TestRestorePlanRequest {
   readonly intentCluster: IntentCluster;
   readonly probe: ClusterProbe;
+  readonly planned: PlannedVmids;
   readonly list: BackupList;
   /** The VMIDs that no copy may get. */
   readonly reserved: Set<number | null>;
 }
 
-/** Plans one test for each guest. Rejects with `HttpFailure` when the cluster cannot be read. */
+/**
+ * Plans one test for each guest. Rejects with `HttpFailure` when the cluster cannot be read.
+ *
+ * @param queuedVmids the VMIDs that the copies of unfinished runs will get.
+ */
 export async function planTestRestores(
   intentCluster: IntentCluster,
   request: TestRestorePlanRequest,
+  planned: PlannedVmids,
+  queuedVmids: readonly (number | null)[],
 ): Promise<PlannedTest[]> {
   const list = await listBackups(intentCluster.api, {});
   // A job for all guests backs up the copy too, and would then prune the backups of a deleted guest with its VMID.
-  const reserved = new Set(list.backups.map(({ vmid }) => vmid));
-  const context = { ...request, intentCluster, probe: new ClusterProbe(intentCluster.api), list, reserved };
+  const reserved = new Set([...list.backups.map(({ vmid }) => vmid), ...queuedVmids]);
+  const context = {
+    ...request,
+    intentCluster,
+    probe: new ClusterProbe(intentCluster.api),
+    list,
+    planned,
+    reserved,
+  };
   const tests: PlannedTest[] = [];
   for (const vmid of new Set(request.vmids)) {
     const copy = await planTest(context, vmid).catch((error: unknown) => {
@@ -56,7 +70,7 @@ async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest
   if (guest?.node == null) return messages.guestUnknown();
   const address = { vmid, kind: guest.kind, node: guest.node };
   const { values } = await probe.guestConfig(guest.node, guest.kind, vmid);
-  if (isTestCopy({ tags: parseTags(values.tags ?? '') })) return messages.isCopy();
+  if (hasCopySettings(vmid, values)) return messages.isCopy();
 
   const reasons = list.problems.map(({ message }) => message);
   const candidates = list.backups.filter(
@@ -87,11 +101,11 @@ async function nodesFor(
 }
 
 async function placeCopy(
-  { probe, intentCluster, reserved, storage: chosenStorage }: PlanContext,
+  { probe, intentCluster, planned, reserved, storage: chosenStorage }: PlanContext,
   backup: InspectedBackup,
   nodes: readonly string[],
 ): Promise<PlannedTest['copy'] | string> {
-  const vmid = await probe.nextVmid(reserved);
+  const vmid = await planned.take(intentCluster.key, probe, reserved);
   let refusal: string | undefined;
   for (const node of nodes) {
     const storage =
@@ -103,7 +117,6 @@ async function placeCopy(
       users: intentCluster.users,
     });
     if (blocker === null) {
-      reserved.add(vmid);
       const { volume, taken_at: takenAtSeconds } = backup.listEntry;
       return {
         vmid,
@@ -112,6 +125,7 @@ async function placeCopy(
         backup: volume,
         takenAtSeconds,
         notStartedReason: predictStartRefusal(backup),
+        omissions: await describeOmissions(backup, probe, node, intentCluster.users),
       };
     }
     refusal ??= blocker.message;

@@ -8,12 +8,19 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { warning } from '../preflight/findings.ts';
+import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
 import { volumeFindings } from '../preflight/volumeFindings.ts';
 import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readLocationBackups, usableLocations } from './backupList.ts';
-import { backupStorageOf, damageFindings, type InspectedBackup, inspectBackup } from './inspectBackup.ts';
+import {
+  backupStorageOf,
+  damageFindings,
+  findOriginal,
+  type InspectedBackup,
+  inspectBackup,
+} from './inspectBackup.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
 import { overwriteFindings, overwrittenVolumes } from './overwriteFindings.ts';
 import { targetStorageOf } from './restoreCall.ts';
@@ -73,7 +80,11 @@ export async function previewRestore(
     const storage = request.storage ?? currentStorage(kind, values);
     const check = { backup, target: { vmid, node, storage }, probe, users };
     const use = await readVolumeUse(probe, { node, kind, vmid }, overwrittenVolumes(backup, vmid));
+    const isUnrelated = (await findOriginal(probe, backup)) === undefined;
     return toPreview(vmid, storage, [
+      ...(isUnrelated
+        ? [warning('unrelated_guest', restoreMessages.unrelatedGuest({ guest: guestLabel(original) }))]
+        : []),
       ...damage,
       ...(await overwriteFindings(check, { kind, config: values })),
       ...volumeFindings(use),
@@ -81,17 +92,18 @@ export async function previewRestore(
   }
 
   const location = locations.find((row) => row.node === node);
-  const vmidsWithBackups = new Set(
-    location && (await readLocationBackups(api, location)).map((other) => other.vmid),
-  );
-  const vmid = request.vmid ?? (await suggestVmid(probe, listEntry.vmid, vmidsWithBackups));
+  // The backup's own storage matters most, so its list is awaited however long it takes.
+  const backedUp = new Map<number | null, string>(await probe.backedUpVmids());
+  for (const other of location === undefined ? [] : await readLocationBackups(api, location))
+    backedUp.set(other.vmid, backupStorage);
+  const lostVmids = (await api.readLostVmids?.()) ?? [];
+  const vmid =
+    request.vmid ?? (await suggestVmid(probe, listEntry.vmid, new Set([...backedUp.keys(), ...lostVmids])));
   const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   findings.push(...damage.map(({ code, message }) => warning(code, message)));
-  if (vmid !== listEntry.vmid && vmidsWithBackups.has(vmid) && !facts.guests.has(vmid))
-    findings.push(
-      warning('vmid_has_backups', restoreMessages.vmidHasBackups({ vmid, storage: backupStorage }), 'vmid'),
-    );
+  if (vmid !== listEntry.vmid && !facts.guests.has(vmid))
+    findings.push(...reusedVmidFindings(vmid, backedUp));
   return toPreview(vmid, storage, findings);
 }
 
@@ -118,14 +130,14 @@ export async function suggestNodes(
     .map(({ name }) => name);
 }
 
-/** Skips the VMIDs of other deleted guests, because retention would prune their backups in favor of the new guest's. */
+/** Prefers the guest's own VMID, and leaves those of other deleted or lost guests to them. */
 async function suggestVmid(
   probe: ClusterProbe,
   ownVmid: number | null,
-  vmidsWithBackups: ReadonlySet<number | null>,
+  otherVmids: ReadonlySet<number | null>,
 ): Promise<number> {
   if (ownVmid !== null && ownVmid >= 100 && (await probe.isVmidFree(ownVmid))) return ownVmid;
-  return probe.nextVmid(vmidsWithBackups);
+  return probe.nextVmid(otherVmids);
 }
 
 /** Prefers the backup's original storages if the disks fit there, and otherwise the one with the most free space. */

@@ -2,6 +2,7 @@ import { isNicKey } from '../../../base/deviceKeys.ts';
 import { formatPropertyString, parsePropertyString } from '../../../base/propertyString.ts';
 import type { RestoreOptions } from '../../../contract/operate/restore.ts';
 import { nodePath } from '../../../pve/api/paths.ts';
+import { allocatedDisks } from '../../../pve/savedConfig.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
 
@@ -21,7 +22,10 @@ export interface RestoreCall {
 }
 
 /** The options that apply only when a backup is restored as a new guest. */
-export type NewGuestOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
+export type NewGuestOptions = Pick<
+  RestoreOptions,
+  'keep_mac_addresses' | 'disconnect_network' | 'skip_bind_mounts'
+>;
 
 /** Returns the `storage` parameter of a restore. It is always set for a container, which would default to `local`. */
 export function targetStorageOf(
@@ -59,7 +63,7 @@ export function newGuestCall(
 ): RestoreCall {
   const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;
-  const shouldKeepMacs = options.keep_mac_addresses === true;
+  const shouldKeepMacs = options.keep_mac_addresses ?? target.vmid === backup.listEntry.vmid;
   const disconnected =
     options.disconnect_network === true
       ? Object.entries(values).flatMap(([key, nic]) =>
@@ -75,8 +79,30 @@ export function newGuestCall(
       ...(isUnique ? { unique: 1 } : {}),
       ...(values.onboot === '1' ? { onboot: 0 } : {}),
       ...Object.fromEntries(disconnected),
+      ...(options.skip_bind_mounts === true && bindMountsOf(backup).length > 0
+        ? volumeParams(backup, target)
+        : {}),
     },
   };
+}
+
+/** Returns the keys of a container's mount points that are paths or devices of its node. */
+export function bindMountsOf({ listEntry, config }: InspectedBackup): string[] {
+  if (listEntry.kind !== 'lxc') return [];
+  return config.disks.flatMap(({ key, storage }) => (storage === null && key !== 'rootfs' ? key : []));
+}
+
+/** With `rootfs`, Proxmox ignores all saved mount points, so every volume is passed, with its size in GiB. */
+function volumeParams(backup: InspectedBackup, target: RestoreTarget): Record<string, string> {
+  const storage = targetStorageOf(backup, target.storage);
+  return Object.fromEntries(
+    allocatedDisks('lxc', backup.config).map(({ key, sizeBytes }) => {
+      const pairs = new Map(parsePropertyString(backup.config.values[key] ?? '').pairs);
+      pairs.delete('volume');
+      pairs.delete('size');
+      return [key, formatPropertyString({ head: `${storage}:${(sizeBytes ?? 0) / 1024 ** 3}`, pairs })];
+    }),
+  );
 }
 
 /** Sets a network device's link down. Proxmox generates a MAC address for a device that has none. */

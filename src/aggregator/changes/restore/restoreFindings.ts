@@ -14,9 +14,11 @@ import {
   missingPrivilegeFindings,
   type PrivilegeRequirement,
 } from '../preflight/privilegeFindings.ts';
+import { tagFindings } from '../preflight/tagFindings.ts';
 import { acceptsNewVolumes, type ClusterFacts, type StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
+import { missingFileFindings } from './missingFiles.ts';
 import { type RestoreCall, type RestoreTarget, targetStorageOf } from './restoreCall.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
@@ -96,18 +98,22 @@ export function spaceFindings(
 }
 
 /** Checks the saved settings that Proxmox restores only for `root@pam`, or that keep the guest from starting. */
-export async function settingFindings({
-  backup,
-  target,
-  probe,
-  users,
-}: RestoreCheck): Promise<PlanFinding[]> {
+export async function settingFindings(
+  { backup, target, probe, users }: RestoreCheck,
+  skippedKeys: readonly string[] = [],
+): Promise<PlanFinding[]> {
   const { listEntry, config } = backup;
   const isRoot = users.length > 0 && users.every((user) => user === 'root@pam');
   const rootOnlyKeys =
     listEntry.kind === 'lxc'
-      ? config.disks.flatMap(({ key, storage }) => (storage === null ? [key] : []))
+      ? config.disks.flatMap(({ key, storage }) =>
+          storage === null && !skippedKeys.includes(key) ? [key] : [],
+        )
       : Object.entries(config.values).flatMap(([key, value]) => (isUnmappedDevice(key, value) ? [key] : []));
+  const explainRootOnly =
+    listEntry.kind === 'lxc' && !rootOnlyKeys.includes('rootfs')
+      ? restoreMessages.bindMountsRootOnly
+      : restoreMessages.rootOnly;
   const nodeBridges = await probe.bridges(target.node);
   const missingBridges = new Set(
     Object.entries(config.values)
@@ -117,7 +123,7 @@ export async function settingFindings({
   return [
     ...(isRoot || rootOnlyKeys.length === 0
       ? []
-      : [blocked('root_only', restoreMessages.rootOnly({ keys: rootOnlyKeys.join(', ') }))]),
+      : [blocked('root_only', explainRootOnly({ keys: rootOnlyKeys.join(', ') }))]),
     ...(config.hasRawOptions && !isRoot
       ? [
           config.hasIdMap
@@ -132,6 +138,7 @@ export async function settingFindings({
     ...(await machineFindings(probe, target.node, config.values.machine)).map(({ code, message }) =>
       warning(code, message, 'node'),
     ),
+    ...(await missingFileFindings(probe, target.node, config.values)),
     ...[...missingBridges].map((bridge) =>
       warning('bridge_missing', restoreMessages.bridgeMissing({ bridge, node: target.node }), 'node'),
     ),
@@ -182,13 +189,16 @@ export async function restorePrivilegeFindings(
         : [requirement('Mapping.Use', `/mapping/${type}/${name}`, key)];
     }),
     ...Object.keys(params).flatMap((key) => {
-      if (isNicKey(key)) return [requirement('VM.Config.Network', guest, key)];
+      if (isNicKey(key) || key === 'hostname') return [requirement('VM.Config.Network', guest, key)];
+      if (key === 'rootfs') return [requirement('VM.Config.Disk', guest, key)];
       return key === 'onboot' || key === 'tags' ? [requirement('VM.Config.Options', guest, key)] : [];
     }),
   ];
   if (isNewlyPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
     requirements.push(requirement('Sys.Modify', '/', preflightMessages.forPrivilegedContainer()));
-  return missingPrivilegeFindings(requirements, probe);
+  // Only the restore of a container enforces the datacenter's restrictions on tags.
+  const tagProblems = backup.listEntry.kind === 'lxc' ? await tagFindings('', params.tags, probe) : [];
+  return [...(await missingPrivilegeFindings(requirements, probe)), ...tagProblems];
 }
 
 /** Returns the requested state of a VMID's HA resource; `null` if it has none, and `undefined` if that is unknown. */

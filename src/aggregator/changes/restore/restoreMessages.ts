@@ -41,6 +41,17 @@ export const restoreMessages = defineMessages('restore', {
     'Storage {storage} has {free} free, but the disks may need up to {needed}. If the storage fills up, the restore will fail and other guests on it may stop.',
   rootOnly:
     'The backup uses host paths or devices ({keys}), which only root@pam can restore. Restore it in Proxmox.',
+  bindMountsRootOnly:
+    'The backup has bind mounts ({keys}), which only root@pam can restore. Restore it as a new container and skip them, or restore it in Proxmox.',
+  bindMountsSkipped:
+    'The container will not have its bind mounts ({keys}). Add them as root before you start it, or it will write their data to its own disks.',
+  imageMissing: 'The ISO image in {keys} was not found on {node}. The VM will not start until you eject it.',
+  hookscriptMissing:
+    'The hookscript {volume} was not found on {node}. The guest will not start until you add the script, or root@pam removes the setting.',
+  hookscriptUnknown:
+    'The guest will not start without its hookscript {volume}, and the API token cannot list it. Check that it exists on {node}.',
+  identityKept: 'The guest will keep its MAC addresses. Do not start it while its original runs elsewhere.',
+  unrelatedGuest: '{guest} is not the guest in this backup. It only has the same VMID.',
   idMapRootOnly:
     'The backup has custom ID mappings (lxc.idmap), which only root@pam can restore. Without them, its files would get the wrong owners. Restore it in Proxmox as root@pam.',
   rawOptionsSkipped:
@@ -51,8 +62,6 @@ export const restoreMessages = defineMessages('restore', {
   vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
   vmidInHa: 'An HA resource still exists for VMID {vmid}. Remove the resource, or choose another VMID.',
   haUnknown: 'The HA resources could not be read. If one exists for VMID {vmid}, HA may start the guest.',
-  vmidHasBackups:
-    'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',
   disksNotInBackup: 'The backup does not contain {keys}. The restored VM will not have that data.',
   mountsNotInBackup:
     'The backup does not contain {keys}. These volumes will be empty in the restored container.',

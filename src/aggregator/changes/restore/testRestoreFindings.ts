@@ -2,13 +2,15 @@ import { formatBytes } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { testCopyTag } from '../../../contract/model/guests/testCopy.ts';
+import { copyMark } from '../../collect/testCopies/copyMark.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { startRefusal } from './copySafety.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
+import { findMissingImages } from './missingFiles.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
-import { newGuestCall, type RestoreCall, type RestoreTarget } from './restoreCall.ts';
+import { bindMountsOf, newGuestCall, type RestoreCall, type RestoreTarget } from './restoreCall.ts';
 import { firstBlocker, type RestoreCheck } from './restoreFindings.ts';
 import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 
@@ -17,13 +19,18 @@ import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 /** The share of a node's memory that a copy must leave free. */
 const memoryReserve = 0.05;
 
+/** By default, ZFS does not shrink its cache below this share of the memory. */
+const minCacheShare = 1 / 32;
+
+const copyOptions = { disconnect_network: true, keep_mac_addresses: false, skip_bind_mounts: true };
+
 /** A real restore only warns about these. */
 const spaceRisks = ['storage_may_fill', 'storage_space_unknown'];
 
 /** Returns what prevents a test restore, or `null`. Rejects with `HttpFailure`. */
 export async function testRestoreBlocker(check: RestoreCheck): Promise<PlanFinding | null> {
   const { backup, target, probe } = check;
-  const findings = await newGuestFindings(check, { disconnect_network: true });
+  const findings = await newGuestFindings(check, copyOptions, testRestoreCall(backup, target, ''));
   const blocker = firstBlocker(findings);
   if (blocker !== null) return blocker;
   const risk = findings.find(({ code }) => spaceRisks.includes(code));
@@ -42,6 +49,23 @@ export function predictStartRefusal({ config }: InspectedBackup): string | null 
   return startRefusal(Object.fromEntries(saved), null);
 }
 
+/** Returns a sentence for each part of a guest that its copy lacks. Rejects with `HttpFailure`. */
+export async function describeOmissions(
+  backup: InspectedBackup,
+  probe: ClusterProbe,
+  node: string,
+  users: readonly string[],
+): Promise<string[]> {
+  const mounts = bindMountsOf(backup).join(', ');
+  const drives = (await findMissingImages(probe, node, backup.config.values)).join(', ');
+  const sentences: string[] = [];
+  if (mounts !== '') sentences.push(messages.withoutBindMounts({ keys: mounts }));
+  if (drives !== '') sentences.push(messages.withoutImages({ keys: drives }));
+  if (backup.config.hasRawOptions && users.some((user) => user !== 'root@pam'))
+    sentences.push(messages.withoutRawOptions());
+  return sentences;
+}
+
 /** Checks that a node can spare the memory of a guest. Rejects with `HttpFailure`. */
 export async function memoryBlocker(
   probe: ClusterProbe,
@@ -53,7 +77,8 @@ export async function memoryBlocker(
     (await probe.facts()).nodes.find(({ name }) => name === node) ?? {};
   if (!memoryBytes || memoryUsedBytes == null)
     return blocked('memory_unknown', messages.memoryUnknown({ node }), 'node');
-  const freeBytes = Math.max(0, memoryBytes * (1 - memoryReserve) - memoryUsedBytes);
+  const cacheBytes = Math.max(0, ((await probe.zfsCacheBytes(node)) ?? 0) - memoryBytes * minCacheShare);
+  const freeBytes = Math.max(0, memoryBytes * (1 - memoryReserve) - memoryUsedBytes + cacheBytes);
   const neededBytes = guestSize(kind, settings).memoryBytes;
   if (neededBytes <= freeBytes) return null;
   const sizes = { needed: formatBytes(neededBytes), free: formatBytes(freeBytes) };
@@ -61,14 +86,22 @@ export async function memoryBlocker(
 }
 
 /** Returns the settings that mark a guest as the copy of one test. They replace the saved tags and notes. */
-export function copyMarks(backup: string, stepId: string): { tags: string; description: string } {
-  return { tags: testCopyTag, description: messages.notes({ backup, id: stepId }) };
+export function copyMarks(
+  backup: string,
+  stepId: string,
+  vmid: number,
+): { tags: string; description: string } {
+  return { tags: testCopyTag, description: `${messages.notes({ backup })} ${copyMark(stepId, vmid)}` };
 }
 
 /** Returns the call that restores a copy. It is marked and disconnected from the start, in case no later call is sent. */
 export function testRestoreCall(backup: InspectedBackup, target: RestoreTarget, stepId: string): RestoreCall {
-  const { path, params } = newGuestCall(backup, target, { disconnect_network: true });
+  const { path, params } = newGuestCall(backup, target, copyOptions);
   // A protected copy could not be deleted.
   const protection: RestoreCall['params'] = backup.config.values.protection === '1' ? { protection: 0 } : {};
-  return { path, params: { ...params, ...protection, ...copyMarks(backup.listEntry.volume, stepId) } };
+  // With the original's name, the copy would make that name ambiguous, and SDN would add it to the original's DNS record.
+  const nameKey = backup.listEntry.kind === 'qemu' ? 'name' : 'hostname';
+  const label = /^[a-z\d][a-z\d-]{0,39}/i.exec(backup.config.values[nameKey] ?? '')?.[0] ?? 'copy';
+  const marks = copyMarks(backup.listEntry.volume, stepId, target.vmid);
+  return { path, params: { ...params, ...protection, ...marks, [nameKey]: `${label}-test-${target.vmid}` } };
 }

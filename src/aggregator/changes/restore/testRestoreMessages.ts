@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Texts of test restores. */
 export const testRestoreMessages = defineMessages('testRestore', {
-  notes: 'Disconnected copy from a test restore of {backup}. It can be deleted. Test {id}',
+  notes: 'Disconnected copy from a test restore of {backup}. It can be deleted.',
   noBackup: 'It has no usable backup. Back it up first.',
   noVisibleBackup: 'No usable backup was found. {reason}',
   guestUnknown: 'It does not exist, or the token cannot see it.',
@@ -22,8 +22,11 @@ export const testRestoreMessages = defineMessages('testRestore', {
   stoppedByItself: 'The copy started, but did not keep running.',
   agentSilent:
     'The guest agent did not answer within {duration}. Open the console of the copy to check whether it boots.',
-  agentForbidden:
-    'The token may not query the guest agent. Grant VM.GuestAgent.Audit, or VM.Monitor on Proxmox VE 8.',
+  withoutBindMounts: 'The test leaves out the bind mounts ({keys}).',
+  withoutImages: 'The test ejects the missing ISO image from {keys}.',
+  withoutRawOptions: 'The test leaves out the custom lxc.* options.',
+  agentForbidden: 'The guest agent was not checked, because the token may not query it.',
+  waitingToStop: 'The copy may still be running. The aggregator will stop it as soon as it can. {reason}',
   canceled: 'The test was canceled.',
   interrupted: 'The aggregator stopped during the test. Run it again.',
   disconnecting: 'Disconnecting the copy…',

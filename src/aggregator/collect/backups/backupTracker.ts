@@ -521,6 +521,7 @@ function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
         (guest.vmid === other?.vmid &&
           guest.node === other.node &&
           guest.pool === other.pool &&
+          guest.isCopyInUse === other.isCopyInUse &&
           guest.tags === other.tags)
       );
     })

@@ -153,6 +153,7 @@ interface GuestSources extends LocalResourceSources {
   readonly managed: ReadonlySet<number | null>;
   readonly isHaConfigComplete: boolean;
   readonly backups: RecordInputs['guestBackups'];
+  readonly copiesInUse: RecordInputs['copiesInUse'];
 }
 
 /** The inputs that each list of guests was built from. The rows are in the same order as the guests. */
@@ -184,6 +185,7 @@ export function buildGuests(
     managed,
     isHaConfigComplete,
     backups: context.guestBackups,
+    copiesInUse: context.copiesInUse,
     ...localResourceSources(context.localResources, shared),
   };
   const before = guestSourcesCache.get(previous.guests);
@@ -191,6 +193,7 @@ export function buildGuests(
   const changedVmids =
     before?.managed === managed &&
     before.backups === sources.backups &&
+    before.copiesInUse === sources.copiesInUse &&
     before.isHaConfigComplete === isHaConfigComplete
       ? changedLocalResources(before, sources)
       : null;
@@ -219,8 +222,10 @@ export function buildGuests(
         ? known.localResources
         : reuseIfEqual(known?.localResources, guestLocalResources(row.vmid, context.localResources, shared));
     const backup = context.guestBackups?.get(row.vmid);
+    const isCopyInUse = context.copiesInUse?.has(row.vmid) === true;
     const isSame =
       known !== undefined &&
+      (known.isCopyInUse === true) === isCopyInUse &&
       known.backup === backup &&
       known.haManaged === haManaged &&
       ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
@@ -253,6 +258,7 @@ export function buildGuests(
             maxDiskBytes: row.maxdisk,
             localResources,
             ...(backup && { backup }),
+            ...(isCopyInUse && { isCopyInUse }),
           },
     );
   }

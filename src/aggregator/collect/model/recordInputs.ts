@@ -90,6 +90,8 @@ export interface RecordInputs {
   readonly ceph?: Ceph | null;
   /** Whether each guest has a usable backup, by VMID. */
   readonly guestBackups?: ReadonlyMap<number, BackupAvailability>;
+  /** The VMIDs that have the tag of a test restore, but are not unused copies. */
+  readonly copiesInUse?: ReadonlySet<number>;
   /** The disk data by node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

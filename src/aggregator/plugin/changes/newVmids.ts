@@ -3,6 +3,7 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
+import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { isVmidFree } from '../../changes/probe/vmidAvailability.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { listRows, nullIfUnavailable, relationId } from '../../netbox/read/listRows.ts';
@@ -16,7 +17,7 @@ import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netbo
 const maxCandidates = 1_000;
 
 /**
- * Returns the lowest VMID that is free in Proxmox and adds it to `reserved`. A VMID that NetBox still records for a
+ * Returns the lowest VMID that is free in Proxmox and has no backups, and adds it to `reserved`. A VMID that NetBox still records for a
  * destroyed guest is skipped, so that the old record is not linked to the new guest.
  *
  * @param reserved VMIDs that other changes are about to use
@@ -28,8 +29,14 @@ export async function reserveVmid(
   netbox: { readonly client: NetBoxClient; readonly links: ClusterLinks },
 ): Promise<number> {
   const lowest = await pveApi.nextVmid.read(cluster.api);
+  const backedUp = await new ClusterProbe(cluster.api).backedUpVmids();
   for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
-    if (reserved.has(vmid) || (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))) continue;
+    if (
+      reserved.has(vmid) ||
+      backedUp.has(vmid) ||
+      (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))
+    )
+      continue;
     const recorded = (await nullIfUnavailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
     // Another request may have reserved it meanwhile.
     if (reserved.has(vmid) || recorded.some((vm) => netbox.links.candidates(vm)?.includes(cluster.key)))

@@ -251,6 +251,8 @@ export interface ApprovalRequestsTable extends LeaseColumns {
   /** A JSON array of the actors who could know the requester's key. */
   key_issuers_json: string | null;
   requested_by: Immutable<string>;
+  /** Whether a test restore created it for its copy. */
+  is_test_copy: Generated<Flag>;
   reason: Immutable<string | null>;
   /** The approver. */
   authorizer: string | null;

@@ -139,6 +139,10 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     findOpen: async (cluster: string, vmid: number): Promise<ApprovalRequestRecord | null> =>
       (await list({ cluster, vmid, states: openStates, limit: 1 }))[0] ?? null,
 
+    /** Returns the pending and approved requests for test copies. */
+    listOpenTestCopies: (): Promise<ApprovalRequestRecord[]> =>
+      records(select().where('state', 'in', ['pending', 'approved']).where('is_test_copy', '=', 1)),
+
     /** Returns requests newest first. */
     list,
 

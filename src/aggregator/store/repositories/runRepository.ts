@@ -166,6 +166,23 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
       });
     },
 
+    /** Returns the test restores of all clusters that are queued or in progress. */
+    listUnfinishedTests(): Promise<(RunItemRecord & { readonly cluster: string })[]> {
+      return db
+        .selectFrom('intent_run_items as item')
+        .innerJoin('intent_runs as run', 'run.run_uuid', 'item.run_uuid')
+        .selectAll('item')
+        .select('run.cluster')
+        .where(
+          'item.run_uuid',
+          'in',
+          db.selectFrom('intent_runs').select('run_uuid').where('state', '!=', 'done'),
+        )
+        .where('item.op', '=', 'test_restore')
+        .where('item.ended_at_ms', 'is', null)
+        .execute();
+    },
+
     /** Whether a step of a run or an approval request has recorded this Proxmox task as its own. */
     async isTaskClaimed(upid: string): Promise<boolean> {
       const owner = await db

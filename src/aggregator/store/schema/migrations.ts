@@ -40,6 +40,7 @@ import { attentionDismissals } from './migrations/033AttentionDismissals.ts';
 import { backupInventoryTable } from './migrations/034BackupInventories.ts';
 import { restoreTests } from './migrations/035RestoreTests.ts';
 import { testedBackups } from './migrations/036TestedBackups.ts';
+import { testCopyRequests } from './migrations/037TestCopyRequests.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -80,6 +81,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '034BackupInventories': { up: backupInventoryTable },
     '035RestoreTests': { up: restoreTests },
     '036TestedBackups': { up: testedBackups },
+    '037TestCopyRequests': { up: testCopyRequests },
   };
 }
 

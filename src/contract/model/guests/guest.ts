@@ -24,6 +24,11 @@ export const guestSchema = z.object({
   template: z.boolean().catch(false).default(false).describe('Whether it is a template.'),
   lock: lenientText.describe('Its configuration lock, such as `backup`.'),
   tags: z.array(z.string()).catch([]).default([]).describe('Its Proxmox tags.'),
+  isCopyInUse: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if it has the tag of a test restore, but is monitored because it is not an unused copy.'),
   pool: lenientText.describe('Its resource pool.'),
   cpuRatio: lenientNumber.describe(
     'From 0 to 1 in steps of 0.01. It is updated once the load differs by two steps.',

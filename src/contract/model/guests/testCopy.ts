@@ -1,15 +1,16 @@
 /** The Proxmox tag of a guest that a test restore created. */
 export const testCopyTag = 'proxbox-test-restore';
 
-/** Whether a guest is the copy of a test restore. It raises no alarms, needs no backup, and stays out of NetBox. */
-export function isTestCopy({ tags }: { readonly tags?: readonly string[] }): boolean {
-  return tags?.includes(testCopyTag) === true;
-}
-
 interface GuestMarks {
   readonly tags?: readonly string[];
+  readonly isCopyInUse?: boolean | undefined;
   readonly lock?: string | null;
   readonly template?: boolean;
+}
+
+/** Whether a guest is the unused copy of a test restore. It raises no alarms, needs no backup, and stays out of NetBox. */
+export function isTestCopy({ tags, isCopyInUse }: GuestMarks): boolean {
+  return tags?.includes(testCopyTag) === true && isCopyInUse !== true;
 }
 
 /** Whether a guest is a copy or may become one. Proxmox sets the tag at the end of a restore, which holds the lock `create`. */

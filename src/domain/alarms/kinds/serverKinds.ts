@@ -119,6 +119,11 @@ export const noticeKinds = {
     description: 'A rolling update has ended.',
     severities: ['info', 'warning'],
   },
+  testCopyRunning: {
+    name: 'Test copy running',
+    description: 'A test restore has not been able to stop its copy for a minute.',
+    severities: ['warning'],
+  },
   unsafeNodeOutage: {
     name: 'Unsafe node outage',
     description: 'A node was rebooted or shut down despite a risk to quorum or Ceph.',

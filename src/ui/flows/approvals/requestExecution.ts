@@ -85,7 +85,7 @@ export async function trackExecution(
 }
 
 /** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
-function watchExecution(
+export function watchExecution(
   context: FlowContext,
   { connectionId, requestId }: RequestReference,
 ): Disposable & { readonly ended: Promise<void> } {

@@ -15,6 +15,7 @@ import { UserFacingError } from '../../host/userFacingError.ts';
 import { virtualDocumentMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
+import { offerTestCleanup } from './deleteTestCopies.ts';
 import { startExecution, targetOf, trackExecution } from './requestExecution.ts';
 import {
   callAggregator,
@@ -109,7 +110,7 @@ function serverTimeMs(context: FlowContext, { connectionId }: RequestReference):
 
 /**
  * Selects the request to approve or execute, and checks it against the live guest. A multiple selection is rejected,
- * because each request must be reviewed and confirmed individually.
+ * because each request must be reviewed and confirmed individually. Only the copies of a test run can be handled together.
  */
 async function selectVerifiedRequest(
   context: FlowContext,
@@ -126,6 +127,7 @@ async function selectVerifiedRequest(
   const reference = await chooseRequestReference(context, argument, decision);
   if (reference === undefined) return undefined;
   const chosen = await fetchPermittedRequest(context, reference, decision);
+  if (await offerTestCleanup(context, chosen)) return undefined;
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callAggregator(context, reference, (intent) =>
     intent.compareRequest(reference.requestId),

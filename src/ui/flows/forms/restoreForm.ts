@@ -62,10 +62,11 @@ export const loadRestoreForm: FormLoader = async (context, subject) => {
   } satisfies Form<Restore | null>;
 };
 
-function optionsOf({ backup, shouldKeepMacs, isDisconnected }: Restore) {
+function optionsOf({ backup, shouldKeepMacs, isDisconnected, shouldSkipBindMounts }: Restore) {
   return {
     backup: backup.volume,
-    ...(shouldKeepMacs ? { keep_mac_addresses: true } : {}),
+    keep_mac_addresses: shouldKeepMacs,
+    ...(shouldSkipBindMounts ? { skip_bind_mounts: true } : {}),
     ...(isDisconnected ? { disconnect_network: true } : {}),
   };
 }

@@ -18,6 +18,8 @@ import { type CopyState, TestAbortedError, type TestCopy } from './testCopy.ts';
 export interface TestProgress extends Pick<RestoreTest, 'stage' | 'hasFailed' | 'problem'> {
   /** `null` if the time is unknown. */
   readonly reachedAtMs: number | null;
+  /** What was not checked, although the test passed. */
+  readonly remark?: string;
 }
 
 type LiveContext = FollowUpContext & { readonly live: NonNullable<FollowUpContext['live']> };
@@ -41,13 +43,16 @@ export async function bootCopy(
   try {
     await live.report(messages.disconnecting());
     await copy.disconnect(await copy.read());
-    const obstacle = await findObstacle(await copy.read(), context);
+    const disconnected = await copy.read();
+    await copy.ejectMissingImages(disconnected);
+    const volumes = await copy.listVolumes(disconnected);
+    const obstacle = findHazard(disconnected, volumes) ?? (await findObstacle(disconnected, context));
     if (obstacle !== null) return { ...progress, problem: obstacle };
 
     await live.report(messages.starting());
     // The checks above took time, so read the configuration back once more, right before the start.
     const state = await copy.read();
-    const hazard = findHazard(state);
+    const hazard = findHazard(state, volumes);
     if (hazard !== null) return { ...progress, problem: hazard };
     const { status, message } = await copy.changePower(state, start, {});
     if (status !== 'succeeded')
@@ -62,10 +67,12 @@ export async function bootCopy(
 }
 
 /** Returns how the running copy could affect anything but itself. */
-function findHazard({ guest, settings }: CopyState): string | null {
+function findHazard({ guest, settings }: CopyState, volumes: readonly string[]): string | null {
   const keys = connectedNics(guest.kind, settings);
   if (keys.length > 0) return messages.stillConnected({ keys: keys.join(', ') });
-  return startRefusal(settings, guest.vmid) ?? (guest.isManaged === true ? messages.haManaged() : null);
+  return (
+    startRefusal(settings, guest.vmid, volumes) ?? (guest.isManaged === true ? messages.haManaged() : null)
+  );
 }
 
 async function findObstacle(
@@ -73,8 +80,6 @@ async function findObstacle(
   { cluster, live, isCancelled }: LiveContext,
 ): Promise<string | null> {
   const { guest, settings } = state;
-  const hazard = findHazard(state);
-  if (hazard !== null) return hazard;
   if ((await isCancelled?.()) === true) return messages.canceled();
   const reason =
     (await memoryBlocker(new ClusterProbe(cluster.api), guest.node, guest.kind, settings))?.message ??
@@ -104,7 +109,8 @@ async function watch(
     } else {
       const answer = await askAgent(guest, context);
       if (answer === 'answered') return { stage: 'agentAnswered', reachedAtMs: clock.now() };
-      if (answer === 'forbidden') return { problem: messages.agentForbidden() };
+      if (answer === 'forbidden')
+        return { ...(await watch(copy, null, context)), remark: messages.agentForbidden() };
       if (clock.monotonicMs() - sinceMs >= agentTimeoutMs)
         return { problem: messages.agentSilent({ duration: formatDuration(agentTimeoutMs) }) };
     }
@@ -118,7 +124,7 @@ async function askAgent(
   { cluster: { api } }: LiveContext,
 ): Promise<'answered' | 'forbidden' | 'silent'> {
   try {
-    await pveApi.agentOsName.read((path) => (api.getWithoutFailover ?? api.get).call(api, path), {
+    await pveApi.agentOsInfo.read((path) => (api.getWithoutFailover ?? api.get).call(api, path), {
       node,
       vmid,
     });

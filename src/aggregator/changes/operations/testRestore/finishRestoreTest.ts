@@ -2,6 +2,7 @@ import { formatDuration } from '../../../../base/format.ts';
 import { redactText } from '../../../../base/redact.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { RestoreTest } from '../../../../contract/model/storage/restoreTest.ts';
 import {
   defaultAgentTimeoutSeconds,
   type TestRestoreOptions,
@@ -11,8 +12,12 @@ import { orNull } from '../../../../http/orNull.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { readSavedContent } from '../../../collect/backups/backupEvidence.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
+import { hasCopySettings } from '../../../collect/testCopies/copyMark.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { inspectBackup } from '../../restore/inspectBackup.ts';
+import { describeOmissions } from '../../restore/testRestoreFindings.ts';
 import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { stop } from '../definitions/power.ts';
@@ -23,9 +28,12 @@ import { type CopyState, TestAbortedError, TestCopy } from './testCopy.ts';
 
 /** Continues a test restore after its restore task: boots the copy, stops it, stores the result, and requests the deletion. */
 
-/** How many polls to wait for a start that was interrupted, and how often to try to stop the copy. */
+/** How many polls to wait for a start that was interrupted, and how often Proxmox may fail to stop the copy. */
 const maxStartPolls = 120;
 const maxStopAttempts = 5;
+/** How long to wait for an unreachable cluster or for write access, and the longest pause between attempts, in polls. */
+const maxStopWaitMs = 24 * 3_600_000;
+const maxPausePolls = 15;
 
 /** Returns the result of the whole test. After a restart, it never starts the copy, but stops it. */
 export async function finishRestoreTest(
@@ -52,38 +60,54 @@ export async function finishRestoreTest(
     progress = await bootCopy(copy, timeoutMs, { ...context, live });
   }
 
-  const stopFailure = await stopCopy(copy, context);
-  const state = await orNull(copy.find());
-  const { reachedAtMs, stage, problem } = progress;
+  const { reachedAtMs, stage, hasFailed, problem, remark } = progress;
   const durationMs =
     reachedAtMs === null || item.started_at_ms === null ? null : reachedAtMs - item.started_at_ms;
   const isSaved =
     restoreResult.status === 'cancelled' ||
     (await saveResult(
-      { ...progress, durationMs, backup: options.backup, copyVmid: item.vmid },
+      { stage, hasFailed, problem, durationMs, backup: options.backup, copyVmid: item.vmid },
       original,
       context,
     ));
+  const stopFailure = await stopCopy(copy, context);
+  const state = await orNull(copy.find());
   const storeFailure = isRecorded && isSaved ? null : messages.resultNotStored();
   const label = guestLabel({ kind: item.kind, vmid: item.vmid });
   const cleanup =
     stopFailure === null
       ? state && (await requestDeletion(state, original.label, context))
       : messages.notStopped({ copy: label, reason: stopFailure });
-  if (stage === 'failed' || stage === 'unknown')
-    return { ...restoreResult, message: joinSentences(restoreResult.message, storeFailure, cleanup) };
+  if (stage === 'failed' || stage === 'unknown') {
+    const message = joinSentences(restoreResult.message, storeFailure, cleanup);
+    // Proxmox accepted the call, so the step was not rejected.
+    return restoreResult.status === 'failed'
+      ? changeResult('partial', 'error', message, restoreResult.reason)
+      : { ...restoreResult, message };
+  }
 
   const guest = original.label;
   const summary =
     durationMs === null
       ? messages.restoredWithoutDuration({ guest })
       : messages[stage]({ guest, duration: formatDuration(durationMs) });
-  const message = joinSentences(summary, problem, storeFailure, cleanup);
-  if (progress.hasFailed || live === null || stopFailure !== null)
+  const omissions = (await orNull(readOmissions(options.backup, context))) ?? [];
+  const message = joinSentences(summary, problem, remark ?? null, ...omissions, storeFailure, cleanup);
+  if (hasFailed || live === null || stopFailure !== null)
     return changeResult('partial', 'error', message, 'test_incomplete');
   return problem === null
     ? changeResult('all', 'success', message)
     : changeResult('all', 'warnings', message, 'test_incomplete');
+}
+
+async function readOmissions(
+  volume: string,
+  { cluster, item: { node } }: FollowUpContext,
+): Promise<string[]> {
+  if (node === null) return [];
+  const probe = new ClusterProbe(cluster.api);
+  const backup = await inspectBackup(cluster.api, probe, node, volume);
+  return 'code' in backup ? [] : describeOmissions(backup, probe, node, cluster.users);
 }
 
 /** Returns the message of an expected error, or `null` if the work succeeded. */
@@ -97,10 +121,12 @@ async function attempt(work: () => Promise<unknown>): Promise<string | null> {
   }
 }
 
-/** Returns why the copy may still be running; `null` if it is not. */
+/** Returns why the copy may still be running; `null` if it is not. The step outlasts an outage, so that the copy keeps an owner. */
 async function stopCopy(copy: TestCopy, context: FollowUpContext): Promise<string | null> {
-  const { cluster, taskRunner, live } = context;
-  const stopOnce = async (): Promise<void> => {
+  const { cluster, taskRunner, live, clock, isCancelled } = context;
+  const deadlineMs = clock.monotonicMs() + maxStopWaitMs;
+  let failedStops = 0;
+  const stopOnce = async (isRetry: boolean): Promise<void> => {
     let state = await copy.find();
     // A start whose result is unknown may still be in progress.
     for (let poll = 0; state !== null && poll < maxStartPolls; poll += 1) {
@@ -110,14 +136,21 @@ async function stopCopy(copy: TestCopy, context: FollowUpContext): Promise<strin
       if (starts.length === 0) break;
     }
     if (state === null || state.guest.status === 'stopped') return;
-    await live?.report(messages.stopping());
+    // The copy may have been put to use in the meantime.
+    if (isRetry && !hasCopySettings(state.guest.vmid, state.settings)) return;
+    if (!isRetry) await live?.report(messages.stopping());
     const { status, message } = await copy.changePower(state, stop, {});
-    if (status !== 'succeeded' && status !== 'skipped') throw new TestAbortedError(message);
+    if (status === 'succeeded' || status === 'skipped') return;
+    failedStops += 1;
+    throw new TestAbortedError(message);
   };
   for (let count = 1; ; count += 1) {
-    const failure = await attempt(stopOnce);
-    if (failure === null || count === maxStopAttempts) return failure;
-    await taskRunner.pause(context, count);
+    const failure = await attempt(() => stopOnce(count > 1));
+    if (failure === null || failedStops === maxStopAttempts || clock.monotonicMs() >= deadlineMs)
+      return failure;
+    if (count >= maxStopAttempts && (await isCancelled?.()) === true) return failure;
+    if (count === 1) await live?.report(messages.waitingToStop({ reason: failure }));
+    await taskRunner.pause(context, Math.min(count, maxPausePolls));
   }
 }
 
@@ -140,11 +173,7 @@ async function describeOriginal(backup: string, { cluster, item }: FollowUpConte
 
 /** Returns false if the store failed. */
 async function saveResult(
-  {
-    reachedAtMs: _,
-    problem,
-    ...result
-  }: TestProgress & { durationMs: number | null; backup: string; copyVmid: number },
+  { problem, ...result }: Omit<RestoreTest, 'vmid' | 'name' | 'actor' | 'endedAtMs'>,
   { vmid, name, identity }: Original,
   { store, cluster, stepId, item, clock }: FollowUpContext,
 ): Promise<boolean> {
@@ -169,12 +198,13 @@ async function saveResult(
 
 /** Only an approved request deletes the copy. Returns a sentence about the next step. */
 async function requestDeletion(
-  { guest }: CopyState,
+  { guest, settings }: CopyState,
   original: string,
   { live }: FollowUpContext,
 ): Promise<string> {
   const { vmid, kind, node } = guest;
   const copy = guestLabel({ kind, vmid });
+  if (!hasCopySettings(vmid, settings)) return messages.notTheCopy({ guest: copy });
   try {
     const id = await live?.requestDeletion(
       { vmid, kind, node },

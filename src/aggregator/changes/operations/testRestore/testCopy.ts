@@ -1,3 +1,4 @@
+import { volumesOf } from '../../../../base/guestDisk.ts';
 import { formatPropertyString, parsePropertyString } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
@@ -7,7 +8,9 @@ import type { PveParams } from '../../../../pve/pveClient.ts';
 import { isJsonObject } from '../../../../pve/values.ts';
 import type { ChangeResult } from '../../changeResult.ts';
 import { writeBlocker } from '../../intentSettings.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { connectedNics } from '../../restore/copySafety.ts';
+import { findMissingImages } from '../../restore/missingFiles.ts';
 import { copyMarks } from '../../restore/testRestoreFindings.ts';
 import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
 import { unsentRecord } from '../../runs/sentRecord.ts';
@@ -56,7 +59,7 @@ export class TestCopy {
   async markEmptyVm(backup: string): Promise<void> {
     const state = await this.#readAnyGuest();
     if (state?.guest.kind === 'qemu' && Object.keys(state.settings).every((key) => key === 'memory'))
-      await this.#configure(state, copyMarks(backup, this.#context.stepId));
+      await this.#configure(state, copyMarks(backup, this.#context.stepId, this.#vmid));
   }
 
   /** Removes a VM's network devices, or sets a container's links down. The caller must read the result back. */
@@ -72,6 +75,28 @@ export class TestCopy {
       state,
       guest.kind === 'qemu' ? { delete: keys.join(',') } : Object.fromEntries(keys.map(linkDown)),
     );
+  }
+
+  /** Ejects the ISO images that its node lacks, because they would prevent the start. */
+  async ejectMissingImages(state: CopyState): Promise<void> {
+    const keys = await findMissingImages(
+      new ClusterProbe(this.#context.cluster.api),
+      state.guest.node,
+      state.settings,
+    );
+    if (keys.length > 0)
+      await this.#configure(state, Object.fromEntries(keys.map((key) => [key, 'none,media=cdrom'])));
+  }
+
+  /** Returns its volumes on the storages whose volume names show no owner. */
+  async listVolumes({ guest: { node, vmid }, settings }: CopyState): Promise<string[]> {
+    const unclear = volumesOf(settings).filter(({ owner, role }) => owner === null && role !== 'cdrom');
+    const volumes: string[] = [];
+    for (const storage of new Set(unclear.map((disk) => disk.storage))) {
+      const { rows } = await pveApi.storageContent.read(this.#context.cluster.api, { node, storage, vmid });
+      volumes.push(...rows.flatMap((row) => (row.vmid === vmid ? row.volid : [])));
+    }
+    return volumes;
   }
 
   /** Starts or stops the copy, and verifies the effect. */

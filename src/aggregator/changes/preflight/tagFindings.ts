@@ -1,8 +1,8 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parseTags } from '../guest/tags.ts';
-import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { planFindingMessages } from './planFindingMessages.ts';
+import { blocked } from './findings.ts';
+import { preflightMessages } from './preflightMessages.ts';
 
 /**
  * Checks that the token may add and remove these tags. The datacenter options reserve registered tags for
@@ -30,5 +30,5 @@ export async function tagFindings(
     : changed.filter((tag) => !allowed.has(tag) && (!allowsAnyTag || registered.has(tag)));
   return forbidden.length === 0
     ? []
-    : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: forbidden.join(', ') }), 'tags')];
+    : [blocked('tag_not_allowed', preflightMessages.tagNotAllowed({ tags: forbidden.join(', ') }), 'tags')];
 }

@@ -1,0 +1,76 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
+import { notificationTextMessages as messages } from '../../alarms/notifications/notificationTextMessages.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { Store } from '../../store/store.ts';
+import { approvalNotice } from './approvalNotice.ts';
+
+/** The notices about test restores: one for the copies of each run, and one for each copy that cannot be stopped. */
+
+const maxListedProblems = 3;
+/** How long stopping a copy may take. */
+const stopGraceMs = 60_000;
+
+/** Returns one notice for each run that has ended or paused, and has left these pending requests. */
+export async function cleanupNotices(
+  runs: Store['runs'],
+  pending: readonly ApprovalRequestRecord[],
+): Promise<Notice[]> {
+  const notices: Notice[] = [];
+  for (const [uuid, requests] of groupBy(pending, (request) => request.run_uuid ?? '')) {
+    const found = await runs.find(uuid);
+    const oldest = requests.at(-1);
+    if (oldest === undefined || (found !== null && found.run.state !== 'done' && !found.run.is_paused))
+      continue;
+    const tests = found?.items.filter(({ op }) => op === 'test_restore') ?? [];
+    const problems = tests.filter(({ outcome }) => outcome !== 'done');
+    // The ID must stay the same while the requests are decided one by one.
+    const id = Math.min(oldest.id, ...tests.flatMap((test) => test.deletion_request_id ?? []));
+    notices.push({
+      ...approvalNotice({ ...oldest, id }),
+      subject: oldest.cluster,
+      summary: messages.testCopiesWaiting({ count: requests.length }),
+      explanation: joinSentences(
+        messages.requester({ actor: oldest.requested_by }),
+        found && messages.testsPassed({ passed: tests.length - problems.length, count: tests.length }),
+        ...problems.slice(0, maxListedProblems).map(({ message }) => message && plainText(message)),
+      ),
+      nextStep: messages.testCopiesNextStep({ id: oldest.id }),
+      guests: requests.flatMap((request) => approvalNotice(request).guests),
+    });
+  }
+  return notices;
+}
+
+/** A test stores its result before it stops its copy, so a step that outlasts its result is waiting to do that. */
+export async function runningCopyNotices(
+  { runs, restoreTests }: Pick<Store, 'runs' | 'restoreTests'>,
+  nowMs: number,
+): Promise<Notice[]> {
+  const notices: Notice[] = [];
+  for (const step of await runs.listUnfinishedTests()) {
+    const { cluster, vmid, kind, started_at_ms: startedAtMs } = step;
+    if (vmid === null || startedAtMs === null) continue;
+    const test = (await restoreTests.list(cluster)).find(
+      ({ copyVmid, endedAtMs }) => copyVmid === vmid && endedAtMs >= startedAtMs,
+    );
+    if (test === undefined || test.stage === 'failed' || nowMs - test.endedAtMs < stopGraceMs) continue;
+    const guest = guestLabel({ kind, vmid });
+    notices.push({
+      id: `testCopyRunning run:${step.run_uuid}/${step.item_index}`,
+      kind: 'testCopyRunning',
+      severity: 'warning',
+      cluster,
+      subject: guest,
+      summary: messages.testCopyRunning({ guest }),
+      explanation: step.message ?? '',
+      nextStep: messages.testCopyRunningNextStep(),
+      guests: [],
+      sinceMs: test.endedAtMs,
+      acknowledgement: null,
+    });
+  }
+  return notices;
+}

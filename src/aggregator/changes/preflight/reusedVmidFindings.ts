@@ -1,0 +1,14 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { warning } from './findings.ts';
+import { preflightMessages } from './preflightMessages.ts';
+
+/** Warns if the VMID of a new guest still has backups. @param backedUp the storage of each such VMID. */
+export function reusedVmidFindings(
+  vmid: number,
+  backedUp: ReadonlyMap<number | null, string>,
+): PlanFinding[] {
+  const storage = backedUp.get(vmid);
+  return storage === undefined
+    ? []
+    : [warning('vmid_has_backups', preflightMessages.vmidHasBackups({ vmid, storage }), 'vmid')];
+}

@@ -1,0 +1,73 @@
+import { formatNameList } from '../../base/format.ts';
+import type { IntentClient } from '../../client/intentClient.ts';
+import {
+  type ApprovalRequest,
+  type RequestComparison,
+  volumeInUse,
+  volumeUseUnknown,
+} from '../../contract/intent/approvalRequest.ts';
+import { actorName } from '../../domain/text/actorName.ts';
+import type { Confirmation } from '../changes/applyConfirmation.ts';
+import { permissionFor } from '../changes/approvalRequestStates.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
+import { approvalBlocker } from './requestConfirmations.ts';
+import { isUnchangedCopy } from './requestVerdict.ts';
+import { testCopyMessages as messages } from './testCopyMessages.ts';
+
+/** Reviews the copies of one test run together. Each request is still approved and executed by its own calls. */
+
+const pageSize = 500;
+const maxNamedCopies = 12;
+
+/** The requests that one confirmation covers. */
+export interface CopyCleanup {
+  readonly requests: readonly ApprovalRequest[];
+  /** Why each of the others is left out. */
+  readonly skipped: readonly string[];
+  readonly confirmation: Confirmation;
+}
+
+/** Returns all open requests of a server. */
+export async function readOpenRequests(client: IntentClient): Promise<ApprovalRequest[]> {
+  const query = { action: 'any', states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
+  let page = await client.approvalRequests(query);
+  const requests = [...page.rows];
+  while (page.nextBefore !== null) {
+    page = await client.approvalRequests({ ...query, before: page.nextBefore });
+    requests.push(...page.rows);
+  }
+  return requests;
+}
+
+/** Compares each copy of a request's run with its live guest. */
+export async function reviewCopies(client: IntentClient, member: ApprovalRequest): Promise<CopyCleanup> {
+  const requests: ApprovalRequest[] = [];
+  const skipped: string[] = [];
+  const warnings = new Set<string>();
+  for (const request of (await readOpenRequests(client)).toReversed()) {
+    if (request.is_test_copy !== true || request.run_uuid !== member.run_uuid) continue;
+    const comparison = await client.compareRequest(request.id);
+    const reason = findRefusal(request, comparison);
+    if (reason === null) requests.push(request);
+    else skipped.push(messages.skipped({ guest: formatGuestLabel(request), reason }));
+    for (const { id, message } of comparison.sideEffects ?? [])
+      if (id === volumeUseUnknown) warnings.add(message);
+  }
+  const guests = formatNameList(requests.map(formatGuestLabel), maxNamedCopies);
+  const confirmation: Confirmation = {
+    kind: 'typed',
+    title: messages.title({ count: requests.length }),
+    prompt: [...warnings, messages.prompt({ guests, user: actorName(member.requested_by) })].join(' '),
+    expected: String(requests.length),
+    mismatchMessage: messages.mismatch(),
+  };
+  return { requests, skipped, confirmation };
+}
+
+function findRefusal(request: ApprovalRequest, comparison: RequestComparison): string | null {
+  const permission = permissionFor(request, request.state === 'pending' ? 'approve' : 'execute');
+  if (permission?.allowed === false && permission.message !== null) return permission.message;
+  const isPlain =
+    isUnchangedCopy(request, comparison) && comparison.sideEffects?.every(({ id }) => id !== volumeInUse);
+  return approvalBlocker(request, comparison) ?? (isPlain ? null : messages.needsReview({ id: request.id }));
+}
