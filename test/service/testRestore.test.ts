@@ -214,6 +214,7 @@ describe('test restores', function () {
     const copyVmid = nextVmid++;
     await run(copyVmid, { backup });
     assert.deepEqual([(await resultOf(vmid)).stage, starts()], ['failed', []]);
+    assert.ok(guestOf(copyVmid).config.has('name'));
     await eventually(served, ({ leftovers }) => leftovers.some((leftover) => leftover.vmid === copyVmid));
   });
 

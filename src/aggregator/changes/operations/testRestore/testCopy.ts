@@ -59,7 +59,11 @@ export class TestCopy {
   async markEmptyVm(backup: string): Promise<void> {
     const state = await this.#readAnyGuest();
     if (state?.guest.kind === 'qemu' && Object.keys(state.settings).every((key) => key === 'memory'))
-      await this.#configure(state, copyMarks(backup, this.#context.stepId, this.#vmid));
+      await this.#configure(state, {
+        ...copyMarks(backup, this.#context.stepId, this.#vmid),
+        // Proxmox lists a nameless VM under a default name only later, which would invalidate its deletion request.
+        name: `failed-test-${this.#vmid}`,
+      });
   }
 
   /** Removes a VM's network devices, or sets a container's links down. The caller must read the result back. */
