@@ -359,7 +359,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   registerBackupRoutes(registrar, {
     ...snapshotSource,
-    servers: backupServers,
+    sources: options.backupSources,
     backups,
     addressIndex,
     clock,

@@ -227,6 +227,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         return hasChanged;
       },
       backupServers: (next) => backups.configure(next),
+      locations: (next) => {
+        backups.sources.maps.declarations = next.locations;
+      },
       notifications: (next) => notifications.update(next.notifications),
       publicUrl: applyHostPolicy,
       allowedHosts: applyHostPolicy,

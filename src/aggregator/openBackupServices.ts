@@ -9,6 +9,8 @@ import { BackupInventory } from './collect/backups/backupInventory.ts';
 import type { BackupSources } from './collect/details/fleetBackups.ts';
 import { saveBackupInventories } from './collect/details/saveBackupInventories.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
+import { readReplicas } from './collect/hardware/readReplicas.ts';
+import { StorageMaps } from './collect/hardware/storageMaps.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import { toBackupServerAccess } from './config/createReaders.ts';
 import { createMemoryBackupInventories } from './store/repositories/backupInventoryRepository.ts';
@@ -47,7 +49,20 @@ export async function openBackupServices(
   const servers = disposables.add(
     new BackupServers({ collector, repository, loadSaved, storageLevels, pollIntervalMs, clock, logger }),
   );
-  const sources = { servers, inventory, getTracker: (key: string) => collector.backups(key) };
+  const maps = new StorageMaps({
+    collector,
+    servers,
+    clock,
+    loadSaved: async (cluster) => (await inventory.load(cluster, loadTimeoutMs))?.hardware,
+  });
+  maps.declarations = config.locations;
+  const sources = {
+    servers,
+    inventory,
+    maps,
+    readReplicas: (key: string) => readReplicas(collector, key, clock),
+    getTracker: (key: string) => collector.backups(key),
+  };
   disposables.add(watchBackupServers({ servers, alarms, clock }));
   disposables.add(
     saveBackupInventories({

@@ -109,17 +109,6 @@ export function volumesOf(config: Readonly<Record<string, unknown>>): GuestVolum
     .filter((disk) => holdsGuestData(disk) || disk.role === 'unused');
 }
 
-/** Returns the storages of the attached disks that hold a guest's data. */
-export function storagesOfDisks(config: Readonly<Record<string, unknown>>): string[] {
-  return [
-    ...new Set(
-      volumesOf(config)
-        .filter(holdsGuestData)
-        .map(({ storage }) => storage),
-    ),
-  ];
-}
-
 /** Returns whether a configuration has a cloud-init drive. */
 export function hasCloudInitDrive(config: Readonly<Record<string, unknown>>): boolean {
   return parseDisks(config).some(({ role }) => role === 'cloudInit');

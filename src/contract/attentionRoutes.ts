@@ -8,8 +8,10 @@ import { noParams, noQuery, route, segment } from './routeDefinition.ts';
 export const attentionKinds = [
   'storageFilling',
   'noBackup',
+  'backupOnSameHardware',
   'failureTolerance',
   'rebootPending',
+  'unsavedDisks',
   'excludedDisks',
   'testCopies',
   'expiredSnapshots',

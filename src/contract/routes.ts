@@ -486,11 +486,15 @@ export const routes = {
     isPublic: false,
     isCostly: true,
     scope: 'cluster',
-    summary: 'Predicts which guests can be restored after the loss of a cluster or one of its storages',
+    summary: 'Predicts which guests can be restored after the loss of a cluster, a node or a storage',
     params: z.strictObject({ cluster: segment }),
     query: z.strictObject({
-      storage: segment.optional().describe('The lost storage. Default: the whole cluster.'),
-      node: segment.optional().describe('For a local storage, the node that loses it. Default: all nodes.'),
+      storage: segment
+        .optional()
+        .describe('The storage that is lost, with the pool or server below it. Default: all storages.'),
+      node: segment
+        .optional()
+        .describe('The lost node, or the node that loses a local storage. Default: all nodes.'),
     }),
     reply: dataLossSchema,
   }),

@@ -79,6 +79,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
             ...openOptions,
             secrets,
             onRemovedElsewhere,
+            locations: () => backend.locationSettings(getUserSetting),
             thresholds: () => backend.thresholdSettings(getUserSetting),
           }),
       };
@@ -88,7 +89,8 @@ export function createServices(context: vscode.ExtensionContext): Services {
   disposables.add(toDisposable(() => netboxChanges.dispose()));
   disposables.add(
     vscode.workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration('proxbox.thresholds')) void registry.restartEmbedded();
+      if (event.affectsConfiguration('proxbox.thresholds') || event.affectsConfiguration('proxbox.locations'))
+        void registry.restartEmbedded();
       if (proxySettingNames.some((name) => event.affectsConfiguration(`http.${name}`)))
         registry.reconnectAll();
     }),

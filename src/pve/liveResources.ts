@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { PveResources } from './clusterResources.ts';
 import { parseResources } from './clusterResources.ts';
 import type { RawRow } from './values.ts';
-import { isJsonObject, parsePveRows, pveFlag, pveNumber, pveText, readObject } from './values.ts';
+import { isJsonObject, parsePveRows, pveFlag, pveNumber, pveText, readNumber, readObject } from './values.ts';
 
 const storageRow = z.object({
   type: z.literal('storage'),
@@ -23,6 +23,8 @@ const isArmNode = (row: unknown): row is RawRow => isJsonObject(row) && row['hos
 export interface LiveResources extends PveResources {
   /** The storages with sizes that are not rounded. */
   readonly exactStorages: readonly z.infer<typeof storageRow>[];
+  /** In seconds. */
+  readonly uptimesByVmid: ReadonlyMap<number | null, number | null>;
   readonly armNodes: ReadonlySet<string>;
   /** The number of malformed rows. */
   readonly dropped: number;
@@ -38,6 +40,9 @@ export function parseLiveResources(data: unknown): LiveResources | null {
       storageRow,
       data.filter((row) => readObject(row)?.type === 'storage'),
     ).rows,
+    uptimesByVmid: new Map(
+      data.filter(isJsonObject).map(({ vmid, uptime }) => [readNumber(vmid), readNumber(uptime)]),
+    ),
     armNodes: new Set(data.filter(isArmNode).map(({ node }) => String(node))),
     dropped:
       resources.untypedCount +

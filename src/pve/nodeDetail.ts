@@ -55,6 +55,10 @@ export const pveDiskLayout = z.object({
   type: pveText,
   size: pveNumber,
   used: pveText,
+  /** The disk of a partition. */
+  parent: pveText,
+  by_id_link: pveText,
+  mounted: pveFlag,
   'osdid-list': numberList,
   /** -1 without an OSD. */
   osdid: pveNumber,

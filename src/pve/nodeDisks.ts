@@ -5,9 +5,26 @@ import { isJsonObject, parsePveRows, pveNumber, pveText } from './values.ts';
 /** Parsers for a node's ZFS pools, physical disks and ZFS cache. */
 
 /** Row of `/nodes/{node}/disks/zfs`. */
-export const pveZfsPool = z.object({ name: z.string().min(1), health: z.string() });
+export const pveZfsPool = z.object({
+  name: z.string().min(1),
+  health: z.string(),
+  size: pveNumber,
+  free: pveNumber,
+});
 /** A ZFS pool (`/nodes/{node}/disks/zfs`). */
 export type ZfsPoolRow = z.infer<typeof pveZfsPool>;
+
+/** Body of `/nodes/{node}/disks/lvm`: the volume groups, each with its physical volumes. */
+export const pveVolumeGroups = z.object({
+  children: z.array(
+    z.object({
+      name: z.string().min(1),
+      size: pveNumber,
+      free: pveNumber,
+      children: z.array(z.object({ name: z.string() })).catch([]),
+    }),
+  ),
+});
 
 /** A device of a ZFS pool that is not working properly. */
 export interface FailedZfsDevice {
@@ -53,6 +70,7 @@ export function parseZfsPoolDetails(data: unknown) {
   return {
     /** Every pool has devices. Without them, the response does not show that a failed device has been replaced. */
     hasDevices: pool !== undefined && pool.children.length > 0,
+    dataDevices: pool === undefined ? [] : dataDevicesOf(pool),
     failedDevices: readFailedZfsDevices(data),
     activeSpares: findZfsDevices(data, new Set(['INUSE'])),
     errors: readZfsErrors(data),
@@ -62,6 +80,13 @@ export function parseZfsPoolDetails(data: unknown) {
 
 /** The sections of a pool that it can lose without losing stored data. */
 const expendableSections: ReadonlySet<string> = new Set(['logs', 'cache', 'spares']);
+
+function dataDevicesOf({ children }: z.infer<typeof vdevSchema>): string[] {
+  return parsePveRows(vdevSchema, children).rows.flatMap((vdev) => {
+    if (!vdev.state && expendableSections.has(vdev.name)) return [];
+    return vdev.children.length === 0 ? vdev.name : dataDevicesOf(vdev);
+  });
+}
 
 /** Whether some data is only on failing devices. ZFS keeps using such a device, and calls it `DEGRADED`. */
 function exceedsRedundancy({ name, state, children }: z.infer<typeof vdevSchema>): boolean {

@@ -1,10 +1,12 @@
 import { holdsGuestData, parseDisks } from '../base/guestDisk.ts';
+import { parsePropertyString } from '../base/propertyString.ts';
 
 /** Parses the guest configuration that a backup contains. */
 
 /** A disk or mount point in a saved configuration. */
 export interface SavedDisk {
   readonly key: string;
+  readonly volume: string;
   /** `null` for a path or device of the node. */
   readonly storage: string | null;
   readonly sizeBytes: number | null;
@@ -38,8 +40,9 @@ export function parseSavedConfig(kind: 'qemu' | 'lxc', text: unknown): SavedConf
   const savedKeys = new Set([...text.matchAll(/^#qmdump#map:([^:\s]+):/gm)].map(([, key]) => key));
   const disks = parseDisks(values)
     .filter(holdsGuestData)
-    .map(({ key, storage, sizeBytes, isBackedUp }) => ({
+    .map(({ key, volume, storage, sizeBytes, isBackedUp }) => ({
       key,
+      volume,
       storage,
       sizeBytes,
       hasData: kind === 'qemu' ? savedKeys.has(key) : isBackedUp,
@@ -55,4 +58,12 @@ export function parseSavedConfig(kind: 'qemu' | 'lxc', text: unknown): SavedConf
 /** Returns the disks that a restore allocates. A container gets empty volumes for mount points that were not saved. */
 export function allocatedDisks(kind: 'qemu' | 'lxc', { disks }: SavedConfig): SavedDisk[] {
   return disks.filter(({ hasData, storage }) => (kind === 'qemu' ? hasData : storage !== null));
+}
+
+/** Whether a setting passes a device through without a mapping, which only `root@pam` may do. */
+export function isUnmappedDevice(key: string, value: string): boolean {
+  if (!/^(?:usb|hostpci)\d+$/.test(key)) return false;
+  const { head, pairs } = parsePropertyString(value);
+  const host = head ?? pairs.get('host');
+  return host !== undefined && host.toLowerCase() !== 'spice';
 }

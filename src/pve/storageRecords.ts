@@ -36,6 +36,7 @@ export const pveStorageConfig = z
     'prune-backups': pveText,
     'max-protected-backups': pveNumber,
     'encryption-key': pveKey,
+    base: pveText,
     vgname: pveText,
     thinpool: pveText,
     sparse: pveFlagDefaultFalse,

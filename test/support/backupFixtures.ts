@@ -1,7 +1,9 @@
 import type { BackupCopy } from '../../src/contract/model/storage/backupCopy.ts';
-import { backupCopySchema } from '../../src/contract/model/storage/backupCopy.ts';
+import { backupCopySchema, storageSiteSchema } from '../../src/contract/model/storage/backupCopy.ts';
 import { type GuestCoverage, guestCoverageSchema } from '../../src/contract/model/storage/backupCoverage.ts';
 import { backupHealthOf, explainBackupHealth } from '../../src/domain/backups/backupHealth.ts';
+import { type Site, type SiteEvidence, unreadNode } from '../../src/domain/hardware/siteEvidence.ts';
+import { StorageMap } from '../../src/domain/hardware/storageMap.ts';
 import { builtAtMs } from './fleetBuilders.ts';
 
 /** Builds the backups of guests, as the aggregator reports them. */
@@ -40,4 +42,23 @@ export function buildCoverage(vmid: number, fields: Partial<GuestCoverage> = {})
     ...fields,
   });
   return { ...guest, health: backupHealthOf(guest), problems: explainBackupHealth(guest) };
+}
+
+export type SiteOptions = Partial<
+  Pick<Site, 'guests' | 'servers' | 'declarations'> & Omit<SiteEvidence, 'guests'>
+> & {
+  readonly seen?: SiteEvidence['guests'];
+};
+
+/** Builds the map of a cluster with the nodes `pve1` and `pve2`, unless others are given. */
+export function buildStorageMap(storages: readonly object[], options: SiteOptions = {}): StorageMap {
+  const { guests = [], servers = [], declarations = [], seen = {}, ...evidence } = options;
+  const nodes = ['pve1', 'pve2'].map(unreadNode);
+  return new StorageMap({
+    storages: storages.map((storage) => storageSiteSchema.parse({ hardware: 'node', ...storage })),
+    guests,
+    servers,
+    declarations,
+    evidence: { readAtMs: builtAtMs, nodes, guests: seen, datastores: {}, lastPlaces: {}, ...evidence },
+  });
 }

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { storageSiteSchema } from '../../src/contract/model/storage/backupCopy.ts';
 import { backupServerSchema } from '../../src/contract/model/storage/backupServer.ts';
 import { predictDataLoss } from '../../src/domain/backups/predictDataLoss.ts';
 import { openBackupsPage } from '../../src/ui/backups/backupsPage.ts';
@@ -7,7 +6,7 @@ import { dataLossPageKey, openDataLossPage } from '../../src/ui/dataLoss/dataLos
 import type { Host } from '../../src/ui/host/host.ts';
 import type { PageController, PageServices } from '../../src/ui/pages/pageController.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
-import { buildCopy, buildCoverage } from './backupFixtures.ts';
+import { buildCopy, buildCoverage, buildStorageMap } from './backupFixtures.ts';
 import { settle } from './fakeClock.ts';
 import { buildFleet, builtAtMs } from './fleetBuilders.ts';
 
@@ -65,10 +64,11 @@ async function show(
     if (server.isDown) throw new Error('connection refused');
     if (path.endsWith('backup-servers')) return { serverTimeMs: builtAtMs, servers };
     if (path.endsWith('backups')) return { serverTimeMs: builtAtMs, clusters: [{ cluster: 'prod' }], guests };
-    const storages = [
-      storageSiteSchema.parse({ name: 'pbs', type: 'pbs', hardware: 'remote', address: '10.0.0.9' }),
-    ];
-    const clusters = [{ key: 'prod', guests, storages, hosts: [], hasAllGuests: true }];
+    const map = buildStorageMap([
+      { name: 'ceph', type: 'rbd', hardware: 'cluster', isShared: true },
+      { name: 'pbs', type: 'pbs', hardware: 'remote', isShared: true, address: '10.0.0.9' },
+    ]);
+    const clusters = [{ key: 'prod', guests, map, replicas: [], failedStorages: [], hasAllGuests: true }];
     return predictDataLoss(
       { cluster: 'prod', ...query },
       { clusters, servers: [], otherKeys: new Set(), nowMs: builtAtMs },

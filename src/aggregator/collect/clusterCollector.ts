@@ -156,7 +156,14 @@ export class ClusterCollector {
       changed: () => this.#scheduleRebuild(),
       accessChanged: () => void this.metadata.readPrivilegesNow().then(() => this.#scheduleRebuild()),
     });
-    this.guestConfigs = new GuestConfigCache({ get, getImmediately, clock, random, throttle });
+    this.guestConfigs = new GuestConfigCache({
+      get,
+      getImmediately,
+      clock,
+      random,
+      throttle,
+      onDidRead: (guest, config) => this.metadata.backups.profiles.record(guest, config),
+    });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       onGuestsChanged: () => {
         this.#applyLocalResources();

@@ -31,6 +31,7 @@ import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { readGuestDetail } from './guestDetail.ts';
 import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
+import type { ReplicationPoller } from './replicationPoller.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */
@@ -58,6 +59,8 @@ const largeFleetSize = 11;
 export interface MutableFleetCollector extends FleetCollector {
   /** Returns the tracker of a cluster's backup jobs, or `null` for an unknown key. */
   backups(clusterKey: string): BackupTracker | null;
+  /** Returns the replication jobs of a cluster, or `null` for an unknown key. */
+  replication(clusterKey: string): ReplicationPoller | null;
   /** Starts collecting another cluster. Its key must not be in use. By default, it is listed last. */
   add(reader: PveClusterReader, position?: number): void;
   /** Removes a cluster and closes its connections. */
@@ -275,6 +278,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       return entry === undefined ? null : readGuestDetail(entry.collector, vmid, timeframe, clock);
     },
     apiClient: (clusterKey) => findEntry(clusterKey)?.apiClient ?? null,
+    replication: (clusterKey) => findEntry(clusterKey)?.collector.localResources.replication ?? null,
     backups: (clusterKey) => findEntry(clusterKey)?.collector.metadata.backups ?? null,
     guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {

@@ -14,6 +14,7 @@ import {
 } from '../../contract/config/aggregatorConfig.ts';
 import type { BackupServerConfig } from '../../contract/config/backupServerConfig.ts';
 import { configFileMessages } from '../../contract/config/configFileMessages.ts';
+import type { DeclaredLocation } from '../../contract/config/locationConfig.ts';
 import { parsePbsToken } from '../../contract/config/pbsToken.ts';
 import { formatPveToken, parsePveToken } from '../../contract/config/pveToken.ts';
 import { findPasteArtifacts } from '../../contract/pastedText.ts';
@@ -66,6 +67,7 @@ export type ResolvedBackupServer = Omit<BackupServerConfig, 'token' | 'tokenEnv'
 export interface ResolvedConfig {
   readonly clusters: readonly ResolvedCluster[];
   readonly backupServers: readonly ResolvedBackupServer[];
+  readonly locations: readonly DeclaredLocation[];
   readonly apiKeys: readonly ConfiguredKey[];
   /** `null` makes the aggregator read-only. */
   readonly store: ResolvedStore | null;
@@ -292,6 +294,7 @@ export function resolveConfig(
   return {
     clusters,
     backupServers,
+    locations: config.locations ?? [],
     apiKeys,
     store,
     listen: config.listen ?? {},

@@ -28,7 +28,6 @@ export const apiErrorMessages = defineMessages('apiError', {
   rowsWithoutId: 'the response has rows without a valid {field} field',
   noClusterStatus: 'this server does not report the cluster status',
   nodeNotFound: 'Node {node} was not found in {cluster}.',
-  lostNodeWithoutStorage: 'A node can be given only together with a storage.',
   lostStorageHint: "Name one of the cluster's storages.",
   backupServerHint: 'Use a name from GET /fleet/backup-servers.',
   backupServerNotFound: 'There is no backup server named {server}.',

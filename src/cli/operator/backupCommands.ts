@@ -8,7 +8,6 @@ import {
   backupHealthState,
   backupTotals,
   isTemplateWithoutJob,
-  placeLabel,
   summarizeBackups,
 } from '../../domain/backups/backupHealth.ts';
 import {
@@ -17,7 +16,7 @@ import {
   serverJobLabel,
   serverJobState,
 } from '../../domain/backups/backupServerStates.ts';
-import { lossState, lossVerdict } from '../../domain/backups/predictDataLoss.ts';
+import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { describeCopies, toBackupCsv, toBackupReport } from '../../ui/backups/backupExport.ts';
 import { usageText } from '../../ui/backups/backupServerBlocks.ts';
 import { printNotes, UsageError } from '../commandLine.ts';
@@ -157,7 +156,7 @@ export const whatIfLostCommand = defineCommand<{
           guest.vmid,
           guest.name,
           lossState(guest).label,
-          guest.source && placeLabel(guest.source),
+          sourceLabel(guest),
           guest.lostMs === null ? null : formatCoarseDuration(guest.lostMs),
           guest.notes.join(' '),
         ]),

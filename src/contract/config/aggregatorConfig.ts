@@ -12,6 +12,7 @@ import { actorSchema, permissionListSchema } from '../intent/permissions.ts';
 import { objectNameSchema } from '../model/alarms/acknowledgement.ts';
 import { backupServerListSchema } from './backupServerConfig.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
+import { locationSchema } from './locationConfig.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { notificationsConfigSchema } from './notificationConfig.ts';
 import { formatPveToken, parsePveToken } from './pveToken.ts';
@@ -289,6 +290,11 @@ export const aggregatorConfigSchema = z
     backupServers: backupServerListSchema
       .optional()
       .describe('The Proxmox Backup Servers to monitor. They are only read.'),
+    locations: z
+      .array(locationSchema)
+      .max(1_000)
+      .optional()
+      .describe('Declares the hardware below storages and backup servers, where Proxmox does not reveal it.'),
     apiKeys: z.array(apiKeyConfigSchema).default([]).describe('API keys in addition to those in the store.'),
     store: storeConfigSchema
       .optional()

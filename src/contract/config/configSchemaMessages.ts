@@ -4,6 +4,9 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const configSchemaMessages = defineMessages('configSchema', {
   invalidPbsToken: 'expected a token in the form user@realm!tokenid:secret',
   onePbsToken: 'specify exactly one of token or tokenEnv',
+  invalidLocation:
+    'expected other-machine, own-disk, node:NAME, guest:VMID, storage:NAME or storage:NAME@NODE',
+  oneLocationSubject: 'specify exactly one of storage, server or path',
   invalidStorageReference: 'expected the form cluster/storage',
   duplicateBackupServer: 'the names of backup servers must be unique',
   invalidToken: 'expected a token in the form user@realm!tokenid=secret',

@@ -4,6 +4,7 @@ import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { isTestCopy, needsBackup, testCopyTag } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import { missingBackupQuery, recordedHealth } from '../backups/backupHealth.ts';
 import { hasOldSnapshot, oldSnapshotDays, toProtection } from '../queries/guestFacets.ts';
 import { isPastRemovalDate } from '../snapshots/removalDate.ts';
 import { hasUsableBackup } from '../states/backupStates.ts';
@@ -12,17 +13,36 @@ import { attentionMessages as messages } from './attentionMessages.ts';
 
 /** The checks of guests. Each item counts the same guests as the search that it links to. */
 
-/** Finds the guests without a usable backup. */
+/** Lists the guests whose recorded backup result has a problem that no alarm reports. */
 export function checkBackups(allGuests: readonly Guest[]): CheckResult {
   const guests = allGuests.filter(needsBackup);
-  const count = guests.filter((guest) => hasUsableBackup(guest) === null).length;
+  const count = guests.filter((guest) => recordedHealth(guest) === 'unknown').length;
+  const hasNewGuests = guests.some((guest) => recordedHealth(guest) === 'awaitingFirst');
   return {
-    items: guestItem(
-      guests.filter((guest) => hasUsableBackup(guest) === false),
-      { kind: 'noBackup', severity: 'warning', query: 'is:no-backup' },
-      (guest, total) =>
-        total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: formatCount(total) }),
-    ),
+    items: [
+      ...guestItem(
+        guests.filter((guest) => recordedHealth(guest) === 'missing'),
+        { kind: 'noBackup', severity: 'warning', query: missingBackupQuery(hasNewGuests) },
+        (guest, total) =>
+          total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: formatCount(total) }),
+      ),
+      ...guestItem(
+        guests.filter(({ backup }) => backup?.sharedStorage !== undefined),
+        { kind: 'backupOnSameHardware', severity: 'warning', detail: messages.sameHardwareDetail() },
+        (guest, total) =>
+          total === 1
+            ? messages.sameHardware({ guest })
+            : messages.sameHardwareCount({ count: formatCount(total) }),
+      ),
+      ...guestItem(
+        guests.filter(({ backup }) => backup?.unsavedDisks !== undefined),
+        { kind: 'unsavedDisks', severity: 'info' },
+        (guest, total) =>
+          total === 1
+            ? messages.unsavedDisk({ guest })
+            : messages.unsavedDisks({ count: formatCount(total) }),
+      ),
+    ],
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
   };
 }

@@ -1,4 +1,6 @@
+import { formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
 import {
   type BackupCopy,
@@ -6,6 +8,7 @@ import {
   backupHealths,
 } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { BackupStatus } from '../../contract/model/storage/backupStatus.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import {
   backupJobState,
@@ -54,7 +57,7 @@ export function backupHealthOf(guest: HealthInput): BackupHealth {
       : 'missing';
   const isJobHealthy =
     state === 'unknown' || ['running', 'notRun', 'ok'].includes(state) || isTemplateWithoutJob(guest);
-  if (!isJobHealthy || backup?.state === 'newestCorrupt' || copyProblems(guest).length > 0) return 'atRisk';
+  if (!isJobHealthy || backup?.state === 'newestCorrupt' || findRisks(guest).length > 0) return 'atRisk';
   return state === 'unknown' || backup?.reason != null ? 'unknown' : 'ok';
 }
 
@@ -80,7 +83,7 @@ export function explainBackupHealth(guest: HealthInput): string[] {
     state === 'unknown'
       ? backupJobState({ state, reason }).explanation
       : jobs[state]();
-  return [...new Set([stored, job, ...copyProblems(guest)].filter((problem) => problem !== null))];
+  return [...new Set([stored, job, ...findRisks(guest)].filter((problem) => problem !== null))];
 }
 
 /** Whether a guest is a template that no job backs up, which is normal. */
@@ -91,20 +94,54 @@ export function isTemplateWithoutJob({
   return isTemplate === true && state === 'noJob';
 }
 
+function findRisks(guest: HealthInput): string[] {
+  const { sharedStorage: storage, unsavedDisks = [] } = guest.backup ?? {};
+  return [
+    ...(storage === undefined ? [] : [messages.sharedHardware({ storage: plainText(storage, 80) })]),
+    ...(unsavedDisks.length === 0 ? [] : [messages.unsavedDisks({ disks: formatNameList(unsavedDisks, 5) })]),
+    ...copyProblems(guest),
+  ];
+}
+
 /** The verdict reports damage on a cluster's storages itself, but only on those that are enabled. */
-function copyProblems({ backup, copies = [] }: HealthInput): string[] {
+function copyProblems({ backup, state, copies = [] }: HealthInput): string[] {
   const isReported = backup?.state === 'corrupt' || backup?.state === 'newestCorrupt';
   return copies.flatMap((copy) => [
     ...((copy.verdict === 'damaged' || copy.verdict === 'doubtful') && (copy.storage === null || !isReported)
       ? [messages.copyDamaged({ place: placeLabel(copy) })]
       : []),
+    ...(copy.lastFailure === null || state === 'failed' ? [] : [explainFailure(copy)]),
     ...(copy.behindSinceMs === null ? [] : [messages.copyBehind({ place: placeLabel(copy) })]),
   ]);
+}
+
+function explainFailure(copy: BackupCopy): string {
+  return messages.lastFailure({
+    place: placeLabel(copy),
+    error: plainText(copy.lastFailure?.reason ?? '', 200),
+  });
+}
+
+/** Returns the result in a guest's record. An older server reports only whether a backup is usable. */
+export function recordedHealth({ backup }: Pick<Guest, 'backup'>): BackupHealth {
+  return backup?.health ?? backupHealthOf({ backup, state: 'ok', reason: null });
+}
+
+/** Returns the numbers of a cluster's guests by result. An older server counts only two of them. */
+export function recordedHealthCounts(status: BackupStatus | null): Partial<Record<BackupHealth, number>> {
+  return (
+    status?.healthCounts ?? { missing: status?.withoutBackupCount ?? 0, unknown: status?.uncheckedCount ?? 0 }
+  );
 }
 
 /** Returns a guest's result as its server reports it. An older server reports only the inputs. */
 export function reportedHealth(guest: GuestCoverage): BackupHealth {
   return guest.health ?? backupHealthOf(guest);
+}
+
+/** Returns the search for the guests whose result is `missing`. Older clients know only its short form. */
+export function missingBackupQuery(hasAwaitingGuests: boolean): string {
+  return hasAwaitingGuests ? 'is:no-backup -is:awaiting-backup' : 'is:no-backup';
 }
 
 /** Counts each result. */
@@ -145,9 +182,16 @@ function currentCopyState(copy: BackupCopy): StateView {
   const place = placeLabel(copy);
   const problem = backupVerdictState({ storage: place, verdict: copy.verdict ?? undefined });
   if (problem !== null && copy.verdict !== 'unfinished') return problem;
+  if (copy.lastFailure !== null) return stateView(messages.failed, 'warn', 'warning', explainFailure(copy));
   if (copy.behindSinceMs !== null)
     return stateView(messages.behind, 'warn', 'warning', messages.copyBehind({ place }));
   if (problem !== null) return problem;
+  if (
+    copy.verification !== 'ok' &&
+    copy.lastTest?.result === 'intact' &&
+    copy.lastTest.backup === copy.backup
+  )
+    return stateView(messages.tested, 'ok', 'verified', messages.testedExplanation());
   if (copy.verification === null)
     return stateView(messages.listed, 'neutral', 'archive', messages.listedExplanation());
   if (copy.verification === 'ok')

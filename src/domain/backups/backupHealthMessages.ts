@@ -12,6 +12,10 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   onlyCopy: 'A usable copy is on {place}.',
   noJob: 'The guest is not in an enabled backup job.',
   tooOld: 'The last backup is older than the configured limit.',
+  sharedHardware:
+    'Its backups are on the same pool or server as {storage}, so one failure would destroy both. Back it up to other hardware.',
+  unsavedDisks: 'No backup contains {disks} yet.',
+  lastFailure: 'The last backup to {place} failed with "{error}".',
   copyDamaged: 'The newest copy on {place} failed verification, or may share damaged data.',
   copyBehind: 'The copy on {place} lacks backups that its sync job should have copied.',
 
@@ -30,6 +34,9 @@ export const backupHealthMessages = defineMessages('backupHealth', {
     'Only the original was verified. The server shows that result for the copy too, and its verify job skips the copy until the result is outdated.',
   listed: 'Usable',
   listedExplanation: 'This type of storage does not verify backups.',
+  failed: 'Last backup failed',
+  tested: 'Tested',
+  testedExplanation: 'A test restore has read the newest backup without an error.',
   behind: 'Behind',
   lastKnown: '{state} (last known)',
 });

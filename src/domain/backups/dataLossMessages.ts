@@ -3,6 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** The prediction for a lost storage, backup server or cluster. */
 export const dataLossMessages = defineMessages('dataLoss', {
   lost: 'Lost',
+  partlyRestorable: 'Partly restorable',
   needsKey: 'Needs a saved key',
   unknown: 'Unknown',
   unprotected: 'No backup left',
@@ -10,6 +11,9 @@ export const dataLossMessages = defineMessages('dataLoss', {
   protected: 'Backup remains',
 
   lostHeadline: '{count} {count:guest|guests} cannot be restored.',
+  partlyRestorableHeadline: '{count} {count:guest|guests} can be restored only in part, without {disks}.',
+  disksOfGuest: '{disks} of {guest}',
+  replica: 'Replica on {node}',
   needsKeyHeadline: '{count} {count:guest|guests} can be restored only with a saved encryption key.',
   unknownHeadline: 'The result is unknown for {count} {count:guest|guests}.',
   unprotectedHeadline: '{count} {count:guest keeps|guests keep} running, but without a backup.',
@@ -20,11 +24,17 @@ export const dataLossMessages = defineMessages('dataLoss', {
   notAffected: 'No guest has a disk or a backup there.',
   incomplete: 'Not all guests are known, so more may be affected.',
 
-  sameHost: '{storages} {count:is|are} on the same hardware and {count:is|are} lost too.',
-  backupsLost: 'The backups on {storages} are on the lost hardware.',
-  serverIsGuest:
-    '{address} appears to be {guest} of this cluster, so its backups count as lost. They may survive if its datastore is on other hardware.',
-  serverIsNode: '{address} is node {node} of this cluster, so its data counts as lost.',
+  sameHost: '{names} {count:is|are} on the same hardware and {count:is|are} lost too.',
+  maybeSameHost:
+    '{names} may be on the same hardware. Declare where {count:it is|they are} in the setting "locations".',
+  backupsLost: 'The backups on {names} are on the lost hardware.',
+  systemLost: 'The operating system of {names} is on the lost hardware, and must be installed again.',
+  configurationLost:
+    'The operating system of {names} is on the lost hardware, and with it the configuration of every guest.',
+  node: 'node {node}',
+  hostIs: 'The server {host} is {names} of this cluster.',
+  hostMayBe:
+    'The server {host} may be {names} of this cluster. Declare where it is in the setting "locations".',
   keyOnlyHere:
     'No other monitored cluster has the encryption key of {storage}. Keep a copy of /etc/pve/priv/storage/{storage}.enc outside this cluster.',
 
@@ -34,18 +44,41 @@ export const dataLossMessages = defineMessages('dataLoss', {
   uncheckedStorages: 'The backups on {storages} were not checked.',
   disksUnknown: 'The storages of its disks are not known.',
   needsKeyNote: 'The backup on {place} needs an encryption key that no remaining cluster has.',
-  excludedDisks: 'Backups exclude {disks}, so that data is lost.',
+  disksNotSaved: 'The data on {disks} is lost, because the source of the restore does not contain it.',
+  otherSource: 'The copy on {place} may hold that data, but lacks another disk.',
+  disksMayBeLost: 'It is not known whether the lost hardware holds {disks}.',
+  contentUnknown: 'The content of the backup could not be read, so it may lack {disks}.',
+  copyMayBeLost: 'The backups on {place} may be on the lost hardware.',
+  placeFailed: '{place} does not respond, so its backups may be lost too.',
+  replicasUnknown: 'The replication jobs could not be read.',
+  replicaUnconfirmed: 'The replica on {node} could not be confirmed. Check its job and its storage.',
+  fromReplica: 'It can be started from its replica on {node}.',
+  fromBucket:
+    '{place} is an S3 bucket. A new backup server can reuse it, given the credentials of the bucket.',
+  fromUnplugged: '{place} is an unplugged drive, which is assumed to be kept in another place.',
+  otherDisksRemain:
+    'Its disks on {storages} remain. Restore it under a new VMID, so that they are not overwritten.',
+  rootOnly: 'Only root@pam can restore or change {keys}.',
+  privileged: 'It is a privileged container, so on Proxmox VE 9 its restore needs Sys.Modify on /.',
+  hostDevices: 'Backups contain no data from disks that are attached through {keys}.',
   disksSurvive: 'Its disks on {storages} may survive, but not its configuration.',
-  sameNode: '{place} is on the same node, and may share a physical disk with the lost storage.',
   lastKnown: 'The backups on {place} cannot be listed now, so this is their last known state.',
 
   notTested: 'Only a test restore proves that a guest starts from its backup.',
   otherCopies:
-    'Copies on tape, on backup servers that are not monitored and on replication targets are not considered.',
+    'Copies on tape, and those that a backup server that is not monitored makes or receives, are not considered.',
   location:
     'Proxbox cannot know whether the remaining storages and servers share a room or a power supply with the lost hardware.',
   hardwareUnknown:
-    'Proxmox does not report which hardware holds {storages}. The prediction assumes that it survives.',
+    'Proxmox does not report which hardware holds {names}. The prediction assumes that it survives.',
+  assumedSeparate:
+    'Nothing shows that {names} {count:runs|run} in this cluster, so the prediction assumes {count:a separate machine|separate machines}. The setting "locations" can correct that.',
+  assumedOwnDisks:
+    'Nothing shows that {names} {count:shares|share} a disk with the lost hardware, so the prediction assumes separate disks.',
+  assumedRedundant:
+    'The prediction assumes that {names} {count:keeps|keep} a copy of all data on another node.',
+  invalidDeclaration:
+    'The declared location "{on}" of {name} is ignored, because the cluster lacks one of the two. Correct the setting "locations".',
   otherCluster:
     'To restore on another cluster, add a storage for the backups there. A backup server requires the role DatastoreReader. Backups do not include HA rules, pools or jobs.',
   storagesUnknown: 'The storages of {cluster} have not been read, so their hardware is not known.',

@@ -11,6 +11,7 @@ export const otherKinds = ['node', 'storage', 'cluster', 'rule', 'group'] as con
 const publicFlags = [
   ...effectiveStates,
   ...(['outage', 'problem', 'vm', 'ct', 'ha', 'no-backup', 'no-backup-job', 'old-snapshot'] as const),
+  ...(['awaiting-backup', 'backup-at-risk'] as const),
   ...(['guest', ...otherKinds] as const),
 ] as const;
 
@@ -35,6 +36,7 @@ export const undecidedFlags: ReadonlyMap<string, Flag> = new Map<Flag, Flag>([
   ['frozen', 'state-unknown'],
   ['outage', 'outage-unknown'],
   ['no-backup', 'backup-unknown'],
+  ['backup-at-risk', 'backup-unknown'],
   ['no-backup-job', 'backup-job-unknown'],
   ['old-snapshot', 'snapshots-unknown'],
 ]);

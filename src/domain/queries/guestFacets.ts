@@ -109,6 +109,8 @@ function protectionFlags({ guest, protection }: QueriedGuest, nowMs: number): (F
     snapshots,
     isUsable === null && 'backup-unknown',
     isUsable === false && 'no-backup',
+    guest.backup?.health === 'awaitingFirst' && 'awaiting-backup',
+    guest.backup?.health === 'atRisk' && 'backup-at-risk',
     jobState === 'noJob' && 'no-backup-job',
     jobState === 'unknown' && 'backup-job-unknown',
   ];

@@ -33,7 +33,7 @@ export const backupStateMessages = defineMessages('backupState', {
   unusable: 'No usable backup',
   unusableShort: 'Unusable',
   unusableNextStep: 'Correct the cause, then run a new backup.',
-  corruptNextStep: "Check the backup server's disks, then run a new backup and verify it.",
+  corruptNextStep: 'Check the disks of the backup storage, then run a new backup and verify or test it.',
   notFound: 'Job succeeded, backup not found',
   notFoundShort: 'Not found',
   notFoundExplanation:

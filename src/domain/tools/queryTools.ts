@@ -9,7 +9,7 @@ import { hasFailed } from '../../contract/model/history.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
-import { lossVerdict } from '../backups/predictDataLoss.ts';
+import { lossVerdict } from '../backups/lossStates.ts';
 import { defineTool, type QueryTool } from './queryTool.ts';
 import { toolMessages as messages } from './toolMessages.ts';
 

@@ -16,6 +16,7 @@ import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient
 import type { AggregatorConfigInput } from '../../contract/config/aggregatorConfig.ts';
 import type { BackupServerConfig } from '../../contract/config/backupServerConfig.ts';
 import { type NewChannel, withInlineSecrets } from '../../contract/config/channelSetup.ts';
+import type { DeclaredLocation } from '../../contract/config/locationConfig.ts';
 import type { ThresholdsConfig } from '../../contract/config/thresholdsConfig.ts';
 import { toActorName } from '../../contract/intent/actorName.ts';
 import type { BackupServer } from '../../contract/model/storage/backupServer.ts';
@@ -84,6 +85,8 @@ export interface OpenConnectionOptions {
   readonly timelineRetentionDays: () => number;
   /** The alarm thresholds of embedded aggregators. */
   readonly thresholds?: () => ThresholdsConfig;
+  /** The declared locations of storages, for embedded aggregators. */
+  readonly locations?: () => DeclaredLocation[];
   /** Returns the NetBox configuration for an embedded aggregator, or `null` if there is none. */
   readonly netboxConfigFor: (setting: ProxmoxSetting) => Promise<NetBoxInput | null>;
 }
@@ -193,6 +196,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
           })),
         },
         history: { retentionDays: options.timelineRetentionDays() },
+        locations: options.locations?.() ?? [],
         thresholds: options.thresholds?.() ?? {},
       },
       [toActorName(systemUserName())],

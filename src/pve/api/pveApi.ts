@@ -42,7 +42,13 @@ import {
   pveServiceRow,
   pveVersion,
 } from '../nodeDetail.ts';
-import { diskSchema, parsePendingSectors, parseZfsPoolDetails, pveZfsPool } from '../nodeDisks.ts';
+import {
+  diskSchema,
+  parsePendingSectors,
+  parseZfsPoolDetails,
+  pveVolumeGroups,
+  pveZfsPool,
+} from '../nodeDisks.ts';
 import { parsePermissions } from '../permissions.ts';
 import {
   pveNodeStorage,
@@ -111,10 +117,14 @@ export const pveApi = {
   machines: defineListReader('/nodes/{node}/capabilities/qemu/machines', pveMachine),
   templateCatalog: defineListReader('/nodes/{node}/aplinfo', pveCatalogRow),
   replicationStates: defineListReader('/nodes/{node}/replication', pveReplicationState, ['guest']),
-  disks: defineListReader('/nodes/{node}/disks/list', diskSchema.extend(pveDiskLayout.shape), ['skipsmart']),
+  disks: defineListReader('/nodes/{node}/disks/list', diskSchema.extend(pveDiskLayout.shape), [
+    'skipsmart',
+    'include-partitions',
+  ]),
   pendingSectors: defineReader('/nodes/{node}/disks/smart', parsePendingSectors, ['disk']),
   zfsPools: defineListReader('/nodes/{node}/disks/zfs', pveZfsPool),
   zfsPool: defineReader('/nodes/{node}/disks/zfs/{pool}', parseZfsPoolDetails),
+  volumeGroups: defineReader('/nodes/{node}/disks/lvm', pveVolumeGroups),
   thinPools: defineListReader('/nodes/{node}/disks/lvmthin', pveThinPool),
 
   /** Newest first. By default, the last 50 finished tasks. Omits those of other users without `Sys.Audit` on the node. */

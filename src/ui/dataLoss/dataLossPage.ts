@@ -6,7 +6,7 @@ import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.
 import type { ChoicesBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
 import { copyState, placeLabel } from '../../domain/backups/backupHealth.ts';
-import { lossState, lossVerdict } from '../../domain/backups/predictDataLoss.ts';
+import { lossState, lossVerdict } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { type ClusterEntry, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';

@@ -235,7 +235,10 @@ function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem):
   }
   if (kind === 'failureTolerance') return { label: messages.whatIf(), action: { kind: 'whatIf', id } };
   if (kind === 'rebootPending') return { label: messages.showUpdates(), action: { kind: 'updates', id } };
-  if (kind === 'excludedDisks' || (kind === 'noBackup' && guestId !== null))
+  if (
+    ['excludedDisks', 'unsavedDisks', 'backupOnSameHardware'].includes(kind) ||
+    (kind === 'noBackup' && guestId !== null)
+  )
     return open(messages.showBackups(), guestId ?? id, 'backups');
   if ((kind === 'oldSnapshots' || kind === 'expiredSnapshots') && guestId !== null)
     return open(messages.showSnapshots(), guestId, 'snapshots');

@@ -8,6 +8,7 @@ import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
+import { recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -48,8 +49,8 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     ceph: cephVerdict(model, stats),
   };
   const tones = Object.values(verdicts).map(({ tone }) => tone);
-  const { withoutBackupCount = 0, uncheckedCount = 0 } = stats.entry.record.backups ?? {};
-  const isAtRisk = tones.some(isProblemTone) || withoutBackupCount > 0;
+  const { missing = 0, unknown: uncheckedCount = 0 } = recordedHealthCounts(stats.entry.record.backups);
+  const isAtRisk = tones.some(isProblemTone) || missing > 0;
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
   return {

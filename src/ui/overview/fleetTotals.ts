@@ -2,6 +2,7 @@ import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { missingBackupQuery, recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
 import { displayedStateMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
@@ -210,12 +211,20 @@ function usageTile(
 function backupTile(rows: readonly ClusterRow[]): Tile {
   const coverage = rows.map((row) => {
     const { withoutBackupCount, uncheckedCount, uncoveredCount } = row.entry.record.backups ?? {};
+    const { missing = 0, atRisk = 0, awaitingFirst = 0 } = recordedHealthCounts(row.entry.record.backups);
     return row.guests === null || withoutBackupCount === undefined || uncheckedCount === undefined
       ? null
-      : { total: row.guests.total, uncovered: uncoveredCount ?? 0, withoutBackupCount, uncheckedCount };
+      : {
+          total: row.guests.total,
+          uncovered: uncoveredCount ?? 0,
+          missing,
+          atRisk,
+          awaitingFirst,
+          uncheckedCount,
+        };
   });
   return totalTile(messages.withBackup(), coverage, (sum) => {
-    const usable = Math.max(0, sum('total') - sum('withoutBackupCount') - sum('uncheckedCount'));
+    const usable = Math.max(0, sum('total') - sum('missing') - sum('awaitingFirst') - sum('uncheckedCount'));
     const value = messages.onlineOfTotal({ online: formatCount(usable), total: formatCount(sum('total')) });
     // Clusters without coverage data are counted separately.
     const count = (tone: Tone): number =>
@@ -225,10 +234,17 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
     return [
       [linked(value, guests('is:guest -is:template -is:no-backup -is:backup-unknown'))],
       counts(
-        [sum('withoutBackupCount'), messages.withoutBackupCount, guests('is:no-backup'), 'warn'],
+        [
+          sum('missing'),
+          messages.withoutBackupCount,
+          guests(missingBackupQuery(sum('awaitingFirst') > 0)),
+          'warn',
+        ],
+        [sum('atRisk'), messages.backupsAtRisk, guests('is:backup-at-risk'), 'warn'],
         [count('warn'), messages.backupProblems, clusters('backups:failing'), 'warn'],
         [sum('uncheckedCount'), messages.backupsNotCheckedCount, guests('is:backup-unknown'), 'unknown'],
         [count('unknown'), messages.backupsUnknownCount, clusters('backups:unknown'), 'unknown'],
+        [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
         [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
       ),
     ];

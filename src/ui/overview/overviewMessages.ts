@@ -104,6 +104,10 @@ export const overviewMessages = defineMessages('overview', {
     'The jobs succeeded, but the backups of {count} {count:guest|guests} could not be listed.',
   withoutBackupCount: '{count} without a backup',
   backupsNotCheckedCount: '{count} not checked',
+  backupsAtRisk: '{count} at risk',
+  backupsAtRiskHint:
+    'The backups of {count} {count:guest are|guests are} at risk. The Backups page says why.',
+  awaitingBackup: '{count} awaiting a first backup',
   backupsOk: 'Every guest is in a backup job, and all jobs are running on schedule.',
   oldestBackup: "The longest time since a guest's last backup is {age}.",
   backupsUnknown: 'The backup jobs have not been loaded.',

@@ -3,6 +3,7 @@ import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { missingBackupQuery, recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import { quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
@@ -106,7 +107,7 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   return { label: capitalize(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
 }
 
-/** Returns the most severe state of a cluster's backups. */
+/** Labels the worst of a cluster's backup alarms, job states and recorded guest results. */
 export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: number): Verdict {
   const { entry, context, alarms, guests } = stats;
   if (context.staleReason !== null) return stale;
@@ -130,14 +131,27 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
       };
   if (!backups.isComplete || hasJob('unknown'))
     return unknown(backups.unknown[0] ?? backupStateMessages.unknownExplanation());
-  const { withoutBackupCount = 0, uncheckedCount = 0 } = backups;
+  const {
+    missing = 0,
+    atRisk = 0,
+    awaitingFirst = 0,
+    unknown: uncheckedCount = 0,
+  } = recordedHealthCounts(backups);
   // The totals above the table count these guests, so their row names them first.
-  if (withoutBackupCount > 0)
+  if (missing > 0)
     return {
-      label: messages.withoutBackupCount({ count: formatCount(withoutBackupCount) }),
+      label: messages.withoutBackupCount({ count: formatCount(missing) }),
       tone: 'warn',
-      hint: messages.backupsNotFound({ count: withoutBackupCount }),
-      query: 'is:no-backup',
+      hint: messages.backupsNotFound({ count: missing }),
+      query: missingBackupQuery(awaitingFirst > 0),
+    };
+  // A guest without a job is at risk too, and has a more specific label.
+  if (atRisk > count)
+    return {
+      label: messages.backupsAtRisk({ count: formatCount(atRisk) }),
+      tone: 'warn',
+      hint: messages.backupsAtRiskHint({ count: atRisk }),
+      query: 'is:backup-at-risk',
     };
   if (count > 0)
     return {
@@ -146,7 +160,7 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
       hint: messages.noJobHint({ count }),
       query: 'is:no-backup-job',
     };
-  if (jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
+  if (awaitingFirst > 0 || jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
     return {
       label: backupStateMessages.notRun(),
       tone: 'notice',

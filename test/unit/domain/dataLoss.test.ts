@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { storageSiteSchema } from '../../../src/contract/model/storage/backupCopy.ts';
+import { toGuestProfile } from '../../../src/aggregator/collect/backups/guestProfiles.ts';
 import type { GuestCoverage } from '../../../src/contract/model/storage/backupCoverage.ts';
 import type { LossTarget } from '../../../src/contract/model/storage/dataLoss.ts';
 import { dataLossMessages as messages } from '../../../src/domain/backups/dataLossMessages.ts';
-import type { LossCluster } from '../../../src/domain/backups/lostHardware.ts';
-import { lossVerdict, predictDataLoss } from '../../../src/domain/backups/predictDataLoss.ts';
-import { buildCopy, buildCoverage } from '../../support/backupFixtures.ts';
+import { lossVerdict } from '../../../src/domain/backups/lossStates.ts';
+import type { LossCluster } from '../../../src/domain/backups/predictDataLoss.ts';
+import { predictDataLoss } from '../../../src/domain/backups/predictDataLoss.ts';
+import { buildCopy, buildCoverage, buildStorageMap, type SiteOptions } from '../../support/backupFixtures.ts';
 import { builtAtMs } from '../../support/fleetBuilders.ts';
 
 const hourMs = 3_600_000;
@@ -16,28 +17,45 @@ const storages = [
   { name: 'cephfs', type: 'cephfs', hardware: 'cluster', isShared: true },
   { name: 'nas', type: 'nfs', hardware: 'remote', isShared: true, address: '10.0.0.8' },
   { name: 'nas-dumps', type: 'nfs', hardware: 'remote', isShared: true, address: '10.0.0.8' },
-  { name: 'pbs', type: 'pbs', hardware: 'remote', isShared: true, address: '10.0.0.9', server: 'main' },
-].map((site) => storageSiteSchema.parse(site));
+  {
+    name: 'pbs',
+    type: 'pbs',
+    hardware: 'remote',
+    isShared: true,
+    address: '10.0.0.9',
+    server: 'main',
+    holdsDisks: false,
+  },
+];
 const onMain = buildCopy('pbs', { server: 'main' });
 const offsite = buildCopy(null, { usableMs: builtAtMs - 33 * hourMs });
 
 function predict(
   target: LossTarget,
   guests: GuestCoverage[],
-  cluster: Partial<LossCluster> = {},
+  { seen = {}, ...cluster }: Partial<LossCluster> & Pick<SiteOptions, 'seen'> = {},
   keys: string[] = [],
 ) {
+  const servers = ['main', 'offsite'].map((name) => ({
+    name,
+    address: `${name}.example.net`,
+    hostName: null,
+    addresses: [],
+    machine: null,
+    datastores: [],
+  }));
+  const map = buildStorageMap(storages, { guests, servers, seen });
   return predictDataLoss(target, {
-    clusters: [{ key: 'prod', guests, storages, hosts: [], hasAllGuests: true, ...cluster }],
-    servers: [
-      { name: 'main', address: 'pbs.example.net' },
-      { name: 'offsite', address: '198.51.100.7' },
+    clusters: [
+      { key: 'prod', guests, map, replicas: [], failedStorages: [], hasAllGuests: true, ...cluster },
     ],
+    servers: [],
     otherKeys: new Set(keys),
     nowMs: builtAtMs,
   });
 }
 
+const vm = (config: Record<string, string>) => toGuestProfile('qemu', config);
 const wholeCluster = { cluster: 'prod' };
 const storage = (name: string, node?: string) => ({ cluster: 'prod', storage: name, node });
 const unlisted = {
@@ -113,17 +131,18 @@ describe('the prediction of lost data', () => {
 
   for (const target of [wholeCluster, storage('ceph')])
     it(`falls back on the off-site copy if the backup server is a guest on ${JSON.stringify(target)}`, () => {
-      const guests = [buildCoverage(100, { copies: [onMain, offsite] }), buildCoverage(101, { copies: [] })];
-      const result = predict(target, guests, { hosts: [{ address: '10.0.0.9', vmid: 101, node: 'pve1' }] });
+      const guests = [
+        buildCoverage(100, { copies: [onMain, offsite] }),
+        buildCoverage(101, { copies: [], profile: vm({ scsi0: 'ceph:a' }) }),
+      ];
+      const result = predict(target, guests, {
+        seen: { 101: { addresses: ['10.0.0.9'], bootedAtMs: null, stoppedSinceMs: null } },
+      });
       assert.partialDeepStrictEqual(result.guests, [
         { vmid: 101, outcome: 'lost' },
         { vmid: 100, outcome: 'restorable', lostMs: 33 * hourMs, source: { server: 'offsite' } },
       ]);
-      assert.ok(
-        result.warnings.includes(
-          messages.serverIsGuest({ address: '10.0.0.9', guest: 'VM 101 (guest-101)' }),
-        ),
-      );
+      assert.ok(result.warnings.includes(messages.hostIs({ host: 'main', names: 'VM 101 (guest-101)' })));
     });
 
   it('names the lost disks that backups exclude', () => {
@@ -132,14 +151,73 @@ describe('the prediction of lost data', () => {
       { key: 'scsi2', volume: 'nas:100/vm-100-disk-2.raw' },
     ];
     const [guest] = predict(storage('ceph'), [buildCoverage(100, { excludedDisks })]).guests;
-    assert.deepEqual(guest?.notes, [messages.excludedDisks({ disks: 'scsi1' })]);
+    assert.deepEqual(
+      [guest?.outcome, guest?.lostDisks],
+      ['partlyRestorable', [{ key: 'scsi1', sizeBytes: null }]],
+    );
   });
+
+  const saved = { scsi0: 'ceph:a,size=32G', scsi1: 'ceph:b,size=100G' };
+  for (const [change, config, lostKeys] of [
+    ['was added', { ...saved, scsi2: 'ceph:c,size=8G' }, ['scsi2']],
+    ['was replaced', { ...saved, scsi1: 'ceph:c,size=500G' }, ['scsi1']],
+    ['was resized', { ...saved, scsi1: 'ceph:b,size=500G' }, []],
+    ['was moved', { ...saved, scsi1: 'zfs:c,size=100G' }, []],
+    ['changed its bus', { scsi0: saved.scsi0, virtio1: saved.scsi1 }, []],
+    ['was excluded', { ...saved, scsi1: `${saved.scsi1},backup=0` }, []],
+  ] as const)
+    it(`judges a disk that ${change} after the backup by the content of that backup`, () => {
+      const copies = [buildCopy('pbs', { disks: vm(saved).disks })];
+      const result = predict(wholeCluster, [buildCoverage(100, { profile: vm(config), copies })]);
+      assert.deepEqual(
+        result.guests[0]?.lostDisks.map(({ key }) => key),
+        lostKeys,
+      );
+      assert.equal(lossVerdict(result).tone, lostKeys.length === 0 ? 'ok' : 'fail');
+    });
+
+  it('is unknown for several disks until the content of the backup is known', () => {
+    assert.equal(
+      predict(wholeCluster, [buildCoverage(100, { profile: vm(saved) })]).guests[0]?.outcome,
+      'unknown',
+    );
+  });
+
+  it('does not rely on a storage that has failed too', () => {
+    const guest = buildCoverage(100, { copies: [buildCopy('nas', { staleReason: 'timeout' })] });
+    const failedStorages = [{ name: 'nas', node: null }];
+    assert.equal(predict(wholeCluster, [guest], { failedStorages }).guests[0]?.outcome, 'unknown');
+  });
+
+  for (const [state, isCurrent, volumes, outcome] of [
+    ['is current', true, null, 'restorable'],
+    ['fails, but still has the volume', false, new Set(['zfs:a']), 'restorable'],
+    ['fails, and cannot be listed', false, null, 'unknown'],
+    ['lacks the volume', true, new Set<string>(), 'lost'],
+  ] as const)
+    it(`is ${outcome} for a lost node if the only replica ${state}`, () => {
+      const guest = buildCoverage(100, { profile: vm({ scsi0: 'zfs:a' }), copies: [] });
+      const replica = {
+        vmid: 100,
+        node: 'pve2',
+        isReported: true,
+        syncedAtMs: builtAtMs - hourMs,
+        isCurrent,
+      };
+      const replicas = [{ ...replica, volumes: new Map([['zfs', volumes]]) }];
+      const [result] = predict({ cluster: 'prod', node: 'pve1' }, [guest], { replicas }).guests;
+      assert.deepEqual(
+        [result?.outcome, result?.lostMs],
+        [outcome, outcome === 'restorable' ? hourMs : null],
+      );
+      assert.equal(predict(storage('zfs'), [guest], { replicas }).guests[0]?.outcome, 'lost');
+    });
 
   it('is not good while guests or storages are unknown', () => {
     const toneOf = (cluster: Partial<LossCluster>) =>
       lossVerdict(predict(storage('nas'), [buildCoverage(100)], cluster)).tone;
     assert.deepEqual(
-      [toneOf({}), toneOf({ hasAllGuests: false }), toneOf({ storages: undefined })],
+      [toneOf({}), toneOf({ hasAllGuests: false }), toneOf({ map: null })],
       ['ok', 'unknown', 'unknown'],
     );
   });

@@ -13,7 +13,7 @@ import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flapDetection.ts';
 import { announcesEnd, isSingleEvent } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
-import { hasGuestsDown, isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
+import { continuesInOtherAlarm, hasGuestsDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
 
 /** Compares the current alarms with those that a channel has announced, and decides what to send. */
@@ -163,7 +163,7 @@ export class IncidentTracker {
           events.push({ ...this.#resolve(incident, []), isUnmonitored: true });
         continue;
       }
-      if (activeByKey.has(key) || this.#outages.supersedes(alarm) || isGuestStillDown(alarm, alarms))
+      if (activeByKey.has(key) || this.#outages.supersedes(alarm) || continuesInOtherAlarm(alarm, alarms))
         continue;
       if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);

@@ -1,5 +1,6 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { alarmKind, isAlarmKind, outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
+import { mayBeSameBackupFailure } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { incidentKey } from '../../store/records/incident.ts';
 import { isFlap, isFlappingWarning } from './flapDetection.ts';
 
@@ -30,14 +31,16 @@ export function isPartOfOutage(alarm: FleetAlarm): boolean {
   return isOutage(alarm) || outageRoleOf(alarm.kind) === 'nodeSymptom' || alarm.kind === 'unreachable';
 }
 
-/** Whether an active alarm still reports one of the guests of this cleared alarm as down. */
-export function isGuestStillDown(alarm: FleetAlarm, activeAlarms: readonly FleetAlarm[]): boolean {
-  if (isOutage(alarm) || !hasGuestsDown(alarm)) return false;
+/** Whether an active alarm still reports a guest of this cleared alarm as down, or as not backed up. */
+export function continuesInOtherAlarm(alarm: FleetAlarm, activeAlarms: readonly FleetAlarm[]): boolean {
+  if (isOutage(alarm)) return false;
+  const hasSameProblem = (other: FleetAlarm): boolean =>
+    (hasGuestsDown(alarm) && hasGuestsDown(other)) || mayBeSameBackupFailure(alarm, other);
   const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
   return activeAlarms.some(
     (other) =>
       other.cluster === alarm.cluster &&
-      hasGuestsDown(other) &&
+      hasSameProblem(other) &&
       other.guests.some(({ vmid }) => vmids.has(vmid)),
   );
 }

@@ -5,7 +5,7 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import { isThinType } from '../../../base/storageCapabilities.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { SavedDisk } from '../../../pve/savedConfig.ts';
-import { allocatedDisks } from '../../../pve/savedConfig.ts';
+import { allocatedDisks, isUnmappedDevice } from '../../../pve/savedConfig.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
@@ -143,13 +143,6 @@ export async function settingFindings(
       warning('bridge_missing', restoreMessages.bridgeMissing({ bridge, node: target.node }), 'node'),
     ),
   ];
-}
-
-function isUnmappedDevice(key: string, value: string): boolean {
-  if (!/^(?:usb|hostpci)\d+$/.test(key)) return false;
-  const { head, pairs } = parsePropertyString(value);
-  const host = head ?? pairs.get('host');
-  return host !== undefined && host.toLowerCase() !== 'spice';
 }
 
 /** Returns whether a backup is of a privileged container. */

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { GuestBackupStorage } from '../../../contract/model/storage/backupCoverage.ts';
-import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
@@ -16,8 +15,7 @@ import { KeyedPoller } from '../keyedPoller.ts';
 import type { BackupListing } from './backupListing.ts';
 import { listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
-import type { BackupEvidence } from './judgeBackups.ts';
-import { isUnfinished, judgeListings } from './judgeBackups.ts';
+import { isUnfinished } from './judgeBackups.ts';
 import type { ServerBackups } from './serverBackups.ts';
 
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
@@ -232,50 +230,21 @@ export class BackupContent {
     });
   }
 
-  /** Returns what a storage lists for a guest. `lastSuccessMs` is the time of the guest's newest finished backup. */
-  guestBackups(
+  /** Returns whether a storage's list of a guest's backups is current and complete, or else why it is not. */
+  listState(
     storage: string,
     vmid: number,
     permissions: PvePermissions | null,
-    evidence: BackupEvidence,
-  ): GuestBackupStorage {
+  ): Pick<GuestBackupStorage, 'content' | 'reason'> {
     const lists = this.#guestLists(storage, vmid);
-    const judge = (selected: typeof lists) =>
-      judgeListings(
-        selected.flatMap(({ listing }) => listing ?? []),
-        evidence,
-      );
-    const found = judge(lists);
-    const readable = lists.filter(({ problem }) => problem === null);
-    const current = readable.length === lists.length ? found : judge(readable);
-    const mayBeHidden = found.length === 0 && this.servers?.covers(storage, vmid) !== true;
-    const own = found.filter(isOwnBackup);
-    const newest = own[0]?.volume;
-    const verdict = (own[0] ?? found[0])?.verdict;
-    const commonFields = {
-      storage,
-      usableCount: current.filter((backup) => backup.verdict === 'usable').length,
-      lastSuccessMs: newest?.ctime == null ? null : newest.ctime * 1000,
-      verification: newest === undefined ? null : verificationOf(newest),
-      ...(verdict !== undefined && { verdict }),
-    };
+    const mayBeHidden =
+      lists.every(({ listing }) => listing === undefined) && this.servers?.covers(storage, vmid) !== true;
     if (mayBeHidden && permissions !== null && !canSeeBackups(permissions, storage, vmid))
-      return {
-        ...commonFields,
-        content: 'notVisible',
-        reason: backupMessages.contentHidden({ storage }),
-        count: null,
-      };
+      return { content: 'notVisible', reason: backupMessages.contentHidden({ storage }) };
     const reason =
       lists.find(({ problem }) => problem !== null)?.problem ??
       (mayBeHidden && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
-    if (reason !== null) return { ...commonFields, content: 'unknown', reason, count: null };
-    return {
-      ...commonFields,
-      content: 'listed',
-      reason,
-      count: own.length,
-    };
+    return { content: reason === null ? 'listed' : 'unknown', reason };
   }
 
   /**
@@ -342,10 +311,4 @@ async function findDeniedVmids(
   for (const vmid of vanished)
     if (!(await holdsPrivilege(get, `/vms/${vmid}`, 'VM.Backup'))) denied.add(vmid);
   return denied;
-}
-
-function verificationOf({ format, verification }: PveVolume): GuestBackupStorage['verification'] {
-  if (verification === null) return format?.startsWith('pbs-') ? 'notVerified' : null;
-  const { state } = verification;
-  return state === 'ok' || state === 'failed' ? state : 'unknown';
 }

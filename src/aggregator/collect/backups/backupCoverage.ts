@@ -1,4 +1,5 @@
 import { internJson } from '../../../base/interner.ts';
+import type { ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
@@ -10,7 +11,9 @@ import {
   backupJobStates,
   type StalledBackup,
 } from '../../../contract/model/storage/backupStatus.ts';
+import { findUnsavedDisks } from '../../../domain/backups/backupDisks.ts';
 import { backupHealthOf, countHealths, withSyncedCopies } from '../../../domain/backups/backupHealth.ts';
+import type { SharedHardware } from '../../../domain/backups/sharedHardware.ts';
 import {
   evaluateBackups,
   findUnusableJobStorage,
@@ -21,7 +24,7 @@ import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
-import { type JudgedPlace, withoutAliases } from './backupPlaces.ts';
+import { type JudgedPlace, withFailures, withoutAliases } from './backupPlaces.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
 import { guestStorages } from './guestStorages.ts';
@@ -53,7 +56,9 @@ export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, St
   /** The monitored backup servers that keep the cluster's backups. */
   readonly servers: readonly string[];
   readonly syncedPlacesOf: (vmid: number) => JudgedPlace[];
-  readonly storagePlacesOf: (storage: string, vmid: number) => JudgedPlace[];
+  readonly disksOf: (vmid: number) => readonly ProfileDisk[];
+  /** `null` until the hardware has been read. */
+  readonly sharedHardware: SharedHardware | null;
 }
 
 /** A guest's coverage according to the jobs and the task history. */
@@ -64,7 +69,6 @@ export interface JobCoverage extends Pick<GuestCoverage, 'state' | 'reason' | 'l
 /** A guest's coverage according to its jobs and the content of the storages. */
 export interface StoredCoverage extends JobCoverage, ReturnType<typeof guestStorages> {
   readonly backup: BackupAvailability;
-  readonly syncedCopies: readonly BackupCopy[];
 }
 
 /** Evaluates the backup jobs of a cluster for each guest. */
@@ -74,6 +78,8 @@ export class BackupCoverage {
   readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
   /** Why job membership is uncertain for guests that no known job selects; `null` if it is certain. */
   readonly #selectionProblem: string | null;
+  /** The unresolved failures by VMID and storage. */
+  readonly #failures = new Map<number, Map<string, BackupCopy['lastFailure']>>();
   #guests: readonly { readonly guest: BackupCandidate; readonly coverage: StoredCoverage }[] | null = null;
 
   constructor(inputs: CoverageInputs) {
@@ -91,6 +97,11 @@ export class BackupCoverage {
     );
     const poolProblem = pool === undefined ? null : backupMessages.poolHidden({ pool });
     this.#selectionProblem = index.sources.jobs === null ? jobsProblem : poolProblem;
+    for (const { storage, guests, endMs, isPruneFailure } of inputs.failures) {
+      if (storage == null || isPruneFailure) continue;
+      for (const { vmid, reason } of guests ?? [])
+        this.#failures.set(vmid, new Map(this.#failures.get(vmid)).set(storage, { atMs: endMs, reason }));
+    }
   }
 
   get index(): BackupIndex {
@@ -103,7 +114,15 @@ export class BackupCoverage {
     const coverage = this.#jobCoverage(guest);
     const stored = guestStorages(this.#inputs, guest.vmid, coverage.jobs);
     const ownRuns = index.ownBackups(guest.vmid);
-    const syncedCopies = this.#inputs.syncedPlacesOf(guest.vmid).map(({ copy }) => copy);
+    const synced = this.#inputs.syncedPlacesOf(guest.vmid);
+    const direct = stored.places.filter(
+      ({ copy }) => !synced.some((other) => other.copy.storage === copy.storage),
+    );
+    const places = withFailures(
+      [...withoutAliases(direct), ...synced],
+      this.#failures.get(guest.vmid) ?? new Map(),
+    );
+    const copies = places.map(({ copy }) => copy);
     const onStorages = evaluateBackups(
       {
         jobs: coverage.jobs,
@@ -112,19 +131,31 @@ export class BackupCoverage {
       },
       reason === null ? null : { state: 'notVisible', reason },
     );
-    const backup = internJson(withSyncedCopies(onStorages, syncedCopies));
-    const result = { ...coverage, ...stored, backup, syncedCopies };
-    if (!['ok', 'running', 'notRun'].includes(coverage.state)) return result;
-    if (hasCorruptBackup(result)) return { ...result, state: 'corrupt' };
-    return findUnusableJobStorage(result) === undefined ? result : { ...result, state: 'unusable' };
+    const backup = {
+      ...withSyncedCopies(
+        onStorages,
+        synced.map(({ copy }) => copy),
+      ),
+      ...this.#findRisks(guest, copies),
+    };
+    const result = { ...coverage, ...stored, places, backup };
+    const state = stateWithContent(result);
+    const health = backupHealthOf({ ...result, state, copies, isTemplate: guest.template });
+    return { ...result, state, backup: internJson({ ...backup, health }) };
   }
 
-  /** Returns every place that has backups of a guest, or should have a copy. */
-  places(vmid: number, storages: readonly { readonly storage: string }[]): JudgedPlace[] {
-    const synced = this.#inputs.syncedPlacesOf(vmid);
-    const others = storages.filter(({ storage }) => !synced.some(({ copy }) => copy.storage === storage));
-    const stored = others.flatMap(({ storage }) => this.#inputs.storagePlacesOf(storage, vmid));
-    return [...withoutAliases(stored), ...synced];
+  #findRisks(
+    { vmid, node }: BackupCandidate,
+    copies: readonly BackupCopy[],
+  ): Pick<BackupAvailability, 'sharedStorage' | 'unsavedDisks'> {
+    const { disksOf, sharedHardware } = this.#inputs;
+    const disks = disksOf(vmid);
+    const sharedStorage = sharedHardware?.findStorage(node, disks, copies) ?? null;
+    const unsavedDisks = findUnsavedDisks(disks, copies).map(({ key }) => key);
+    return {
+      ...(sharedStorage !== null && { sharedStorage }),
+      ...(unsavedDisks.length > 0 && { unsavedDisks }),
+    };
   }
 
   /** Returns whether each guest has a usable backup, by VMID. Equal results share one object. */
@@ -162,11 +193,13 @@ export class BackupCoverage {
       const scheduled = coverage.jobs.flatMap(({ storage, presence }) =>
         storage === null || presence === null || presence === 'hidden' ? [] : storage,
       );
-      // Other storages matter only for a guest that has no backup from a job.
+      // Other storages matter only for a guest that has no reliable backup from a job.
       const isSearching =
         coverage.jobs.every(
           ({ presence }) => presence === null || presence === 'hidden' || presence === 'missing',
-        ) || coverage.storages.some(({ verdict = 'usable' }) => verdict !== 'usable');
+        ) ||
+        coverage.storages.some(({ verdict = 'usable' }) => verdict !== 'usable') ||
+        coverage.backup.sharedStorage !== undefined;
       const others = coverage.storages.flatMap(({ storage, content }) =>
         isSearching && content !== 'notVisible' ? storage : [],
       );
@@ -229,7 +262,7 @@ export class BackupCoverage {
       uncheckedCount: results.filter((isUsable) => isUsable === null).length,
       healthCounts: countHealths(
         guests.flatMap(({ guest, coverage }) =>
-          needsBackup(guest) ? backupHealthOf({ ...coverage, copies: coverage.syncedCopies }) : [],
+          needsBackup(guest) ? (coverage.backup.health ?? 'unknown') : [],
         ),
       ),
       ...(servers.length > 0 && { servers: [...servers] }),
@@ -245,7 +278,11 @@ export class BackupCoverage {
   }
 
   #allGuests(): readonly { readonly guest: BackupCandidate; readonly coverage: StoredCoverage }[] {
-    this.#guests ??= this.index.sources.guests.map((guest) => ({ guest, coverage: this.guest(guest) }));
+    this.#guests ??= this.index.sources.guests.map((guest) => ({
+      guest,
+      // The judged backups of all guests would use too much memory.
+      coverage: { ...this.guest(guest), places: [] },
+    }));
     return this.#guests;
   }
 
@@ -263,6 +300,13 @@ export class BackupCoverage {
         .some(({ log, startMs }) => log === null && startMs >= oldestAllowedMs)
     );
   }
+}
+
+/** A job that works is still of no use if its backups are not. */
+function stateWithContent(coverage: StoredCoverage): StoredCoverage['state'] {
+  if (!['ok', 'running', 'notRun'].includes(coverage.state)) return coverage.state;
+  if (hasCorruptBackup(coverage)) return 'corrupt';
+  return findUnusableJobStorage(coverage) === undefined ? coverage.state : 'unusable';
 }
 
 function earliest(times: readonly (number | null)[]): number | null {

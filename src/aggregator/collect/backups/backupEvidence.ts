@@ -41,7 +41,7 @@ export async function readBackupSubject(
     formerIds: findFormerIds(identity, idChanges, task === undefined ? 0 : startOf(task)),
     disks: config.disks
       .filter((disk) => holdsGuestData(disk) && isOnStorage(disk))
-      .map(({ key, role, isBackedUp, storage }) => ({ key, role, isBackedUp, storage })),
+      .map(({ key, role, isBackedUp, volume, sizeBytes }) => ({ key, role, isBackedUp, volume, sizeBytes })),
     origin: tasks === null ? 'unreadable' : findOrigin(task),
   };
 }
@@ -81,7 +81,9 @@ function findOrigin(task: PveTask | undefined): BackupSubject['origin'] {
 export function toSavedContent({ values, disks }: SavedConfig): SavedContent {
   return {
     identity: toGuestIdentity(parseGuestConfig(values)),
-    diskKeys: disks.flatMap(({ key, hasData }) => (hasData ? key : [])),
+    disks: disks.flatMap(({ key, volume, sizeBytes, hasData }) =>
+      hasData ? { key, volume, sizeBytes } : [],
+    ),
   };
 }
 

@@ -1,3 +1,4 @@
+import { mayBeTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { isPruneError } from '../../../pve/backupLog.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
@@ -7,17 +8,22 @@ import { mayBeSameStorage, storageOfRun } from './scheduledJob.ts';
 
 /** Finds the backups that failed or had warnings in the task history of a cluster. */
 
-/** How many of a node's latest tasks with errors or warnings are considered. */
+/** How many of a node's latest tasks with errors or warnings have their logs read. */
 const maxProblemsPerNode = 20;
 
-/** How long the result of a task is reported if no job will repeat it. */
+/** How long a task that names no failed guest is reported if no job will repeat it. */
 const unscheduledExpiryMs = 7 * 24 * 3_600_000;
 
 type FailedGuests = NonNullable<FailedBackup['guests']>;
 
-/** Returns a node's latest finished tasks that failed or had warnings, newest first. */
+/** Returns a node's latest tasks that failed or had warnings, newest first. Newer problems displace no known failure. */
 export function problemRuns(runs: readonly BackupRun[]): BackupRun[] {
-  return runs.filter(({ endMs, status }) => endMs !== null && status !== 'OK').slice(0, maxProblemsPerNode);
+  return runs
+    .filter(({ endMs, status }) => endMs !== null && status !== 'OK')
+    .filter(
+      (run, position) =>
+        position < maxProblemsPerNode || (!hasSucceeded(run) && (run.log !== null || run.vmid !== null)),
+    );
 }
 
 /**
@@ -68,7 +74,7 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
 
 /** Returns the guests that a failed task did not back up, or `null` if none can be identified. */
 function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
-  const { node, vmid, log } = run;
+  const { vmid, log } = run;
   const status = statusOf(run);
   const loggedFailures = [...(log?.failed ?? [])].map(([failedVmid, reason]) => ({
     vmid: failedVmid,
@@ -76,40 +82,65 @@ function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
   }));
   if (loggedFailures.length > 0 && (status === 'job errors' || vmid !== null)) return loggedFailures;
   if (vmid !== null) return [{ vmid, reason: status }];
-  // Any other status means that the task was aborted, so its log lacks the remaining guests. A task that cannot reach
-  // its storage ends before it logs its selection.
-  const selection = log?.command?.selection ?? null;
-  const selections = selection === null ? index.jobsOf(run).map((job) => job.selection) : [selection];
-  const remainingGuests = index.sources.guests.filter(
-    (guest) =>
-      guest.node === node &&
-      log?.failed.has(guest.vmid) !== true &&
-      selections.some((candidate) => isSelected(candidate, guest)),
-  );
+  // Any other status means that the task was aborted, so its log lacks the remaining guests.
+  const expected = expectedGuests(index, run);
+  if (expected === null) return null;
+  const remaining = expected.filter((guestVmid) => log?.failed.has(guestVmid) !== true);
   // A task can also fail after it has backed up every guest, for example in a hook script.
   const isSavedByRun = (guestVmid: number): boolean =>
     index.successfulBackups(guestVmid).some((backup) => backup.run === run);
-  const guests = [
-    ...loggedFailures,
-    ...remainingGuests
-      .filter((guest) => !isSavedByRun(guest.vmid))
-      .map((guest) => ({ vmid: guest.vmid, reason: status })),
-  ];
-  return selections.length === 0 || guests.length === 0 ? null : guests;
+  const unsaved = remaining.filter((guestVmid) => !isSavedByRun(guestVmid));
+  if (loggedFailures.length + unsaved.length === 0) return null;
+  // A later complete run has a result for every guest that was on the node then, so any other guest there is newer.
+  const isRepeated = isRepeatedInFull(index, run);
+  const open = unsaved.filter((guestVmid) => !isRepeated || index.guest(guestVmid)?.node !== run.node);
+  return [...loggedFailures, ...open.map((guestVmid) => ({ vmid: guestVmid, reason: status }))];
 }
 
+/** Returns the guests that an aborted task selected. They are fixed, so that neither new nor migrated guests change them. */
+function expectedGuests(index: BackupIndex, run: BackupRun): readonly number[] | null {
+  const { history, guests, hasAllGuests } = index.sources;
+  const known = history.expectedGuests.get(run.upid);
+  if (known !== undefined) return known;
+  // A task that cannot reach its storage ends before it logs its selection.
+  const selection = run.log?.command?.selection ?? null;
+  const selections = selection === null ? index.jobsOf(run).map((job) => job.selection) : [selection];
+  if (selections.length === 0) return null;
+  const vmids = guests
+    .filter((guest) => guest.node === run.node && !mayBeTestCopy(guest))
+    .flatMap((guest) => (selections.some((candidate) => isSelected(candidate, guest)) ? guest.vmid : []));
+  if (hasAllGuests) history.expectedGuests.set(run.upid, vmids);
+  return vmids;
+}
+
+/** Whether each job that may have started a task has since run to its end on the same node. */
+function isRepeatedInFull(index: BackupIndex, run: BackupRun): boolean {
+  const complete = laterRuns(index, run).filter(
+    (later) => hasSucceeded(later) || later.status === 'job errors',
+  );
+  const command = run.log?.command;
+  if (command != null && complete.some(({ log }) => log?.command === command)) return true;
+  const jobs = index.jobsOf(run);
+  return jobs.length > 0 && jobs.every((job) => complete.some((later) => index.jobsOf(later).includes(job)));
+}
+
+/** A failure ends with a later success, or when the guest was deleted or taken out of the job. Time does not end it. */
 function isResolved(index: BackupIndex, run: BackupRun, { vmid, reason }: FailedGuests[number]): boolean {
-  const storage = storageOfRun(run);
+  const [job, otherJob] = index.jobsOf(run);
+  const storage = storageOfRun(run) ?? (otherJob === undefined ? (job?.storage ?? null) : null);
   const isScheduled = index.isScheduled(vmid, storage);
   const savedMs = index.lastBackupMs(vmid, isScheduled ? storage : null) ?? -1;
   if (savedMs > run.startMs || (savedMs === run.startMs && !isPruneError(reason))) return true;
-  if (!isScheduled && isExpired(index, run)) return true;
-  const isDeleted =
-    index.guest(vmid) === undefined && index.sources.deletedGuests.includes(vmid, run.startMs);
+  const guest = index.guest(vmid);
+  if (guest !== undefined && index.isNewerThan(vmid, run)) return true;
+  // Nothing is at stake if the backup was stored, or if the token does not see the guest.
+  if ((guest === undefined || isPruneError(reason)) && !isScheduled && isExpired(index, run)) return true;
+  const isDeleted = guest === undefined && index.sources.deletedGuests.includes(vmid, run.startMs);
   // A job keeps failing as long as its selection includes a deleted guest.
   if (isDeleted) return !isScheduled || laterRuns(index, run).some((later) => later.vmid === null);
   // The guest was removed from the job, and the job has worked since.
-  return !isScheduled && laterRuns(index, run).some((later) => hasSucceeded(later) && isRerun(run, later));
+  const isRemoved = !isScheduled && (guest?.node ?? run.node) === run.node;
+  return isRemoved && laterRuns(index, run).some((later) => hasSucceeded(later) && isRerun(run, later));
 }
 
 /** Returns whether a task that names no failed guest has been repeated, or is too old to report. */

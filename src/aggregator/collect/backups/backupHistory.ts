@@ -47,6 +47,8 @@ export function hasSucceeded({ endMs, status }: BackupRun): boolean {
 export class BackupHistory {
   /** Increases with every change. */
   version = 0;
+  /** The guests that each aborted task should have backed up, by UPID, as of when that was first evaluated. */
+  readonly expectedGuests = new Map<string, readonly number[]>();
   readonly #byNode = new Map<string, Map<string, BackupRun>>();
   readonly #sorted = new Map<string, readonly BackupRun[]>();
   readonly #series = new Map<string, BackupSeries>();
@@ -70,11 +72,6 @@ export class BackupHistory {
       );
     this.#sorted.set(node, sorted);
     return sorted;
-  }
-
-  /** Returns whether a guest with this VMID was created or destroyed after the task started. */
-  isReplacedSince(vmid: number, { startMs }: BackupRun): boolean {
-    return this.replacedAtMs(vmid) > startMs;
   }
 
   /** Returns when a guest with this VMID was last created or destroyed, or 0. */
@@ -129,6 +126,7 @@ export class BackupHistory {
     const runs = this.#byNode.get(run.node);
     if (runs?.get(run.upid) !== run) return;
     runs.delete(run.upid);
+    this.expectedGuests.delete(run.upid);
     this.#sorted.delete(run.node);
     this.version += 1;
   }

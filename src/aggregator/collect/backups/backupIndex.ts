@@ -19,6 +19,8 @@ export interface BackupSources {
   /** Whether `guests` is complete. */
   readonly hasAllGuests: boolean;
   readonly deletedGuests: Pick<DeletedGuests, 'includes'>;
+  /** Returns when a guest was created according to the guest itself, or 0 if that is not known. */
+  readonly createdAtMs: (vmid: number) => number;
   readonly timeZoneOf: (node: string) => string | null;
   readonly nowMs: number;
 }
@@ -69,13 +71,18 @@ export class BackupIndex {
 
   /** Like {@link successfulBackups}, without those of an earlier guest with the same VMID. */
   ownBackups(vmid: number): ReturnType<BackupIndex['successfulBackups']> {
-    return this.successfulBackups(vmid).filter(({ run }) => !this.sources.history.isReplacedSince(vmid, run));
+    return this.successfulBackups(vmid).filter(({ run }) => !this.isNewerThan(vmid, run));
+  }
+
+  /** Whether the guest that has a VMID now is known to have been created after a task started. */
+  isNewerThan(vmid: number, { startMs }: BackupRun): boolean {
+    return Math.max(this.sources.history.replacedAtMs(vmid), this.sources.createdAtMs(vmid)) > startMs;
   }
 
   /** Returns when the last successful backup of a guest to a storage started. With `null`, any storage counts. */
   lastBackupMs(vmid: number, storage: string | null): number | null {
     return latest(
-      this.successfulBackups(vmid).map((backup) =>
+      this.ownBackups(vmid).map((backup) =>
         mayBeSameStorage(backup.storage, storage) ? backup.run.startMs : null,
       ),
     );

@@ -5,8 +5,9 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
-import { inspectBackups, readBackupSubject } from './backupEvidence.ts';
+import { inspectBackups, readBackupSubject, readSavedContent } from './backupEvidence.ts';
 import type { BackupListing } from './backupListing.ts';
+import type { GuestProfiles } from './guestProfiles.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { judgeListings } from './judgeBackups.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
@@ -28,6 +29,9 @@ export interface BackupInspectorOptions {
   readonly listingsOf: (vmid: number) => BackupListing[];
   /** When a task last created or destroyed a guest with this VMID. */
   readonly replacedAtMs: (vmid: number) => number;
+  /** Returns the volume IDs of the originals of a guest's newest synced copies. */
+  readonly copiedVolumesOf: (vmid: number) => string[];
+  readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
   readonly changed: () => void;
 }
@@ -42,6 +46,8 @@ interface Inspection {
 
 /** Caches the evidence about each guest's backups. A failed read keeps the previous evidence. */
 export class BackupInspector {
+  /** Increases with every inspection. */
+  version = 0;
   readonly #options: BackupInspectorOptions;
   readonly #inspections = new Map<number, Inspection>();
   readonly #singleFlight = new SingleFlight<void>();
@@ -60,6 +66,12 @@ export class BackupInspector {
     };
   }
 
+  /** Returns when a task created a guest, or 0 if that is not known. */
+  createdAtMs(vmid: number): number {
+    const origin = this.#inspectionOf(vmid)?.evidence.subject?.origin;
+    return typeof origin === 'object' && origin.type === 'create' ? origin.at * 1000 : 0;
+  }
+
   /** Ends the pause, because a list has changed. */
   wake(): void {
     if (Number.isFinite(this.#nextPollMs)) this.#nextPollMs = Number.NEGATIVE_INFINITY;
@@ -75,7 +87,8 @@ export class BackupInspector {
       if (guest !== undefined) await this.inspect(guest);
     } finally {
       this.#nextPollMs =
-        clock.monotonicMs() + (next !== undefined && isUrgent(next) ? pausesMs.urgent : pausesMs.routine);
+        clock.monotonicMs() +
+        (next !== undefined && this.#isUrgent(next) ? pausesMs.urgent : pausesMs.routine);
     }
   }
 
@@ -95,6 +108,8 @@ export class BackupInspector {
       let evidence = this.evidenceOf(guest);
       const config = await orNull(pveApi.guestConfig.read(get, { node, kind, vmid, current: 1 }));
       if (config !== null) {
+        this.#options.profiles.record({ node, kind, vmid }, config);
+        const known = evidence.saved;
         const idChanges = await this.#options.stored.readIdChanges(vmid);
         const current = await readBackupSubject(get, { node, kind, vmid }, config, idChanges ?? []);
         const subject =
@@ -109,6 +124,10 @@ export class BackupInspector {
           listings,
           evidence,
         );
+        evidence = {
+          ...evidence,
+          saved: await this.#withCopies({ vmid, kind }, listings, evidence.saved, known),
+        };
       }
       const isUsable = config !== null && judgeListings(listings, evidence)[0]?.verdict === 'usable';
       this.#inspections.set(vmid, {
@@ -117,8 +136,38 @@ export class BackupInspector {
         signature: signatureOf(guest, listings, evidence.tests),
         dueAtMs: clock.monotonicMs() + (isUsable ? maxAgesMs.usable : maxAgesMs.other),
       });
+      this.version += 1;
       changed();
     });
+  }
+
+  /** A synced copy can lag behind, and so hold other disks than the newest backup. Only its original can be read. */
+  async #withCopies(
+    { vmid, kind }: { readonly vmid: number; readonly kind: 'qemu' | 'lxc' },
+    listings: readonly BackupListing[],
+    inspected: BackupEvidence['saved'],
+    known: BackupEvidence['saved'],
+  ): Promise<NonNullable<BackupEvidence['saved']>> {
+    const { get, copiedVolumesOf } = this.#options;
+    const saved = new Map(inspected);
+    for (const volume of this.#hasSeveralDisks(vmid) ? copiedVolumesOf(vmid) : []) {
+      const listing = listings.find(({ volumes }) => volumes.some(({ volid }) => volid === volume));
+      const content =
+        saved.get(volume) ??
+        known?.get(volume) ??
+        (listing && (await readSavedContent(get, listing.node, kind, volume)));
+      if (typeof content === 'object') saved.set(volume, content);
+    }
+    return saved;
+  }
+
+  #hasSeveralDisks(vmid: number): boolean {
+    return (this.#options.profiles.get(vmid)?.disks.length ?? 0) > 1;
+  }
+
+  /** Only an inspection shows which of several disks a backup contains. */
+  #isUrgent({ vmid, backup }: Guest): boolean {
+    return backup?.state !== 'usable' || this.#hasSeveralDisks(vmid);
   }
 
   #inspectionOf(vmid: number): Inspection | undefined {
@@ -147,12 +196,8 @@ export class BackupInspector {
     const dueAtMs = ({ vmid }: Guest): number => this.#inspectionOf(vmid)?.dueAtMs ?? 0;
     return guests
       .filter((guest) => this.#isDue(guest, listingsOf(guest.vmid)))
-      .sort((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)) || dueAtMs(a) - dueAtMs(b));
+      .sort((a, b) => Number(this.#isUrgent(b)) - Number(this.#isUrgent(a)) || dueAtMs(a) - dueAtMs(b));
   }
-}
-
-function isUrgent({ backup }: Guest): boolean {
-  return backup?.state !== 'usable';
 }
 
 /** Changes if the guest is renamed, or if a backup is added, finished, removed, tested or found to be damaged. */

@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { Clock } from '../../../base/clock.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import { type GuestCoverage, guestCoverageSchema } from '../../../contract/model/storage/backupCoverage.ts';
+import { type SiteEvidence, siteEvidenceSchema, unreadNode } from '../../../domain/hardware/siteEvidence.ts';
+import { addressOf } from '../../../domain/hardware/storageHosts.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import { backupMessages } from './backupMessages.ts';
 import { type JudgedPlace, judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
@@ -15,11 +18,12 @@ import { storageConfigSchema } from './storageSites.ts';
 
 const savedSchema = z.object({
   storages: z.array(storageConfigSchema),
-  /** The addresses of storages and backup servers that belong to a guest or a node of the cluster. */
+  hardware: siteEvidenceSchema.optional().catch(undefined),
+  /** Version 0.5.0 saved only the addresses of storages that belong to a guest or a node. It requires this list. */
   hosts: z.array(z.object({ address: z.string(), vmid: z.number().nullable(), node: z.string().nullable() })),
   guests: z.array(guestCoverageSchema),
 });
-type SavedBackups = z.infer<typeof savedSchema>;
+type SavedBackups = Omit<z.infer<typeof savedSchema>, 'hosts'>;
 type LoadedBackups = SavedBackups & { readonly readAtMs: number };
 
 /** The last known backups of the clusters. It keeps nothing in memory. No method rejects. */
@@ -39,7 +43,10 @@ export class BackupInventory {
     const read = async (): Promise<void> => {
       const row = await this.#repository.load(`cluster:${cluster}`);
       const saved = savedSchema.safeParse(row?.value).data;
-      loaded = row === null || saved === undefined ? null : { ...saved, readAtMs: row.readAtMs };
+      loaded =
+        row === null || saved === undefined
+          ? null
+          : { ...saved, hardware: saved.hardware ?? toSiteEvidence(saved.hosts), readAtMs: row.readAtMs };
     };
     await this.#attempt(read(), timeoutMs);
     return loaded;
@@ -51,7 +58,7 @@ export class BackupInventory {
     readAtMs: number,
     timeoutMs: number,
   ): Promise<void> {
-    const json = JSON.stringify({ ...rest, guests: guests.map(toSavedGuest) });
+    const json = JSON.stringify({ ...rest, hosts: [], guests: guests.map(toSavedGuest) });
     const hash = createHash('sha256').update(json).digest('base64');
     if (this.#hashes.get(cluster) === hash) return this.confirm(cluster, readAtMs, timeoutMs);
     const saved = this.#repository.save(`cluster:${cluster}`, readAtMs, json);
@@ -76,6 +83,16 @@ export class BackupInventory {
   }
 }
 
+function toSiteEvidence(hosts: z.infer<typeof savedSchema>['hosts']): SiteEvidence {
+  const evidence: SiteEvidence = { readAtMs: 0, nodes: [], guests: {}, datastores: {}, lastPlaces: {} };
+  for (const [owner, own] of groupBy(hosts, ({ vmid, node }) => vmid ?? node ?? '')) {
+    const addresses = own.map(addressOf);
+    if (typeof owner === 'string') evidence.nodes.push({ ...unreadNode(owner), addresses });
+    else evidence.guests[owner] = { bootedAtMs: null, stoppedSinceMs: null, addresses };
+  }
+  return evidence;
+}
+
 function toSavedGuest(guest: GuestCoverage) {
   const { cluster, vmid, kind, name, node, isTemplate, state, copies, diskStorages, excludedDisks } = guest;
   const storages = guest.storages
@@ -93,6 +110,8 @@ function toSavedGuest(guest: GuestCoverage) {
     diskStorages,
     excludedDisks,
     storages,
+    profile: guest.profile,
+    setup: guest.setup,
   };
 }
 
@@ -113,7 +132,7 @@ export function withSavedCopies(
     if (
       storage === undefined ||
       storage.content === 'listed' ||
-      current.some((other) => isSameLocation(other, copy))
+      current.some((other) => isSameLocation(other, copy) && other.newestMs !== null)
     )
       return [];
     return { ...copy, staleReason: storage.reason ?? backupMessages.storageUnavailable(storage) };
@@ -123,9 +142,17 @@ export function withSavedCopies(
     const isUndecided = copy.verdict === 'unknown' && copy.verification !== 'failed';
     return isUndecided && before?.verdict === 'usable'
       ? { ...before, staleReason: backupMessages.notCompared() }
-      : copy;
+      : withSavedDisks(copy, saved);
   });
-  return [...judged, ...unlisted];
+  return [...judged.filter((copy) => !unlisted.some((other) => isSameLocation(other, copy))), ...unlisted];
+}
+
+/** The content of a backup does not change, and all of its copies have the same. */
+function withSavedDisks(copy: BackupCopy, saved: readonly BackupCopy[]): BackupCopy {
+  const isInspected = ({ disks }: BackupCopy): boolean =>
+    disks?.some(({ volume }) => volume !== null) === true;
+  const known = [copy, ...saved].find((other) => other.backup === copy.backup && isInspected(other));
+  return { ...copy, disks: (known ?? copy).disks };
 }
 
 /** Lists the backups of a saved guest on the backup servers, which usually outlive its cluster. */
@@ -166,7 +193,9 @@ export function withListedCopies(
     (copy) => copy.verdict === 'noData' || !listed.some((other) => isSameLocation(other, copy)),
   );
   return [
-    ...listed.filter((copy) => !kept.some((other) => isSameLocation(other, copy))),
+    ...listed
+      .filter((copy) => !kept.some((other) => isSameLocation(other, copy)))
+      .map((copy) => withSavedDisks(copy, saved)),
     ...kept.map((copy) => ({ ...copy, staleReason })),
   ];
 }

@@ -1,9 +1,10 @@
-import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
+import { type BackupCopy, backupCopySchema } from '../../../contract/model/storage/backupCopy.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import type { BackupListing } from './backupListing.ts';
 import { type BackupEvidence, type JudgedBackup, judgeBackups, verificationTimeOf } from './judgeBackups.ts';
 import type { SyncedListing } from './serverBackups.ts';
 import { shortKey } from './storageSites.ts';
+import { backupNameOf } from './testedBackups.ts';
 
 /** Summarizes the judged backups of a guest by place and by day. */
 
@@ -29,7 +30,11 @@ export function judgePlace(
   const backups = judgeBackups(listing, evidence);
   const usable = backups.filter(({ verdict }) => verdict === 'usable');
   const newest = backups.find(isOwnBackup);
-  const key = usable[0]?.volume.encrypted ?? null;
+  const [source] = usable;
+  const test = evidence.tests?.findLast(({ storage: tested, name }) =>
+    listing.volumes.some(({ volid }) => volid === `${tested}:${name}`),
+  );
+  const key = source?.volume.encrypted ?? null;
   const verifiedAt = newest === undefined ? null : verificationTimeOf(newest.volume);
   return {
     backups,
@@ -41,7 +46,12 @@ export function judgePlace(
       namespace,
       verdict: (newest ?? backups[0])?.verdict ?? null,
       newestMs: timeOf(newest),
-      usableMs: timeOf(usable[0]),
+      usableMs: timeOf(source),
+      backup: source === undefined ? null : backupNameOf(source.volume.volid),
+      sizeBytes: source?.volume.size ?? null,
+      disks: source?.disks?.slice() ?? null,
+      lastFailure: null,
+      lastTest: test === undefined ? null : { backup: test.name, atMs: test.atMs, result: test.result },
       oldestUsableMs: timeOf(usable.at(-1)),
       usableCount: usable.length,
       verification: newest === undefined ? null : verificationOf(newest),
@@ -61,6 +71,23 @@ export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence
     ?.filter(({ storage }) => storage === synced.storage)
     .map((test) => ({ ...test, storage: synced.listing.storage }));
   return judgePlace(synced, synced.listing, { ...evidence, saved, tests });
+}
+
+/** Adds a guest's unresolved failures to their places. A storage that has no backup of it yet gets a record too. */
+export function withFailures(
+  places: readonly JudgedPlace[],
+  failures: ReadonlyMap<string, BackupCopy['lastFailure']>,
+): JudgedPlace[] {
+  const empty = [...failures.keys()]
+    .filter((storage) => !places.some(({ copy }) => copy.storage === storage))
+    .map((storage) => ({
+      backups: [],
+      copy: backupCopySchema.parse({ storage, verdict: 'unfinished', usableCount: 0 }),
+    }));
+  return [...places, ...empty].map(({ copy, backups }) => ({
+    backups,
+    copy: { ...copy, lastFailure: failures.get(copy.storage ?? '') ?? null },
+  }));
 }
 
 /** Two storages can lead to the same datastore, which holds only one copy. */

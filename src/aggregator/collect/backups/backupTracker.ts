@@ -9,6 +9,8 @@ import type { BackupStatus } from '../../../contract/model/storage/backupStatus.
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
 import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
+import { SharedHardware } from '../../../domain/backups/sharedHardware.ts';
+import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
@@ -31,6 +33,7 @@ import { judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
 import { DeletedGuests } from './deletedGuests.ts';
 import { FailedRestores } from './failedRestores.ts';
 import type { NodeTaskState } from './guestJobState.ts';
+import { GuestProfiles } from './guestProfiles.ts';
 import { type JobObservation, observeJobs } from './jobChanges.ts';
 import type { BackupEvidence, JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
@@ -82,6 +85,7 @@ export class BackupTracker implements Disposable {
   /** The backups on each storage. The storages that jobs write to are listed in the background. */
   readonly content: BackupContent;
   readonly inspector: BackupInspector;
+  readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
@@ -96,6 +100,7 @@ export class BackupTracker implements Disposable {
   #summary: BackupSummary = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
   #availability: ReadonlyMap<number, BackupAvailability> = new Map();
+  #sharedHardware: SharedHardware | null = null;
   #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
@@ -125,8 +130,21 @@ export class BackupTracker implements Disposable {
     const listingsOf = (vmid: number): BackupListing[] => this.content.listingsOf(vmid);
     this.content = new BackupContent(get, clock, evidenceChanged);
     this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
+    this.profiles = new GuestProfiles((vmid) => {
+      // An evaluation visits every guest, and a profile changes no result while the backups are hidden.
+      if (this.#availability.get(vmid)?.state !== 'notVisible') common.changed();
+    });
     this.inspector = new BackupInspector({
       ...common,
+      profiles: this.profiles,
+      copiedVolumesOf: (vmid) =>
+        (this.content.servers?.copiesOf(vmid) ?? []).flatMap(
+          ({ listing }) =>
+            listing.volumes
+              .map(({ volid }) => volid)
+              .sort()
+              .at(-1) ?? [],
+        ),
       stored: this.stored,
       get,
       records: options.records,
@@ -200,6 +218,13 @@ export class BackupTracker implements Disposable {
     this.content.servers = servers;
     this.#isOutdated = true;
     this.inspector.wake();
+  }
+
+  /** Sets what is stored on what. The next round evaluates it. */
+  useStorageMap(map: StorageMap): void {
+    if (deepEqual([...map.storedOn], [...(this.#sharedHardware?.map.storedOn ?? [])])) return;
+    this.#sharedHardware = new SharedHardware(map);
+    this.#isOutdated = true;
   }
 
   /** Returns the coverage of the current guests, without any I/O. */
@@ -301,6 +326,7 @@ export class BackupTracker implements Disposable {
     if (this.#isDisposed) return;
     this.#lastEvaluation = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
     const index = this.#index();
+    this.profiles.retain((vmid) => index.guest(vmid) !== undefined);
     const failures = unresolvedFailures(index);
     const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
     const coverage = isReadingAll ? this.#coverage(index, failures) : null;
@@ -389,6 +415,8 @@ export class BackupTracker implements Disposable {
       jobs: this.#jobs.value(clusterKey),
       guests,
       hasAllGuests,
+      createdAtMs: (vmid) =>
+        Math.max(this.profiles.get(vmid)?.createdAtMs ?? 0, this.inspector.createdAtMs(vmid)),
       deletedGuests: this.#deletedGuests,
       timeZoneOf: (node) => this.#nodeClocks.value(node)?.timeZone ?? null,
       nowMs: this.#options.clock.now(),
@@ -429,8 +457,9 @@ export class BackupTracker implements Disposable {
       failures,
       nodes,
       backupStorages: this.content.storages,
-      contentOf: (storage, vmid) =>
-        this.content.guestBackups(storage, vmid, this.permissions, this.#evidence(index, storage, vmid)),
+      listStateOf: (storage, vmid) => this.content.listState(storage, vmid, this.permissions),
+      disksOf: (vmid) => this.profiles.get(vmid)?.disks ?? [],
+      sharedHardware: this.#sharedHardware,
       hiddenStoragesReason: cluster === undefined ? null : explainHiddenData(cluster, 'storages'),
       disabledStorages: cluster?.checks?.disabledStorages ?? [],
       observations: this.#observations ?? [],

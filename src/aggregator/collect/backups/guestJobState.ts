@@ -89,9 +89,7 @@ export class JobEvaluator {
     const { index } = this.#inputs;
     const { id, schedule, storage } = this.#job;
     const node = guest.node ?? '';
-    const saved = index
-      .successfulBackups(guest.vmid)
-      .filter(({ run }) => index.jobsOf(run).includes(this.#job));
+    const saved = index.ownBackups(guest.vmid).filter(({ run }) => index.jobsOf(run).includes(this.#job));
     const lastSuccessMs = latest(saved.map(({ run }) => run.startMs));
     const lastRunMs = latest([this.#lastRuns.get(node)?.startMs, lastSuccessMs]);
     const verdict = this.#verdict(guest.vmid, node, lastRunMs);

@@ -3,6 +3,8 @@ import type { GuestDisk } from '../../../base/guestDisk.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { BackupVerdict } from '../../../contract/model/storage/backupAvailability.ts';
+import type { BackupDisk } from '../../../contract/model/storage/backupCopy.ts';
+import { isSavedDisk } from '../../../domain/backups/backupDisks.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { compareIdentities, generatedIdsOf } from '../../../pve/guestIdentity.ts';
@@ -20,16 +22,14 @@ export interface BackupSubject {
   readonly identity: GuestIdentity;
   /** The MAC addresses and UUIDs that its history shows, in lowercase. */
   readonly formerIds?: readonly string[];
-  readonly disks: readonly (Pick<GuestDisk, 'key' | 'role' | 'isBackedUp'> & {
-    readonly storage?: string | null;
-  })[];
+  readonly disks: readonly Pick<GuestDisk, 'key' | 'role' | 'isBackedUp' | 'volume' | 'sizeBytes'>[];
   /** The guest's last creation or restore in its node's task history. */
   readonly origin: { readonly type: 'create' | 'restore'; readonly at: number } | 'notListed' | 'unreadable';
 }
 
 /** What the configuration in a backup shows. `unsupported`: the server, or a proxy, does not offer it. */
 export type SavedContent =
-  | { readonly identity: GuestIdentity; readonly diskKeys: readonly string[] }
+  | { readonly identity: GuestIdentity; readonly disks: readonly BackupDisk[] }
   | 'damaged'
   | 'unreadable'
   | 'unsupported';
@@ -51,6 +51,8 @@ export interface JudgedBackup {
   readonly volume: ListedBackup;
   readonly storage: string;
   readonly verdict: BackupVerdict;
+  /** The disks that it contains; `null` if they are not known. */
+  readonly disks: readonly BackupDisk[] | null;
   /** The guest's current disks that it lacks; `null` if it has not been inspected. */
   readonly missingDisks: readonly string[] | null;
 }
@@ -96,14 +98,13 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
       keyProblems.get(volume.encrypted);
     recordDamage(volume, Number.POSITIVE_INFINITY);
     if (saved !== undefined) inherited = content ?? inherited;
+    const disks = disksIn(volume, saved);
     return {
       volume,
       storage: listing.storage,
       verdict: content === 'otherGuest' ? content : (problem ?? content ?? inherited),
-      missingDisks:
-        typeof saved === 'object'
-          ? (evidence.subject?.disks.flatMap(({ key }) => (saved.diskKeys.includes(key) ? [] : key)) ?? null)
-          : null,
+      disks,
+      missingDisks: findMissingDisks(evidence.subject, disks),
     };
   });
 }
@@ -123,6 +124,19 @@ export function isUnfinished({ size }: PveVolume): boolean {
 /** Returns when a backup was last verified, in epoch seconds. */
 export function verificationTimeOf({ verification }: PveVolume): number | null {
   return parsePbsUpid(verification?.upid)?.startSeconds ?? null;
+}
+
+function disksIn({ diskKeys }: ListedBackup, saved: SavedContent | undefined): JudgedBackup['disks'] {
+  if (typeof saved === 'object') return saved.disks;
+  return diskKeys?.map((key) => ({ key, volume: null, sizeBytes: null })) ?? null;
+}
+
+function findMissingDisks(subject: BackupSubject | undefined, saved: JudgedBackup['disks']): string[] | null {
+  if (subject === undefined || saved === null) return null;
+  const isSaved = (disk: BackupSubject['disks'][number]): boolean =>
+    // The size of an EFI disk depends on its storage.
+    disk.role === 'efi' ? saved.some(({ key }) => key === disk.key) : isSavedDisk(disk, subject.disks, saved);
+  return subject.disks.flatMap((disk) => (isSaved(disk) ? [] : disk.key));
 }
 
 function byNewest(a: PveVolume, b: PveVolume): number {
@@ -190,7 +204,7 @@ function judgeContent(
   const dataDisks = subject.disks.filter(({ role }) => role === 'data');
   const hasData =
     typeof saved === 'object'
-      ? saved.diskKeys.some((key) => parseDisk(key, '').role === 'data')
+      ? saved.disks.some(({ key }) => parseDisk(key, '').role === 'data')
       : !isConfigOnly && dataDisks.some(({ isBackedUp }) => isBackedUp);
   if (dataDisks.length > 0 && !hasData) return 'noData';
   if (saved === 'unsupported') return 'usable';

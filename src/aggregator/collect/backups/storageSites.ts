@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { type StorageSite, storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
+import { isNetworkMount } from '../../../domain/hardware/nodePools.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
@@ -15,7 +16,18 @@ export const storageConfigSchema = storageSiteSchema.extend({
 export type StorageConfig = z.infer<typeof storageConfigSchema>;
 
 /** These types are shared whether or not their configuration says so. */
-const networkTypes = ['pbs', 'nfs', 'cifs', 'glusterfs', 'rbd', 'cephfs', 'iscsi', 'iscsidirect', 'zfs'];
+const networkTypes = [
+  'pbs',
+  'nfs',
+  'cifs',
+  'glusterfs',
+  'rbd',
+  'cephfs',
+  'iscsi',
+  'iscsidirect',
+  'zfs',
+  'drbd',
+];
 
 /** Shortens the fingerprint of an encryption key to the eight bytes that all tools show. */
 export function shortKey(fingerprint: string): string {
@@ -57,6 +69,13 @@ function toStorageConfig(record: StorageRecord): StorageConfig {
     type,
     isShared,
     holdsBackups: content?.split(',').includes('backup') === true,
+    holdsDisks: /images|rootdir/.test(content ?? 'images'),
+    nodes: record.nodes?.split(',').sort() ?? null,
+    pool: type === 'zfspool' ? (record.pool?.split('/')[0] ?? null) : record.vgname,
+    path: mountPathOf(record),
+    exportPath: record.export,
+    share: record.share,
+    base: record.base?.split(':')[0] ?? null,
     hardware: hardwareOf(type, address, isShared),
     address,
     port,
@@ -70,8 +89,13 @@ function toStorageConfig(record: StorageRecord): StorageConfig {
   };
 }
 
+function mountPathOf({ name, type, path, pool, mountpoint }: StorageRecord): string | null {
+  if (type === 'zfspool') return mountpoint ?? (pool && `/${pool}`);
+  return path ?? (isNetworkMount({ type }) ? `/mnt/pve/${name}` : null);
+}
+
 function hardwareOf(type: string | null, address: string | null, isShared: boolean): StorageSite['hardware'] {
   if (address !== null) return 'remote';
-  if (type === 'rbd' || type === 'cephfs') return 'cluster';
+  if (type === 'rbd' || type === 'cephfs' || type === 'drbd') return 'cluster';
   return isShared ? 'unknown' : 'node';
 }

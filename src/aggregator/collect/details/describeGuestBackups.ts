@@ -1,12 +1,13 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import { backupHealthOf, explainBackupHealth } from '../../../domain/backups/backupHealth.ts';
+import type { SiteGuest } from '../../../domain/hardware/siteEvidence.ts';
 import type { BackupCoverage } from '../backups/backupCoverage.ts';
 import { latest } from '../backups/backupIndex.ts';
 import { listSavedGuest, withListedCopies, withSavedCopies } from '../backups/backupInventory.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import { describeDays } from '../backups/backupPlaces.ts';
-import type { BackupEvidence, BackupSubject } from '../backups/judgeBackups.ts';
+import type { BackupEvidence } from '../backups/judgeBackups.ts';
 import type { ServerBackups } from '../backups/serverBackups.ts';
 import type { BackupDetails } from './guestBackupDetails.ts';
 
@@ -21,36 +22,47 @@ export interface ReportContext {
 
 export interface GuestSources {
   readonly coverage: BackupCoverage;
-  readonly subject: BackupSubject | undefined;
+  readonly listed: SiteGuest;
   readonly details: BackupDetails | undefined;
   readonly saved: GuestCoverage | undefined;
+}
+
+/** Returns what identifies a guest and what its recovery needs. What its node does not report now comes from the saved list. */
+export function toSiteGuest(
+  { vmid, kind, name, node, template }: Guest,
+  { profile, setup }: Pick<SiteGuest, 'profile' | 'setup'>,
+  saved: GuestCoverage | undefined,
+): SiteGuest {
+  return {
+    vmid,
+    kind,
+    node,
+    name: name ?? saved?.name ?? null,
+    isTemplate: template,
+    profile: profile ?? saved?.profile,
+    setup: setup?.wasRunning === null ? (saved?.setup ?? setup) : setup,
+  };
 }
 
 /** Describes a guest that the cluster lists, or listed before it became unreachable. */
 export function describeGuest(
   guest: Guest,
   { problem, nowMs, utcOffsetMinutes }: ReportContext,
-  { coverage, subject, details, saved: savedWithVmid }: GuestSources,
+  { coverage, listed, details, saved }: GuestSources,
 ): GuestCoverage {
-  const { cluster, vmid, kind, name, node } = guest;
-  const { jobs, storages, backup, state, reason, lastSuccessMs } = coverage.guest(guest);
-  const saved = savedWithVmid?.kind === kind && savedWithVmid.name === name ? savedWithVmid : undefined;
-  const places = coverage.places(vmid, storages);
+  const { jobs, storages, places, backup, state, reason, lastSuccessMs } = coverage.guest(guest);
   const snapshots = details?.snapshots;
-  const diskStorages =
-    details?.diskStorages ?? subject?.disks.flatMap(({ storage }) => storage ?? []) ?? saved?.diskStorages;
+  const disks = listed.profile?.disks;
+  const diskStorages = disks?.flatMap(({ storage }) => storage ?? []) ?? saved?.diskStorages;
+  const excludedDisks = disks?.flatMap(({ key, volume, isBackedUp }) => (isBackedUp ? [] : { key, volume }));
   const isUnlisted = ({ storage, content }: (typeof storages)[number]): boolean =>
     content !== 'listed' && (backup.state !== 'usable' || jobs.some((job) => job.storage === storage));
   const copies = places.map(({ copy }) =>
     copy.server === null ? { ...copy, staleReason: problem ?? copy.staleReason } : copy,
   );
   return withHealth({
-    cluster,
-    vmid,
-    kind,
-    name,
-    node,
-    isTemplate: guest.template,
+    cluster: guest.cluster,
+    ...listed,
     ...downgradeHealthyState({ state, reason }, problem),
     backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,
     lastSuccessMs: latest([lastSuccessMs, ...storages.map((storage) => storage.lastSuccessMs)]),
@@ -61,7 +73,7 @@ export function describeGuest(
     copies: withSavedCopies(copies, storages, saved?.copies ?? []),
     days: describeDays(places, !storages.some(isUnlisted), nowMs, utcOffsetMinutes),
     diskStorages: diskStorages == null ? null : [...new Set(diskStorages)],
-    excludedDisks: details === undefined ? (saved?.excludedDisks ?? null) : [...details.excludedDisks],
+    excludedDisks: excludedDisks ?? saved?.excludedDisks ?? null,
     snapshots:
       typeof snapshots === 'object'
         ? snapshots.map((snapshot) => ({
@@ -106,9 +118,11 @@ export function describeSavedGuest(
 }
 
 function withHealth(guest: GuestCoverage): GuestCoverage {
+  const health = backupHealthOf(guest);
   return {
     ...guest,
-    health: backupHealthOf(guest),
+    health,
+    backup: guest.backup && { ...guest.backup, health },
     problems: explainBackupHealth(guest),
     usableMs: latest(guest.copies?.map(({ usableMs }) => usableMs) ?? []),
   };

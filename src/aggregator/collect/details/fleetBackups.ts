@@ -4,23 +4,29 @@ import { utcOffsetMinutes } from '../../../base/formatTime.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
-import type { GuestAddresses } from '../../../contract/model/guests/guestAddresses.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
-import type { HostedAddress } from '../../../domain/backups/lostHardware.ts';
+import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
+import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { BackupInventory } from '../backups/backupInventory.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
-import { findHosts } from '../backups/findHosts.ts';
+import { listGuestSetups } from '../backups/guestProfiles.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import { describeGuest, describeSavedGuest, downgradeHealthyState } from './describeGuestBackups.ts';
+import type { StorageMaps } from '../hardware/storageMaps.ts';
+import {
+  describeGuest,
+  describeSavedGuest,
+  downgradeHealthyState,
+  toSiteGuest,
+} from './describeGuestBackups.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
 
 /** Builds the report on the backup coverage of all guests. */
@@ -57,13 +63,16 @@ export interface BackupSources {
   readonly getTracker: (clusterKey: string) => BackupTracker | null;
   readonly servers: BackupServers;
   readonly inventory: BackupInventory;
+  readonly maps: StorageMaps;
+  readonly readReplicas: (clusterKey: string) => Promise<ReplicaEvidence[] | null>;
 }
 
 /** The report on one cluster. */
 export interface ClusterReport {
   readonly cluster: FleetBackups['clusters'][number];
   readonly guests: GuestCoverage[];
-  readonly hosts: readonly HostedAddress[];
+  /** `null` until the hardware has been read. */
+  readonly map: StorageMap | null;
   /** Whether the guests are all that the cluster has, or had when it was last read. */
   readonly hasAllGuests: boolean;
 }
@@ -112,18 +121,10 @@ export class FleetBackupReader implements Disposable {
     );
   }
 
-  /**
-   * Reports on a cluster without sending it a request, and saves a complete report. Never rejects.
-   *
-   * @param guestAddresses the IP addresses of its guests, which show whether one of them is a backup server.
-   */
-  async report(
-    key: string,
-    query: CoverageQuery,
-    guestAddresses: GuestAddresses['guests'] = [],
-  ): Promise<ClusterReport | null> {
+  /** Reports on a cluster without sending it a request, and saves a complete report. Never rejects. */
+  async report(key: string, query: CoverageQuery): Promise<ClusterReport | null> {
     if (this.#sources === null) return null;
-    const { getTracker, servers, inventory } = this.#sources;
+    const { getTracker, servers, inventory, maps } = this.#sources;
     const isWholeCluster = query.vmid === undefined;
     const needsSaved =
       isWholeCluster || clusterProblem(this.#collector.records(key) ?? emptyRecords()) !== null;
@@ -131,29 +132,42 @@ export class FleetBackupReader implements Disposable {
     const records = this.#collector.records(key);
     const tracker = getTracker(key);
     if (records === null || tracker === null) return null;
-    const coverage = tracker.coverage();
-    const { jobs, unknown, isComplete } = coverage.status();
     const problem = clusterProblem(records);
     const readAtMs = records.clusters[0]?.sections.resources.readAtMs ?? null;
     const nowMs = this.#clock.now();
     const context = { problem, nowMs, utcOffsetMinutes: query.utcOffsetMinutes ?? utcOffsetMinutes(nowMs) };
     const isSelected = ({ vmid }: { readonly vmid: number }): boolean => vmid === (query.vmid ?? vmid);
-    const savedGuests = new Map(saved?.guests.filter(isSelected).map((guest) => [guest.vmid, guest]));
-    const readers = this.#readers.get(key);
-    const reported = records.guests.filter((guest) =>
-      isWholeCluster ? !isTestCopy(guest) : isSelected(guest),
-    );
-    const guests = reported.map((guest) =>
-      describeGuest(guest, context, {
-        coverage,
-        subject: tracker.inspector.evidenceOf(guest).subject,
-        details: readers?.tracker === tracker ? readers.details.get(guest.vmid) : undefined,
-        saved: savedGuests.get(guest.vmid),
-      }),
-    );
+    const savedGuests = new Map(saved?.guests.map((guest) => [guest.vmid, guest]));
+    const setups = listGuestSetups(records);
+    const current = records.guests.map((guest) => {
+      const { vmid, kind, name } = guest;
+      const before = savedGuests.get(vmid);
+      // Proxmox lists no name for a guest on an offline node.
+      const same = before?.kind === kind && before.name === (name ?? before.name) ? before : undefined;
+      const listed = toSiteGuest(
+        guest,
+        { profile: tracker.profiles.get(vmid), setup: setups.get(vmid) },
+        same,
+      );
+      return { guest, listed, saved: same };
+    });
     const unlisted = unlistedVmids(records.clusters[0]);
     const absent = [...savedGuests.values()].filter(({ vmid }) => readAtMs === null || unlisted.has(vmid));
-    for (const guest of absent)
+    const map = maps.build(key, [...current.map(({ listed }) => listed), ...absent]);
+    if (map !== null) tracker.useStorageMap(map);
+    const coverage = tracker.coverage();
+    const { jobs, unknown, isComplete } = coverage.status();
+    const readers = this.#readers.get(key);
+    const guests = current
+      .filter(({ guest }) => (isWholeCluster ? !isTestCopy(guest) : isSelected(guest)))
+      .map(({ guest, ...known }) =>
+        describeGuest(guest, context, {
+          ...known,
+          coverage,
+          details: readers?.tracker === tracker ? readers.details.get(guest.vmid) : undefined,
+        }),
+      );
+    for (const guest of absent.filter(isSelected))
       guests.push(
         describeSavedGuest(guest, context, servers.backupsOf(key), tracker.stored.testsOf(guest.vmid)),
       );
@@ -168,16 +182,9 @@ export class FleetBackupReader implements Disposable {
     guests.sort((a, b) => a.vmid - b.vmid);
 
     const storages = servers.storagesOf(key);
-    const addresses = [
-      ...(storages ?? []).flatMap(({ address }) => address ?? []),
-      ...servers.all.map(({ url }) => new URL(url).hostname),
-    ];
-    const hosts =
-      readAtMs === null
-        ? (saved?.hosts ?? [])
-        : findHosts(records, addresses, guestAddresses, saved?.hosts ?? []);
-    if (isWholeCluster && problem === null && isComplete && storages !== undefined && saved !== undefined)
-      await inventory.save(key, { storages, hosts: [...hosts], guests }, readAtMs ?? nowMs, storeTimeoutMs);
+    const hardware = maps.evidenceOf(key);
+    if (isWholeCluster && problem === null && isComplete && storages && hardware && saved !== undefined)
+      await inventory.save(key, { storages, hardware, guests }, readAtMs ?? nowMs, storeTimeoutMs);
     const lastKnownAtMs = problem === null ? undefined : (readAtMs ?? saved?.readAtMs);
     const { hasAllGuests } = coverage.index.sources;
     return {
@@ -195,7 +202,7 @@ export class FleetBackupReader implements Disposable {
         }),
       },
       guests,
-      hosts,
+      map,
       hasAllGuests: hasAllGuests && (readAtMs !== null || saved != null),
     };
   }
@@ -223,12 +230,14 @@ export class FleetBackupReader implements Disposable {
     await this.#sources?.getTracker(key)?.stored.refresh();
     // A monitored backup server replaces the list of its storage, so it is read first.
     const storages = Promise.all([this.#sources?.servers.readStorages(key), servers]);
+    const hardware = storages.then(() => this.#sources?.maps.read(key, 'request'));
     const readers = this.#open(key);
     const records = this.#collector.records(key);
     if (readers === null || records === null || clusterProblem(records) !== null)
-      return void (await storages);
+      return void (await hardware);
     if (vmid !== undefined && !records.guests.some((guest) => guest.vmid === vmid)) return;
     await Promise.all([
+      hardware,
       readers.tracker.readAll(),
       includeContent
         ? waitWithTimeout(storages, this.#clock, serverTimeoutMs)

@@ -1,7 +1,5 @@
-import { storagesOfDisks } from '../../../base/guestDisk.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import { type ExcludedDisk, findExcludedDisks } from '../../../contract/model/guests/excludedDisks.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { parseRemovalDate } from '../../../domain/snapshots/removalDate.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -13,7 +11,7 @@ import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toFleetError } from '../toFleetError.ts';
 
-/** Reads which disks of a cluster's guests are excluded from backups, and which snapshots exist. */
+/** Reads the snapshots of a cluster's guests. Reading their configurations also refreshes their profiles. */
 
 /** How long reading continues after a request. */
 const maxReadDurationMs = 20 * 60_000;
@@ -23,8 +21,6 @@ const minRefreshMs = 15_000;
 const perGuestMs = 1_000;
 
 export interface BackupDetails {
-  readonly excludedDisks: readonly ExcludedDisk[];
-  readonly diskStorages: readonly string[];
   /** The snapshots, oldest first, or why they could not be read. */
   readonly snapshots:
     | readonly {
@@ -35,7 +31,7 @@ export interface BackupDetails {
     | string;
 }
 
-/** Reads the excluded disks and the snapshots of a cluster's guests. This takes two requests per guest, so it is on demand. */
+/** Reads the configurations and the snapshots of a cluster's guests. This takes two requests per guest, so it is on demand. */
 export class GuestBackupDetails implements Disposable {
   readonly #view: GuestConfigView<BackupDetails>;
   readonly #cache: GuestConfigCache;
@@ -49,11 +45,7 @@ export class GuestBackupDetails implements Disposable {
         refreshAfterMs: () => Math.max(minRefreshMs, this.#guestCount * perGuestMs),
         derive: async (config, guest) => {
           if (!isJsonObject(config) || !('digest' in config)) return null;
-          return {
-            excludedDisks: findExcludedDisks(guest.kind, config),
-            diskStorages: storagesOfDisks(config),
-            snapshots: await readSnapshots(cache, guest),
-          };
+          return { snapshots: await readSnapshots(cache, guest) };
         },
       },
       throttle,

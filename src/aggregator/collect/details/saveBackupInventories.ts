@@ -1,9 +1,11 @@
+import { createHash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Clock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { Poller } from '../../../base/poller.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { listGuestSetups } from '../backups/guestProfiles.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
 import { type BackupSources, FleetBackupReader } from './fleetBackups.ts';
 
@@ -31,17 +33,25 @@ export function saveBackupInventories({
   const lastSaves = new WeakMap<object, { readonly inputs: readonly unknown[]; readonly atMs: number }>();
   const save = async (key: string): Promise<void> => {
     const tracker = sources.getTracker(key);
-    if (
-      tracker?.summary.status?.isComplete !== true ||
-      collector.records(key)?.clusters[0]?.freshness.error !== null
-    )
-      return;
-    const inputs = [tracker.summary, tracker.availability, sources.servers.backupsOf(key)];
+    const records = collector.records(key);
+    if (tracker?.summary.status == null || records?.clusters[0]?.freshness.error !== null) return;
+    await waitWithTimeout(sources.maps.read(key, 'background'), clock, 1_000);
+    const inputs = [
+      tracker.summary,
+      tracker.availability,
+      tracker.profiles.version,
+      tracker.inspector.version,
+      sources.servers.backupsOf(key),
+      sources.maps.evidenceOf(key),
+      sources.maps.declarations,
+      createHash('sha256')
+        .update(JSON.stringify([...listGuestSetups(records)]))
+        .digest('base64'),
+    ];
     const last = lastSaves.get(tracker);
     const isSame = last?.inputs.every((input, index) => input === inputs[index]) === true;
     if (isSame && clock.monotonicMs() - (last?.atMs ?? 0) < maxAgeMs) return;
     lastSaves.set(tracker, { inputs, atMs: clock.monotonicMs() });
-    await waitWithTimeout(sources.servers.readStorages(key), clock, 1_000);
     if (!disposables.isDisposed) await reader.report(key, {});
     await yieldToEventLoop();
   };
@@ -55,7 +65,8 @@ export function saveBackupInventories({
       return intervalMs;
     }),
   );
-  const schedule = (): void => (collector.isPolling ? poller.start(intervalMs) : poller.stop());
+  // The first pass is early, because it also finds the backups that share hardware with their guests.
+  const schedule = (): void => (collector.isPolling ? poller.start(intervalMs / 6) : poller.stop());
   disposables.add(collector.onDidChangePolling(schedule));
   schedule();
   return disposables;

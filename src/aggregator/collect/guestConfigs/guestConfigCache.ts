@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { RawRow } from '../../../pve/values.ts';
 import { guestConfigMessages } from './guestConfigMessages.ts';
 import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
 import type { GuestLocation } from './guestQueue.ts';
@@ -18,6 +19,8 @@ export interface GuestConfigCacheOptions {
   readonly random: () => number;
   /** Limits background reads across all clusters. */
   readonly throttle?: GuestReadThrottle;
+  /** Receives every configuration that a view reads. */
+  readonly onDidRead?: (guest: GuestLocation, config: RawRow) => void;
 }
 
 /** How long a task that takes or deletes a snapshot is assumed to last. */
@@ -44,6 +47,7 @@ export class GuestConfigCache implements Disposable {
   readonly get: GuestConfigCacheOptions['get'];
   readonly getImmediately: GuestConfigCacheOptions['get'];
   readonly clock: Clock;
+  readonly #onDidRead: GuestConfigCacheOptions['onDidRead'];
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
   /** When this process last changed the snapshots of a guest, on the monotonic clock. */
@@ -56,12 +60,14 @@ export class GuestConfigCache implements Disposable {
     getImmediately = get,
     clock,
     random,
+    onDidRead,
     throttle = new GuestReadThrottle(),
   }: GuestConfigCacheOptions) {
     this.get = get;
     this.getImmediately = getImmediately;
     this.clock = clock;
     this.#random = random;
+    this.#onDidRead = onDidRead;
     this.#throttle = throttle;
   }
 
@@ -115,6 +121,7 @@ export class GuestConfigCache implements Disposable {
       onDidChange,
       read: async (guest) => {
         const config = await pveApi.guestConfig.read(get, { ...guest, current: currentOnly ? 1 : undefined });
+        this.#onDidRead?.(guest, config);
         const value = await derive(config, guest);
         if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
         return value;

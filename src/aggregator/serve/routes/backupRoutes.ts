@@ -4,12 +4,11 @@ import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
 import type { BackupServer } from '../../../contract/model/storage/backupServer.ts';
 import type { DataLoss, LossTarget } from '../../../contract/model/storage/dataLoss.ts';
 import { routes } from '../../../contract/routes.ts';
-import type { LossCluster } from '../../../domain/backups/lostHardware.ts';
-import { predictDataLoss } from '../../../domain/backups/predictDataLoss.ts';
-import type { BackupServers } from '../../collect/backupServers/backupServers.ts';
+import type { LossCluster } from '../../../domain/backups/predictDataLoss.ts';
+import { findFailedStorages, predictDataLoss } from '../../../domain/backups/predictDataLoss.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
-import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
 import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
 import { apiErrorMessages as messages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
@@ -18,7 +17,7 @@ import { identityOf } from './identityRoutes.ts';
 
 export interface BackupRoutesOptions {
   readonly collector: FleetCollector;
-  readonly servers: BackupServers | undefined;
+  readonly sources: BackupSources | undefined;
   readonly backups: FleetBackupReader;
   readonly addressIndex: FleetAddressIndex;
   readonly clock: Clock;
@@ -28,7 +27,8 @@ export interface BackupRoutesOptions {
 
 /** Registers the routes for backup servers and for the prediction of data loss. */
 export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupRoutesOptions): void {
-  const { collector, servers, backups, addressIndex, clock, waitMs } = options;
+  const { collector, sources, backups, addressIndex, clock, waitMs } = options;
+  const servers = sources?.servers;
 
   /** The storages of the clusters show which servers they use. */
   const loadServers = async (caller: ClusterLimit): Promise<readonly BackupServer[]> => {
@@ -54,23 +54,32 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
     known: readonly BackupServer[],
   ): Promise<DataLoss> => {
     const { cluster } = target;
-    const [addresses] = await Promise.all([
+    const [addresses, replicas] = await Promise.all([
       cluster === undefined ? null : addressIndex.list(cluster, waitMs),
+      Promise.all(keys.map((key) => sources?.readReplicas(key))),
       backups.load(keys, {}),
     ]);
     const clusters: LossCluster[] = [];
-    for (const key of keys) {
-      const report = await backups.report(key, {}, addresses?.guests);
-      if (report === null) continue;
-      const { storages, lastKnownAtMs } = report.cluster;
-      clusters.push({ ...report, key, storages, lastKnownAtMs });
+    for (const [index, key] of keys.entries()) {
+      sources?.maps.recordAddresses(key, addresses?.guests ?? []);
+      const report = await backups.report(key, {});
+      const records = collector.records(key);
+      if (report === null || records === null) continue;
+      const { lastKnownAtMs } = report.cluster;
+      clusters.push({
+        ...report,
+        key,
+        lastKnownAtMs,
+        replicas: replicas[index] ?? null,
+        failedStorages: findFailedStorages(records),
+      });
     }
     const otherStorages = visibleClusters(collector, caller).flatMap((key) =>
       key === cluster ? [] : (servers?.storagesOf(key) ?? []),
     );
     return predictDataLoss(target, {
       clusters,
-      servers: known.map(({ name, url }) => ({ name, address: new URL(url).hostname })),
+      servers: known,
       otherKeys: new Set(otherStorages.flatMap(({ key }) => key ?? [])),
       nowMs: clock.now(),
     });
@@ -78,8 +87,6 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
 
   registrar.route(routes.dataLoss, async ({ params: { cluster }, query: { storage, node } }, request) => {
     if (collector.records(cluster) === null) throw unknownCluster();
-    if (storage === undefined && node !== undefined)
-      throw ReplyError.application(422, messages.lostNodeWithoutStorage(), messages.lostStorageHint());
     const known = await loadServers(identityOf(request));
     if (storage !== undefined && servers?.storagesOf(cluster)?.some(({ name }) => name === storage) === false)
       throw ReplyError.application(
@@ -87,7 +94,9 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
         messages.lostStorageNotFound({ cluster, storage }),
         messages.lostStorageHint(),
       );
-    const nodes = collector.records(cluster)?.nodes ?? [];
+    const listed = collector.records(cluster)?.nodes ?? [];
+    if (listed.length === 0) await sources?.maps.read(cluster, 'request');
+    const nodes = listed.length > 0 ? listed : (sources?.maps.evidenceOf(cluster)?.nodes ?? []);
     if (node !== undefined && nodes.length > 0 && !nodes.some(({ name }) => name === node))
       throw ReplyError.application(
         404,

@@ -1,6 +1,11 @@
 import * as z from 'zod';
 import { lenientText, openEnum } from '../../lenient.ts';
 
+/** The overall result of a guest's backups. */
+export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst', 'ok']).describe(
+  '`missing`: no usable backup. `atRisk`: there is one, but a job or a copy has a problem, it lacks a disk, or it is on the same pool as the guest. `awaitingFirst`: its job has not run yet.',
+);
+
 /**
  * Whether a guest has a backup that can be restored.
  *
@@ -26,6 +31,17 @@ export const backupAvailabilitySchema = z.object({
     '`usable` and `newestCorrupt` have a backup that can be restored. `notVisible` and `unknown` could not be checked.',
   ),
   reason: lenientText.describe('Why a listed backup does not count, or why the backups were not checked.'),
+  health: backupHealthSchema.optional(),
+  sharedStorage: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('A storage of the guest that is on the same pool or server as all of its recent backups.'),
+  unsavedDisks: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The disks that backups should include, but that none contains yet.'),
 });
 export type BackupAvailability = z.infer<typeof backupAvailabilitySchema>;
 

@@ -4,7 +4,11 @@ import { backupVerdictSchema } from './backupAvailability.ts';
 
 /** Where backups are kept, and in what condition. Times are epoch milliseconds. */
 
-/** The backups of one guest in one place: on a storage of its cluster, or where a sync job copies them. */
+/** A disk whose data a backup contains. A backup server reports only its key. */
+const backupDiskSchema = z.object({ key: z.string(), volume: lenientText, sizeBytes: lenientNumber });
+export type BackupDisk = z.infer<typeof backupDiskSchema>;
+
+/** The one record of a guest's backups in one place: on a storage of its cluster, or where a sync job copies them. */
 export const backupCopySchema = z.object({
   storage: lenientText.describe('The storage of the cluster. `null` for a synced copy that none points to.'),
   node: lenientText.describe('The node, if the storage is local.'),
@@ -19,6 +23,28 @@ export const backupCopySchema = z.object({
     ),
   newestMs: lenientNumber.describe('The time of the newest finished backup.'),
   usableMs: lenientNumber.describe('The time of the newest usable backup.'),
+  backup: lenientText.describe(
+    'Its volume ID without the storage, such as `backup/vm/100/2027-01-06T01:00:02Z`.',
+  ),
+  sizeBytes: lenientNumber.describe('Its size. A backup server reports the size of the disks.'),
+  disks: z
+    .array(backupDiskSchema)
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The disks that it contains. `null` if they are not known.'),
+  lastFailure: z
+    .object({ atMs: z.number(), reason: z.string() })
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The last failed backup to this place, unless one has succeeded since.'),
+  lastTest: z
+    .object({ backup: z.string(), atMs: z.number(), result: openEnum(['intact', 'damaged', 'doubtful']) })
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('What the last test restore showed about a backup that is still in this place.'),
   oldestUsableMs: lenientNumber.describe('The time of the oldest usable backup.'),
   usableCount: z.number().catch(0).describe('The number of usable backups.'),
   verification: openEnum(['ok', 'failed', 'inherited', 'notVerified'])
@@ -40,16 +66,24 @@ export type BackupCopy = z.infer<typeof backupCopySchema>;
 export const backupHealths = ['missing', 'unknown', 'atRisk', 'awaitingFirst', 'ok'] as const;
 export type BackupHealth = (typeof backupHealths)[number];
 
-export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst', 'ok']).describe(
-  '`missing`: no usable backup. `atRisk`: there is one, but a job or a copy has a problem. `awaitingFirst`: its job has not run yet.',
-);
-
 /** A storage of a cluster, with the hardware behind it. */
 export const storageSiteSchema = z.object({
   name: z.string(),
   type: lenientText,
   isShared: z.boolean().catch(false).describe('Whether all nodes see the same content.'),
   holdsBackups: z.boolean().catch(false),
+  holdsDisks: z.boolean().catch(true).default(true),
+  nodes: z
+    .array(z.string())
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('The nodes that it is limited to.'),
+  pool: lenientText.describe('Its local ZFS pool or volume group.'),
+  path: lenientText.describe('Where the nodes mount it.'),
+  exportPath: lenientText.describe('The exported directory of an NFS storage.'),
+  share: lenientText.describe('The share of a CIFS storage.'),
+  base: lenientText.describe('The iSCSI storage below an LVM storage.'),
   hardware: openEnum(['node', 'cluster', 'remote']).describe(
     "Where its data is: on each node, on the cluster's own Ceph, or on the host in `address`.",
   ),

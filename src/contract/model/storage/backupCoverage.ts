@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
-import { backupAvailabilitySchema, backupVerdictSchema } from './backupAvailability.ts';
-import { backupCopySchema, backupHealthSchema, storageSiteSchema } from './backupCopy.ts';
+import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
+import { backupAvailabilitySchema, backupHealthSchema, backupVerdictSchema } from './backupAvailability.ts';
+import { backupCopySchema, storageSiteSchema } from './backupCopy.ts';
 import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
 import { restoreTestSchema } from './restoreTest.ts';
 
@@ -68,6 +69,9 @@ export const guestCoverageSchema = z.object({
     ),
   /** Every place that has, or should have, backups of the guest. */
   copies: z.array(backupCopySchema).optional().catch(undefined),
+  /** Omitted until the configuration has been read, and by older servers. */
+  profile: guestProfileSchema.optional().catch(undefined),
+  setup: guestSetupSchema.optional().catch(undefined),
   /** The storages of the guest's disks. `null` until the configuration has been read. */
   diskStorages: z.array(z.string()).nullable().optional().catch(undefined),
   /** Whether the guest has a usable backup, as in its record. Omitted by older servers. */

@@ -1,12 +1,14 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
-import { backupCopySchema } from './backupCopy.ts';
+import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
+import { backupCopySchema, storageSiteSchema } from './backupCopy.ts';
 
 /** The prediction for a lost storage, backup server or cluster. */
 
 /** The outcomes for a guest, worst first. */
 export const lossOutcomes = [
   'lost',
+  'partlyRestorable',
   'needsKey',
   'unknown',
   'unprotected',
@@ -20,14 +22,39 @@ export const guestLossSchema = z.object({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
+  node: lenientText,
   isTemplate: z.boolean().optional().catch(undefined).describe('Present only for a template.'),
-  outcome: openEnum(['lost', 'needsKey', 'unprotected', 'restorable', 'protected']).describe(
-    '`needsKey`: only with a key that no other cluster has. `unprotected` and `protected`: the guest is intact, without or with a remaining backup.',
+  outcome: openEnum([
+    'lost',
+    'partlyRestorable',
+    'needsKey',
+    'unprotected',
+    'restorable',
+    'protected',
+  ]).describe(
+    '`partlyRestorable`: the source lacks a lost disk. `needsKey`: only with a key that no other cluster has. `unprotected` and `protected`: the guest is intact, without or with a remaining backup.',
   ),
   source: backupCopySchema
     .nullable()
     .catch(null)
-    .describe('The remaining place with the newest usable backup.'),
+    .describe('The remaining place with the newest usable backup that holds the most lost disks.'),
+  replica: z
+    .object({ node: z.string(), syncedAtMs: z.number() })
+    .nullable()
+    .catch(null)
+    .default(null)
+    .describe('Set instead of `source` if a replica is the better source.'),
+  lostDisks: lenientRows(z.object({ key: z.string(), sizeBytes: lenientNumber })).describe(
+    'The lost disks that the source does not hold.',
+  ),
+  profile: guestProfileSchema
+    .optional()
+    .catch(undefined)
+    .describe('The last known configuration, unless the guest is intact.'),
+  setup: guestSetupSchema
+    .optional()
+    .catch(undefined)
+    .describe('The last known size, pool and HA settings, unless the guest is intact.'),
   lostMs: lenientNumber.describe('The period of changes that a restore loses, in milliseconds.'),
   notes: z.array(z.string()).catch([]).describe('Whole sentences.'),
 });
@@ -38,12 +65,18 @@ export const dataLossSchema = z.object({
   serverTimeMs: z.number(),
   guests: lenientRows(guestLossSchema).describe('The affected guests, worst first.'),
   isComplete: z.boolean().catch(false).describe('Whether every guest that could be affected is known.'),
+  lastKnownAtMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('Set if the cluster cannot be read: when it was last seen.'),
+  storages: lenientRows(storageSiteSchema).describe("The cluster's storages that guests are restored from."),
   warnings: z.array(z.string()).catch([]).describe('What else is lost with it, as one sentence each.'),
   unknown: z.array(z.string()).catch([]).describe('What the prediction cannot know, as one sentence each.'),
 });
 export type DataLoss = z.infer<typeof dataLossSchema>;
 
-/** What is lost: a backup server, a storage of a cluster, or else the whole cluster. */
+/** What is lost: a backup server, a storage of a cluster, a node, or else the whole cluster. */
 export interface LossTarget {
   readonly cluster?: string | undefined;
   readonly storage?: string | undefined;

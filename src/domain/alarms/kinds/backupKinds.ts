@@ -109,7 +109,8 @@ export const backupKinds = {
   },
   backupCorrupt: {
     name: 'Backup corrupt',
-    description: "A guest's newest backup on a storage failed verification, or its archive is damaged.",
+    description:
+      "A guest's newest backup on a storage failed verification or a test restore, or its archive is damaged.",
     severities: ['warning'],
     area: 'backups',
     order: 315,

@@ -79,6 +79,14 @@ function alarmKey(backup: FailedBackup, all: readonly FailedBackup[]): string {
   return first === backup && backup.storage !== undefined ? keyOf(backup) : backup.upid;
 }
 
+/** Whether two alarms may be about failed backups to one storage. The ID changes with the node and the kind of task. */
+export function mayBeSameBackupFailure(
+  ...alarms: readonly { readonly id: string; readonly kind: string }[]
+): boolean {
+  const storages = alarms.flatMap(({ id }) => / [^ /]+\/([^ /]+)\/\d*$/.exec(id)?.[1] ?? []);
+  return alarms.every(({ kind }) => kind === 'backupFailed') && new Set(storages).size <= 1;
+}
+
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */
 function guestsWithoutBackup(
   input: AlarmContext,

@@ -9,6 +9,9 @@ import {
   testChannel,
 } from '../../connections/openConnection.ts';
 import type { Services } from '../../services.ts';
+import { locationSettings } from '../../settings/locationSettings.ts';
+import { thresholdSettings } from '../../settings/thresholdSettings.ts';
+import { getUserSetting } from '../../settings/userSettings.ts';
 import { channelsSecretId } from '../../storage/connectionSecrets.ts';
 import { pickConnection } from './pickConnection.ts';
 
@@ -48,7 +51,8 @@ export async function editChannels(
         readConfig: async () => ({
           ...(await proxmoxConfig(setting, secrets)),
           backupServers: await savedBackupServers(setting, options),
-          thresholds: options.thresholds?.() ?? {},
+          thresholds: thresholdSettings(getUserSetting),
+          locations: locationSettings(getUserSetting),
         }),
       },
     }),

@@ -17,8 +17,8 @@ describe('the configuration in a backup', () => {
     const config = parseSavedConfig('qemu', text);
     assert.equal(config?.values.name, 'db');
     assert.deepEqual(config?.disks, [
-      { key: 'scsi0', storage: 'fast', sizeBytes: 8 * 1024 ** 3, hasData: true },
-      { key: 'scsi1', storage: null, sizeBytes: null, hasData: false },
+      { key: 'scsi0', volume: 'fast:vm-7-disk-0', storage: 'fast', sizeBytes: 8 * 1024 ** 3, hasData: true },
+      { key: 'scsi1', volume: '/dev/sdb', storage: null, sizeBytes: null, hasData: false },
     ]);
   });
 

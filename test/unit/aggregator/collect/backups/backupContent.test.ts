@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { BackupContent } from '../../../../../src/aggregator/collect/backups/backupContent.ts';
-import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
 import { findExcludedDisks } from '../../../../../src/contract/model/guests/excludedDisks.ts';
-import { parsePermissions } from '../../../../../src/pve/permissions.ts';
-import { FakeClock } from '../../../../support/fakeClock.ts';
-import { buildNode, buildStorage } from '../../../../support/fleetBuilders.ts';
+import { buildStorage } from '../../../../support/fleetBuilders.ts';
+import { BackupCluster, nightly } from './backupCluster.ts';
 
 const auditor = { '/': { 'Datastore.Audit': 1 } };
 const operator = {
@@ -14,14 +11,16 @@ const operator = {
 };
 
 async function listed(response: unknown, vmid: number, permissions: object | null) {
-  const content = new BackupContent(
-    async () => (response instanceof Error ? Promise.reject(response) : response),
-    new FakeClock(),
-  );
+  const cluster = new BackupCluster();
   const storages = [buildStorage('pbs', { node: null, nodes: ['pve1'], content: ['backup'] })];
-  await content.read({ ...emptyRecords(), nodes: [buildNode('pve1')], storages });
-  const result = content.guestBackups('pbs', vmid, parsePermissions(permissions), {});
-  return [result.content, result.count, result.verification];
+  cluster.records = { ...cluster.records, storages };
+  cluster.jobs = [nightly];
+  cluster.permissions = permissions;
+  cluster.responses.set('/nodes/pve1/storage/pbs/content', response);
+  await cluster.read();
+  await cluster.tracker.content.read(cluster.records);
+  const [result] = cluster.tracker.coverage().guest({ vmid, node: 'pve1', pool: null }).storages;
+  return [result?.content, result?.count, result?.verification];
 }
 
 describe("a guest's backups on a storage", () => {

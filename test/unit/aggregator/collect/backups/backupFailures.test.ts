@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { buildGuest } from '../../../../support/fleetBuilders.ts';
 import {
   BackupCluster,
   finishedLine,
@@ -64,7 +65,7 @@ describe('failed backups', () => {
     );
   });
 
-  it('end with any later backup, or after a week, if no job writes to that storage', async () => {
+  it('end with any later backup, but not with time, if no job writes to that storage', async () => {
     for (const vmid of [101, 102])
       cluster.addTask(5, [jobStartLine(`${vmid} --storage usb`), lockErrorLine(vmid)], {
         vmid,
@@ -73,7 +74,48 @@ describe('failed backups', () => {
     cluster.addTask(4, [jobStartLine('101 --storage local'), finishedLine(101)], { vmid: 101 });
     assert.deepEqual(await cluster.failures(), [[102]]);
     await cluster.clock.advance(7 * 24 * hourMs);
+    assert.deepEqual(await cluster.failures(), [[102]]);
+  });
+
+  const aborted = { status: "could not activate storage 'pbs': Connection refused" };
+
+  it('do not return for a guest that is created after the job has recovered', async () => {
+    cluster.addTask(34, [], aborted);
+    cluster.addRun(10);
+    cluster.records = {
+      ...cluster.records,
+      guests: [...cluster.records.guests, buildGuest(104, { node: 'pve1' })],
+    };
     assert.deepEqual(await cluster.failures(), []);
+  });
+
+  it('keep the guests of an aborted task when one migrates and another is created', async () => {
+    cluster.addTask(10, [], aborted);
+    await cluster.read();
+    const guests = [101, 102, 103, 104].map((vmid) =>
+      buildGuest(vmid, { node: vmid === 101 ? 'pve2' : 'pve1' }),
+    );
+    cluster.records = { ...cluster.records, guests };
+    assert.deepEqual(await cluster.failures(), [[101, 102, 103]]);
+  });
+
+  it('outlast many newer failures of another guest', async () => {
+    cluster.addTask(10, [toPbs, lockErrorLine(101)], jobErrors);
+    await cluster.read();
+    for (let count = 1; count <= 25; count++)
+      cluster.addTask(count / 4, [jobStartLine('102 --storage pbs'), lockErrorLine(102)], {
+        vmid: 102,
+        ...jobErrors,
+      });
+    assert.deepEqual(await cluster.failures(), [[101], [102]]);
+  });
+
+  it('are in the record of their guest and storage, also before its first backup', async () => {
+    cluster.addTask(10, [toPbs, lockErrorLine(101)], jobErrors);
+    await cluster.read();
+    assert.partialDeepStrictEqual(cluster.tracker.coverage().guest(buildGuest(101)).places, [
+      { copy: { storage: 'pbs', usableMs: null, lastFailure: { reason: 'VM is locked (snapshot)' } } },
+    ]);
   });
 
   it('include a deleted guest only while a job names it', async () => {

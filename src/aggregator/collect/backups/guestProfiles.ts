@@ -1,0 +1,118 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { GuestProfile, GuestSetup, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
+import { parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { parseGuestHardware } from '../../../pve/guestHardware.ts';
+import { isUnmappedDevice } from '../../../pve/savedConfig.ts';
+import { type RawRow, readNumber } from '../../../pve/values.ts';
+import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+
+/** Bind mounts of these directories pass on devices or system files, and hold none of the guest's data. */
+const systemMount =
+  /^\/(?:(?:sys|proc|run|tmp|etc|lib|usr|var\/run)|dev\/(?:dri|bus|net|snd|serial|shm))(?:\/|$)/;
+
+/** Keeps the profile of each guest, from configurations that were read for any purpose. */
+export class GuestProfiles {
+  /** Increases with every change. */
+  version = 0;
+  readonly #profiles = new Map<number, GuestProfile>();
+  readonly #changed: (vmid: number) => void;
+
+  constructor(changed: (vmid: number) => void) {
+    this.#changed = changed;
+  }
+
+  get(vmid: number): GuestProfile | undefined {
+    return this.#profiles.get(vmid);
+  }
+
+  /** Processes a configuration. That of a guest that is still being created is incomplete, and is ignored. */
+  record({ vmid, kind }: GuestLocation, config: RawRow): void {
+    if (!('digest' in config) || config.lock === 'create' || config.lock === 'clone') return;
+    const profile = toGuestProfile(kind, config);
+    if (deepEqual(profile, this.#profiles.get(vmid))) return;
+    this.#profiles.set(vmid, profile);
+    this.version += 1;
+    this.#changed(vmid);
+  }
+
+  /** Forgets the guests that are no longer listed, because their VMIDs can be used again. */
+  retain(isListed: (vmid: number) => boolean): void {
+    for (const vmid of this.#profiles.keys()) if (!isListed(vmid)) this.#profiles.delete(vmid);
+  }
+}
+
+/** Extracts the profile from a guest's configuration. */
+export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfile {
+  const { values, disks, nics, createdAtSeconds } = parseGuestConfig(config);
+  const hardware = parseGuestHardware(kind, config);
+  const startup = parsePropertyString(values.startup ?? '');
+  const keysWhere = (matches: (key: string, value: string) => boolean): string[] =>
+    Object.entries(values)
+      .flatMap(([key, value]) => (matches(key, value) ? key : []))
+      .sort();
+  return {
+    // A restored VM can boot without its EFI disk, but BitLocker needs the TPM state.
+    disks: disks
+      .filter((disk) => holdsGuestData(disk) && disk.role !== 'efi' && !systemMount.test(disk.volume))
+      .map(toProfileDisk),
+    networks: nics.map(({ key, bridge, mac, options }) => ({
+      key,
+      bridge,
+      mac,
+      vlan: readNumber(options.get('tag')),
+      addresses: [...(hardware?.nics.find((nic) => nic.mac === mac)?.staticAddresses ?? [])],
+    })),
+    startsOnBoot: hardware?.startsOnBoot === true,
+    startup: values.startup ?? null,
+    startOrder: readNumber(startup.pairs.get('order') ?? startup.head),
+    hasAgent: hardware?.hasAgent === true,
+    hostDevices: keysWhere((key, value) => /^(?:hostpci|usb)\d+$/.test(key) && !/\bspice\b/i.test(value)),
+    rootOnly: [
+      ...disks.flatMap(({ key, isHostPath }) => (isHostPath ? key : [])),
+      ...keysWhere((key, value) => isUnmappedDevice(key, value) || /^(?:hookscript|args|dev\d+)$/.test(key)),
+      ...(Array.isArray(config.lxc) && config.lxc.length > 0 ? ['lxc.*'] : []),
+    ],
+    isPrivileged: kind === 'lxc' && values.unprivileged !== '1',
+    createdAtMs: createdAtSeconds === null ? null : createdAtSeconds * 1000,
+  };
+}
+
+function toProfileDisk({
+  key,
+  volume,
+  storage,
+  sizeBytes,
+  isBackedUp,
+  isReplicated,
+  options,
+}: GuestDisk): ProfileDisk {
+  const mountPath = key === 'rootfs' ? '/' : (options.get('mp') ?? null);
+  return { key, volume, storage, sizeBytes, mountPath, isBackedUp, isReplicated };
+}
+
+/** Returns what a cluster lists about each guest, by VMID. */
+export function listGuestSetups({ guests, resources, rules }: FleetRecords): Map<number, GuestSetup> {
+  const resourcesByVmid = new Map(resources.map((resource) => [resource.vmid, resource]));
+  const rulesBySid = new Map<string, string[]>();
+  for (const rule of rules)
+    for (const sid of rule.resources) rulesBySid.set(sid, [...(rulesBySid.get(sid) ?? []), rule.name]);
+  return new Map(
+    guests.map(({ vmid, maxCpu, maxMemoryBytes, pool, status, haManaged }) => {
+      const resource = resourcesByVmid.get(vmid);
+      const setup = {
+        cpuCount: maxCpu,
+        memoryBytes: maxMemoryBytes,
+        pool,
+        wasRunning: status === null || status === 'unknown' ? null : status !== 'stopped',
+        isHaManaged: haManaged === 'unknown' ? null : haManaged === 'managed',
+        haState: resource?.requestState ?? null,
+        haGroup: resource?.group ?? null,
+        haRules: rulesBySid.get(resource?.sid ?? '') ?? [],
+      };
+      return [vmid, setup];
+    }),
+  );
+}

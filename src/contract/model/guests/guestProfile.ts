@@ -1,0 +1,55 @@
+import * as z from 'zod';
+import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
+
+/** What must be known about a guest to predict its loss and to recover it. It contains no secrets. */
+
+/** A disk, mount point or TPM state that holds data of a guest. */
+export const profileDiskSchema = z.object({
+  key: z.string().describe('Such as `scsi0` or `mp1`.'),
+  volume: z.string().describe('A volume ID, or a path on the node.'),
+  storage: lenientText.describe('`null` for a bind mount or a physical disk.'),
+  sizeBytes: lenientNumber,
+  mountPath: lenientText.describe('Where a container mounts it.'),
+  isBackedUp: z.boolean().catch(false).describe('Whether the next backup will include it.'),
+  isReplicated: z.boolean().catch(false).describe('Whether a replication job would include it.'),
+});
+export type ProfileDisk = z.infer<typeof profileDiskSchema>;
+
+/** The part that comes from the guest's configuration. */
+export const guestProfileSchema = z.object({
+  disks: z.array(profileDiskSchema),
+  networks: lenientRows(
+    z.object({
+      key: z.string(),
+      bridge: lenientText,
+      vlan: lenientNumber,
+      mac: lenientText,
+      addresses: z.array(z.string()).catch([]).describe('The static addresses, with their prefix length.'),
+    }),
+  ),
+  startsOnBoot: z.boolean().catch(false),
+  startup: lenientText.describe('The start order and delays, such as `order=2,up=30`.'),
+  startOrder: lenientNumber,
+  hasAgent: z.boolean().catch(false).describe('Whether the guest agent is enabled.'),
+  hostDevices: z.array(z.string()).catch([]).describe('The keys of its PCI and USB devices.'),
+  rootOnly: z
+    .array(z.string())
+    .catch([])
+    .describe('The settings that only `root@pam` can restore or remove, such as `mp0`, `usb0` or `lxc.*`.'),
+  isPrivileged: z.boolean().catch(false).describe('Whether it is a privileged container.'),
+  createdAtMs: lenientNumber.describe('When a VM, or the original of a clone, was created.'),
+});
+export type GuestProfile = z.infer<typeof guestProfileSchema>;
+
+/** The part that the cluster lists. A backup contains neither the pool nor the HA settings. */
+export const guestSetupSchema = z.object({
+  cpuCount: lenientNumber,
+  memoryBytes: lenientNumber,
+  pool: lenientText,
+  wasRunning: lenientFlag,
+  isHaManaged: lenientFlag,
+  haState: lenientText.describe('The requested HA state.'),
+  haGroup: lenientText,
+  haRules: z.array(z.string()).catch([]).describe('The HA rules that name it.'),
+});
+export type GuestSetup = z.infer<typeof guestSetupSchema>;

@@ -1,0 +1,52 @@
+import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
+import type { BackupCopy, BackupDisk } from '../../contract/model/storage/backupCopy.ts';
+
+/** Compares a guest's disks with those in a backup. Today's `backup` flags say nothing about an earlier backup. */
+
+type CurrentDisk = Pick<ProfileDisk, 'key' | 'volume' | 'sizeBytes'>;
+
+/** A storage rounds the size of a disk that is moved to it. */
+const sizeTolerance = 0.01;
+
+/** Whether a disk is among the saved ones. It may have been resized, moved, or attached under another key since. */
+export function isSavedDisk(
+  disk: CurrentDisk,
+  all: readonly CurrentDisk[],
+  saved: readonly BackupDisk[],
+): boolean {
+  return saved.some(({ key, volume, sizeBytes }) => {
+    const growth = disk.sizeBytes && sizeBytes ? disk.sizeBytes / sizeBytes - 1 : 0;
+    // A disk cannot shrink, so a smaller one has only reused the name.
+    if (volume === disk.volume && growth >= -sizeTolerance) return true;
+    if (key !== disk.key) return false;
+    if (volume === null) return true;
+    const isNowAnotherDisk = all.some(
+      (other) => other.volume === volume && !saved.some((entry) => entry.key === other.key),
+    );
+    return Math.abs(growth) <= sizeTolerance && !isNowAnotherDisk;
+  });
+}
+
+/** Whether the newest usable backup in a place holds a disk, or `null` if its content is not known. */
+export function holdsDisk(
+  { disks: saved }: BackupCopy,
+  disk: ProfileDisk,
+  all: readonly ProfileDisk[],
+): boolean | null {
+  if (saved !== null) return isSavedDisk(disk, all, saved);
+  if (!disk.isBackedUp) return false;
+  const isOnlyDisk = all.every((other) => other.key === disk.key || !other.isBackedUp);
+  return isOnlyDisk || disk.key === 'rootfs' ? true : null;
+}
+
+/** Returns the disks that backups should include, but that none of these usable copies holds yet. */
+export function findUnsavedDisks(
+  disks: readonly ProfileDisk[],
+  copies: readonly BackupCopy[],
+): ProfileDisk[] {
+  const usable = copies.filter(({ usableMs }) => usableMs !== null);
+  if (usable.length === 0) return [];
+  return disks.filter(
+    (disk) => disk.isBackedUp && usable.every((copy) => holdsDisk(copy, disk, disks) === false),
+  );
+}

@@ -1,0 +1,212 @@
+import { formatNameList } from '../../base/format.ts';
+import { parseVolumeId } from '../../base/volumeId.ts';
+import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { GuestLoss } from '../../contract/model/storage/dataLoss.ts';
+import type { Fate, LostHardware } from '../hardware/lostHardware.ts';
+import { part } from '../hardware/parts.ts';
+import { placeLabel } from './backupHealth.ts';
+import { dataLossMessages as messages } from './dataLossMessages.ts';
+import { describeDisks } from './lossStates.ts';
+import {
+  backupSources,
+  type RestoreSource,
+  replicaSources,
+  type Scenario,
+  unlistedStorages,
+} from './restoreSources.ts';
+
+/** Predicts what remains of one guest. */
+
+interface Decision extends Pick<GuestLoss, 'outcome' | 'notes'> {
+  readonly source?: RestoreSource | undefined;
+  readonly lostDisks?: readonly ProfileDisk[];
+}
+
+/** Returns the outcome for a guest, or `null` if it loses neither a disk nor a backup. */
+export function predictGuestLoss(guest: GuestCoverage, scenario: Scenario): GuestLoss | null {
+  const decision = decide(guest, scenario);
+  if (decision === null) return null;
+  const { cluster, vmid, kind = 'unknown', name, node, profile, setup } = guest;
+  const { outcome, source, lostDisks = [], notes } = decision;
+  const isIntact = decision.lostDisks === undefined;
+  const timeMs = isIntact ? null : (source?.timeMs ?? null);
+  return {
+    cluster,
+    vmid,
+    kind,
+    name,
+    node,
+    ...(guest.isTemplate === true && { isTemplate: true }),
+    outcome,
+    source: source?.copy ?? null,
+    replica: source?.replica ?? null,
+    lostMs: timeMs === null ? null : Math.max(0, scenario.lostAtMs - timeMs),
+    lostDisks: lostDisks.filter(({ key }) => key !== '').map(({ key, sizeBytes }) => ({ key, sizeBytes })),
+    notes: [...new Set([...notes, ...explainSource(source, scenario.hardware)])],
+    ...(!isIntact && { profile, setup }),
+  };
+}
+
+function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
+  const { hardware } = scenario;
+  const disks = disksOf(guest);
+  const backups = backupSources(guest, disks ?? [], scenario);
+  if (disks === null) {
+    const mayLoseDisk = hardware.map.site.storages.some(
+      ({ name, holdsDisks }) => holdsDisks && hardware.fateOfStorage(name, guest.node) !== 'survives',
+    );
+    if (!mayLoseDisk && !hardware.isWholeCluster) return decideForIntactGuest(guest, backups, hardware);
+    if (hardware.isWholeCluster && backups.length === 0)
+      return { outcome: 'lost', lostDisks: [], notes: explainNoSource(guest, hardware) };
+    return {
+      outcome: 'unknown',
+      source: bestSource(backups, []),
+      lostDisks: [],
+      notes: [messages.disksUnknown()],
+    };
+  }
+  const withFate = (fate: Fate) => disks.filter((disk) => hardware.fateOfDisk(disk, guest.node) === fate);
+  const lost = withFate('lost');
+  const endangered = withFate('unknown');
+  const affected = [...lost, ...endangered];
+  if (affected.length === 0 && !hardware.isWholeCluster)
+    return decideForIntactGuest(guest, backups, hardware);
+  const sources = [...backups, ...replicaSources(guest, affected, scenario)];
+  const decision = decideForLostDisks(sources, lost, endangered);
+  const isCertainlyHit = lost.length > 0 || hardware.isWholeCluster;
+  return {
+    ...decision,
+    outcome: isCertainlyHit || decision.outcome === 'restorable' ? decision.outcome : 'unknown',
+    notes: [
+      ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
+      ...(endangered.length > 0 ? [messages.disksMayBeLost({ disks: describeDisks(endangered) })] : []),
+      ...explainRest(guest, withFate('survives'), decision.source, hardware),
+    ],
+  };
+}
+
+function decideForIntactGuest(
+  guest: GuestCoverage,
+  backups: readonly RestoreSource[],
+  hardware: LostHardware,
+): Decision | null {
+  const losesBackups =
+    guest.copies?.some((copy) => copy.newestMs !== null && hardware.fateOfCopy(copy) !== 'survives') ===
+      true ||
+    unlistedStorages(guest).some((storage) => hardware.fateOfStorage(storage, guest.node) !== 'survives');
+  if (!losesBackups) return null;
+  const source = bestSource(backups, []);
+  if (source !== undefined) return { outcome: source.needsKey ? 'needsKey' : 'protected', source, notes: [] };
+  if (backups.length > 0) return { outcome: 'unknown', notes: backups.flatMap(({ doubt }) => doubt ?? []) };
+  return { outcome: 'unprotected', notes: explainNoSource(guest, hardware) };
+}
+
+function decideForLostDisks(
+  sources: readonly RestoreSource[],
+  lost: readonly ProfileDisk[],
+  endangered: readonly ProfileDisk[],
+): Decision {
+  const affected = [...lost, ...endangered];
+  const source = bestSource(sources, affected);
+  const doubts = sources.flatMap(({ doubt }) => doubt ?? []);
+  if (source === undefined) {
+    const lostDisks = lost.filter((disk) => sources.every(({ holds }) => holds(disk) === false));
+    return { outcome: sources.length === 0 ? 'lost' : 'unknown', lostDisks, notes: doubts };
+  }
+  const lostDisks = lost.filter((disk) => source.holds(disk) === false);
+  const unverified = affected.filter((disk) => source.holds(disk) === null);
+  const notes =
+    unverified.length === 0 ? [] : [messages.contentUnknown({ disks: describeDisks(unverified) })];
+  if (lostDisks.length > 0) {
+    const others = sources.filter(({ holds }) => lostDisks.some((disk) => holds(disk) !== false));
+    notes.unshift(
+      messages.disksNotSaved({ disks: describeDisks(lostDisks) }),
+      ...others.map(explainOtherSource),
+    );
+    return { outcome: 'partlyRestorable', source, lostDisks, notes };
+  }
+  if (source.needsKey) return { outcome: 'needsKey', source, lostDisks, notes };
+  const isComplete = affected.every((disk) => source.holds(disk) === true);
+  return { outcome: isComplete ? 'restorable' : 'unknown', source, lostDisks, notes };
+}
+
+/** Of the reliable sources, selects the newest one that holds the most disks. One that needs no key comes first. */
+function bestSource(
+  sources: readonly RestoreSource[],
+  disks: readonly ProfileDisk[],
+): RestoreSource | undefined {
+  const count = ({ holds }: RestoreSource, answer: boolean): number =>
+    disks.filter((disk) => holds(disk) === answer).length;
+  return sources
+    .filter(({ doubt }) => doubt === null)
+    .sort(
+      (a, b) =>
+        count(a, false) - count(b, false) ||
+        Number(a.needsKey) - Number(b.needsKey) ||
+        count(b, true) - count(a, true) ||
+        (b.timeMs ?? 0) - (a.timeMs ?? 0),
+    )[0];
+}
+
+/** A list that version 0.5.0 saved has only the storages of the disks, and the names of the excluded ones. */
+function disksOf({ profile, diskStorages, excludedDisks }: GuestCoverage): readonly ProfileDisk[] | null {
+  if (profile !== undefined) return profile.disks;
+  if (diskStorages == null) return null;
+  const unnamed = { key: '', volume: '', sizeBytes: null, mountPath: null, isReplicated: false };
+  return [
+    ...diskStorages.map((storage) => ({ ...unnamed, storage, isBackedUp: true })),
+    ...(excludedDisks ?? []).map((disk) => ({
+      ...unnamed,
+      ...disk,
+      storage: parseVolumeId(disk.volume)?.storage ?? null,
+      isBackedUp: false,
+    })),
+  ];
+}
+
+function explainNoSource({ copies = [] }: GuestCoverage, hardware: LostHardware): string[] {
+  return [
+    copies.some(({ usableMs }) => usableMs !== null) ? messages.allCopiesLost() : messages.noBackup(),
+    ...copies
+      .filter((copy) => copy.verdict !== null && hardware.fateOfCopy(copy) !== 'lost')
+      .map((copy) => messages.unusableCopy({ place: placeLabel(copy) })),
+  ];
+}
+
+function explainOtherSource({ doubt, copy, replica }: RestoreSource): string {
+  return doubt ?? messages.otherSource({ place: copy === null ? (replica?.node ?? '') : placeLabel(copy) });
+}
+
+function explainSource(source: RestoreSource | undefined, { map }: LostHardware): string[] {
+  if (source?.replica != null) return [messages.fromReplica({ node: source.replica.node })];
+  if (source?.copy == null) return [];
+  const place = placeLabel(source.copy);
+  const medium = map.mediumOf(source.copy);
+  return [
+    ...(source.needsKey ? [messages.needsKeyNote({ place })] : []),
+    ...(medium === 's3' ? [messages.fromBucket({ place })] : []),
+    ...(medium === 'unplugged' ? [messages.fromUnplugged({ place })] : []),
+    ...(source.copy.staleReason === null ? [] : [messages.lastKnown({ place })]),
+  ];
+}
+
+/** Names what a restore neither brings back nor needs to. */
+function explainRest(
+  { profile, node }: GuestCoverage,
+  surviving: readonly ProfileDisk[],
+  source: RestoreSource | undefined,
+  hardware: LostHardware,
+): string[] {
+  const notes: string[] = [];
+  const storages = formatNameList([...new Set(surviving.map(({ storage, volume }) => storage ?? volume))], 3);
+  if (surviving.length > 0)
+    notes.push((hardware.isWholeCluster ? messages.disksSurvive : messages.otherDisksRemain)({ storages }));
+  if (profile === undefined || source === undefined) return notes;
+  if (source.copy !== null && profile.rootOnly.length > 0)
+    notes.push(messages.rootOnly({ keys: formatNameList(profile.rootOnly, 8) }));
+  if (source.copy !== null && profile.isPrivileged) notes.push(messages.privileged());
+  if (profile.hostDevices.length > 0 && hardware.fateOf([part.node(node ?? '')]) === 'lost')
+    notes.push(messages.hostDevices({ keys: formatNameList(profile.hostDevices, 5) }));
+  return notes;
+}

@@ -1,0 +1,156 @@
+import assert from 'node:assert/strict';
+import { toGuestProfile } from '../../../src/aggregator/collect/backups/guestProfiles.ts';
+import { guestSetupSchema } from '../../../src/contract/model/guests/guestProfile.ts';
+import type { LossTarget } from '../../../src/contract/model/storage/dataLoss.ts';
+import { SharedHardware } from '../../../src/domain/backups/sharedHardware.ts';
+import { LostHardware } from '../../../src/domain/hardware/lostHardware.ts';
+import {
+  type NodeEvidence,
+  type ServerEvidence,
+  unreadNode,
+} from '../../../src/domain/hardware/siteEvidence.ts';
+import type { StorageMap } from '../../../src/domain/hardware/storageMap.ts';
+import { buildCopy, buildCoverage, buildStorageMap, type SiteOptions } from '../../support/backupFixtures.ts';
+import { builtAtMs } from '../../support/fleetBuilders.ts';
+
+const gib = 1024 ** 3;
+const space = (total: number, free: number) => ({ totalBytes: total * gib, freeBytes: free * gib });
+const device = (path: string, size: number, isMounted = false) => ({
+  path,
+  disk: path.replace(/\d$/, ''),
+  link: null,
+  sizeBytes: size * gib,
+  isMounted,
+});
+const vms = { name: 'vms', type: 'zfspool', pool: 'rpool', path: '/rpool/data' };
+const node = (fields: Partial<NodeEvidence>): NodeEvidence => ({
+  ...unreadNode('pve1'),
+  addresses: ['10.0.0.1', '10.1.0.1'],
+  cpuModel: 'Intel(R) N100',
+  root: space(504, 500),
+  zfsPools: [{ name: 'rpool', space: space(930, 530), devices: ['/dev/sda3'] }],
+  devices: [device('/dev/sda3', 931), device('/dev/sda4', 300, true), device('/dev/sdb1', 2000, true)],
+  ...fields,
+  storages: { vms: space(800, 500), ...fields.storages },
+});
+const fateOfDumps = (map: StorageMap, target: LossTarget = { storage: 'vms' }) =>
+  new LostHardware(target, map).fateOfStorage('dumps', 'pve1');
+
+describe('a backup directory, when the pool of the guests is lost', () => {
+  const mapOf = (path: string, size: ReturnType<typeof space> | null, site: SiteOptions = {}) =>
+    buildStorageMap([vms, { name: 'dumps', type: 'dir', path }], {
+      nodes: [node({ storages: size === null ? {} : { dumps: size } })],
+      ...site,
+    });
+
+  for (const [name, path, size, fate] of [
+    ['is the default one', '/var/lib/vz', space(520, 500), 'lost'],
+    ['has the same free space', '/backups', space(600, 499.95), 'lost'],
+    ['is a dataset with a quota', '/rpool/dumps', space(100, 40), 'lost'],
+    ['lacks its mount', '/mnt/usb', space(504, 500), 'lost'],
+    ['is another partition of the same disk', '/mnt/dumps', space(295, 100), 'lost'],
+    ['is on a disk of its own', '/mnt/dumps', space(1968, 100), 'survives'],
+    ['has more free space than the pool', '/mnt/raid', space(7000, 4000), 'survives'],
+    ['fits into the pool and matches no disk', '/backups', space(100, 40), 'unknown'],
+    ['has never reported a size', '/mnt/usb', null, 'unknown'],
+  ] as const)
+    it(`has the fate "${fate}" if it ${name}`, () => assert.equal(fateOfDumps(mapOf(path, size)), fate));
+
+  it('stays in its pool after it has stopped reporting a size', () => {
+    const lastPlaces = mapOf('/backups', space(600, 500)).measuredPlaces;
+    assert.equal(fateOfDumps(mapOf('/backups', null, { lastPlaces })), 'lost');
+  });
+
+  for (const [on, fates] of [
+    ['storage:vms', ['lost', 'lost']],
+    ['own-disk', ['survives', 'lost']],
+    ['other-machine', ['survives', 'survives']],
+    ['storage:typo', ['unknown', 'unknown']],
+  ] as const)
+    it(`follows the declaration ${on}, also when the node is lost`, () => {
+      const map = mapOf('/backups', space(100, 40), { declarations: [{ storage: 'dumps', on }] });
+      assert.deepEqual([fateOfDumps(map), fateOfDumps(map, { node: 'pve1' })], fates);
+      assert.equal(map.invalidDeclarations.length, on === 'storage:typo' ? 1 : 0);
+    });
+
+  it('puts its guest at risk unless a recent copy is elsewhere', () => {
+    const shared = new SharedHardware(mapOf('/var/lib/vz', space(520, 500)));
+    const { disks } = toGuestProfile('qemu', { scsi0: 'vms:vm-100-disk-0,size=8G' });
+    const withCopy = (days: number) =>
+      shared.findStorage('pve1', disks, [
+        buildCopy('dumps', { node: 'pve1' }),
+        buildCopy(null, { usableMs: builtAtMs - days * 86_400_000 }),
+      ]);
+    assert.deepEqual([withCopy(6), withCopy(90)], [null, 'vms']);
+  });
+});
+
+describe('a backup server, when the node is lost', () => {
+  const machine = {
+    cpuModel: 'QEMU Virtual CPU version 2.5+',
+    cpuCount: 2,
+    memoryBytes: 3.8 * gib,
+    bootedAtMs: 20_000,
+  };
+  const physical = { ...machine, cpuModel: 'AMD Ryzen 5 5600G' };
+  const datastores = [{ name: 'main', path: '/mnt/main', medium: 'fixed', s3Host: null }] as const;
+  interface Case {
+    readonly address?: string;
+    readonly name?: string;
+    readonly config?: object;
+    readonly seen?: object;
+    readonly server?: Partial<ServerEvidence>;
+    readonly on?: string;
+  }
+
+  function mapOf({ address = '10.0.0.9', name = 'app', config, seen, server, on }: Case): StorageMap {
+    const profile = toGuestProfile('qemu', { scsi0: 'vms:vm-110-disk-0,size=500G', ...config });
+    const setup = guestSetupSchema.parse({ cpuCount: 2, memoryBytes: 4 * gib, haRules: [] });
+    const dumps = { name: 'dumps', type: 'pbs', hardware: 'remote', isShared: true, datastore: 'main' };
+    return buildStorageMap([vms, { ...dumps, address, server: server && 'pbs' }], {
+      nodes: [node({ storages: { dumps: space(400, 100) } })],
+      guests: [buildCoverage(110, { name, profile, setup })],
+      seen: { 110: { bootedAtMs: 0, stoppedSinceMs: null, addresses: [], ...seen } },
+      datastores: { 'pbs/main': space(400, 100) },
+      servers: server
+        ? [{ name: 'pbs', address, hostName: 'vault', addresses: [], machine, datastores, ...server }]
+        : [],
+      declarations: on === undefined ? [] : [{ storage: 'dumps', on }],
+    });
+  }
+
+  const cases: Record<string, readonly [Case, fate: string]> = {
+    'nothing points to the cluster': [{}, 'survives'],
+    'a guest reports its address': [{ seen: { addresses: ['10.0.0.9'] } }, 'lost'],
+    'a guest has its name and start time': [{ name: 'vault', server: {} }, 'lost'],
+    'a guest only has its size and start time': [{ server: {} }, 'unknown'],
+    'a guest only has its name': [{ name: 'pbs', address: 'pbs.hosted.example.net' }, 'unknown'],
+    'the guest named like it has another address': [
+      { name: 'pbs', seen: { addresses: ['10.0.0.7'] } },
+      'survives',
+    ],
+    'it has another CPU than the guest of its name': [
+      { name: 'vault', server: { machine: physical } },
+      'survives',
+    ],
+    'it has replaced a stopped guest': [{ seen: { addresses: ['10.0.0.9'], stoppedSinceMs: 0 } }, 'survives'],
+    'its guest has just stopped': [{ seen: { addresses: ['10.0.0.9'], stoppedSinceMs: builtAtMs } }, 'lost'],
+    'its datastore is a bucket': [
+      { name: 'vault', server: { datastores: [{ ...datastores[0], medium: 's3' }] } },
+      'survives',
+    ],
+    'it is declared to be a guest': [{ on: 'guest:110' }, 'lost'],
+    'it is declared to be separate': [{ name: 'pbs', on: 'other-machine' }, 'survives'],
+  };
+  for (const [name, [site, fate]] of Object.entries(cases))
+    it(`has the fate "${fate}" if ${name}`, () =>
+      assert.equal(fateOfDumps(mapOf(site), { node: 'pve1' }), fate));
+
+  it('loses a passed-through disk, which the loss of the pool spares', () => {
+    const map = mapOf({
+      on: 'guest:110',
+      config: { scsi0: 'vms:vm-110-disk-0,size=32G', hostpci0: '01:00.0' },
+    });
+    assert.deepEqual([fateOfDumps(map, { node: 'pve1' }), fateOfDumps(map)], ['lost', 'survives']);
+  });
+});
