@@ -31,6 +31,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('updates'), id: z.string().max(400) }),
   /** Opens What If for this cluster or node. */
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
+  /** Opens what can be restored after the loss of this cluster. */
+  z.strictObject({ kind: z.literal('dataLoss'), id: z.string().max(400) }),
   /** Opens the rolling update that this cluster has in progress. */
   z.strictObject({ kind: z.literal('rollingUpdate'), id: z.string().max(400) }),
   z.strictObject({

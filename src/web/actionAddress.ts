@@ -2,6 +2,7 @@ import type { PageAction } from '../contract/pageElements.ts';
 import { allClusters } from '../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { clusterPageKey, parseClusterTab } from '../ui/cluster/clusterPageKey.ts';
+import { dataLossPageKey } from '../ui/dataLoss/dataLossPage.ts';
 import { guestsViewOf } from '../ui/guestTable/guestsPage.ts';
 import { historyPageKey } from '../ui/history/historyFilter.ts';
 import { whatIfPageKey } from '../ui/prediction/predictionPage.ts';
@@ -22,6 +23,8 @@ export function addressOfAction(model: FleetModel, action: PageAction): PageAddr
       const pageKey = whatIfPageKey(model, [action.id]);
       return pageKey === null ? null : { type: 'proxbox.whatIf', pageKey };
     }
+    case 'dataLoss':
+      return { type: 'proxbox.dataLoss', pageKey: dataLossPageKey({ clusterId: action.id }) };
     case 'timeline': {
       const clusterId = model.clusterIdOf(action.id) ?? null;
       if (action.vmids !== undefined || action.id.startsWith('node:')) return null;

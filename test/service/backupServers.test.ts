@@ -125,14 +125,14 @@ describe('an aggregator with backup servers', () => {
 
   it('rejects a prediction without a known target', async () => {
     const paths = [
-      'clusters/lab/data-loss?node=pve1',
+      'clusters/lab/data-loss?node=typo',
       'clusters/lab/data-loss?storage=typo',
       'backup-servers/typo/data-loss',
     ];
     const replies = await Promise.all(paths.map((route) => request(`${url}/fleet/${route}`)));
     assert.deepEqual(
       replies.map(({ status }) => status),
-      [422, 404, 404],
+      [404, 404, 404],
     );
   });
 
@@ -146,7 +146,12 @@ describe('an aggregator with backup servers', () => {
 
   it('knows after a restart what can be restored of a cluster that is down, while a server hangs', async () => {
     const before = await predict('clusters/lab');
-    assert.ok(before.guests.some(({ outcome }) => outcome === 'restorable'));
+    assert.ok(
+      before.guests.some(
+        ({ outcome, source, profile, setup }) =>
+          outcome === 'restorable' && source?.backup && profile && setup?.haState,
+      ),
+    );
     await opened.dispose();
     simulator.faults.get('lab')?.set({ kind: 'down' });
     await simulator.updateListeners();
@@ -154,7 +159,12 @@ describe('an aggregator with backup servers', () => {
     await open();
     const after = await predict('clusters/lab');
     const outcomesOf = ({ guests }: typeof before) =>
-      new Map(guests.map(({ vmid, outcome, source }) => [vmid, [outcome, source?.usableMs]]));
+      new Map(
+        guests.map(({ vmid, outcome, source, profile, setup }) => [
+          vmid,
+          [outcome, source?.backup, profile, setup],
+        ]),
+      );
     assert.deepEqual(outcomesOf(after), outcomesOf(before));
     const { guests } = await eventually(readBackups, (reply) =>
       reply.guests.some(({ cluster, health }) => cluster === 'edge' && health === 'ok'),

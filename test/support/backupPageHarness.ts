@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { toGuestProfile } from '../../src/aggregator/collect/backups/guestProfiles.ts';
+import { guestSetupSchema } from '../../src/contract/model/guests/guestProfile.ts';
 import { backupServerSchema } from '../../src/contract/model/storage/backupServer.ts';
 import { predictDataLoss } from '../../src/domain/backups/predictDataLoss.ts';
 import { openBackupsPage } from '../../src/ui/backups/backupsPage.ts';
@@ -51,6 +53,17 @@ const servers = [
   }),
 ];
 
+const startsFirst = buildCoverage(110, {
+  copies: [buildCopy('pbs', { backup: 'backup/vm/110/2026-01-31T02:00:00Z' })],
+  setup: guestSetupSchema.parse({ cpuCount: 2, memoryBytes: 2 ** 32, pool: 'infra', haState: 'started' }),
+  profile: toGuestProfile('qemu', {
+    scsi0: 'ceph:vm-110-disk-0,size=32G',
+    net0: 'virtio=BC:24:11:00:01:10,bridge=vmbr1,tag=20',
+    startup: 'order=1',
+    usb0: 'host=1a86:7523',
+  }),
+});
+
 async function show(
   open: (
     services: PageServices,
@@ -66,9 +79,25 @@ async function show(
     if (path.endsWith('backups')) return { serverTimeMs: builtAtMs, clusters: [{ cluster: 'prod' }], guests };
     const map = buildStorageMap([
       { name: 'ceph', type: 'rbd', hardware: 'cluster', isShared: true },
-      { name: 'pbs', type: 'pbs', hardware: 'remote', isShared: true, address: '10.0.0.9' },
+      {
+        name: 'pbs',
+        type: 'pbs',
+        hardware: 'remote',
+        isShared: true,
+        address: '10.0.0.9',
+        datastore: 'a; b',
+      },
     ]);
-    const clusters = [{ key: 'prod', guests, map, replicas: [], failedStorages: [], hasAllGuests: true }];
+    const clusters = [
+      {
+        key: 'prod',
+        guests: [...guests, startsFirst],
+        map,
+        replicas: [],
+        failedStorages: [],
+        hasAllGuests: true,
+      },
+    ];
     return predictDataLoss(
       { cluster: 'prod', ...query },
       { clusters, servers: [], otherKeys: new Set(), nowMs: builtAtMs },
@@ -104,4 +133,6 @@ async function show(
 export const showBackupsPage = () => show((services, host) => openBackupsPage('', services, host));
 
 export const showDataLossPage = () =>
-  show((services) => openDataLossPage(dataLossPageKey({ clusterId: 'cluster:api.prod' }), services));
+  show((services, host) =>
+    openDataLossPage(dataLossPageKey({ clusterId: 'cluster:api.prod' }), services, host),
+  );

@@ -16,6 +16,7 @@ describe('the pages about backups in a browser', () => {
     ['backups', 'highContrast', showBackupsPage, 'guests'],
     ['backup-servers', 'dark', showBackupsPage, 'servers'],
     ['data-loss', 'dark', showDataLossPage, ''],
+    ['recovery-list', 'light', showDataLossPage, 'recovery'],
   ] as const)
     it(`${name} fits and is accessible in ${theme}`, async () => {
       const { page, content, input } = await open();

@@ -19,6 +19,7 @@ import {
 import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { describeCopies, toBackupCsv, toBackupReport } from '../../ui/backups/backupExport.ts';
 import { usageText } from '../../ui/backups/backupServerBlocks.ts';
+import { toRecoveryCsv, toRecoveryReport } from '../../ui/dataLoss/recoveryExport.ts';
 import { printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
@@ -127,17 +128,23 @@ export const whatIfLostCommand = defineCommand<{
   readonly storage?: string;
   readonly node?: string;
   readonly backupServer?: string;
+  readonly csv?: true;
+  readonly html?: true;
 }>(
   messages.whatIfLost(),
   (command) =>
     withCluster(command)
       .option('--storage <NAME>', messages.lostStorageOption())
       .option('--node <NODE>', messages.lostNodeOption())
-      .option('--backup-server <NAME>', messages.lostServerOption()),
+      .option('--backup-server <NAME>', messages.lostServerOption())
+      .option('--csv', messages.recoveryCsvOption())
+      .option('--html', messages.recoveryHtmlOption()),
   async ({ call }, _args, options) => {
     const { cluster, storage, node, backupServer: server } = options;
     if (server === undefined ? cluster === undefined : (cluster ?? storage ?? node) !== undefined)
       throw new UsageError(messages.oneLossTarget());
+    if ([options.csv, options.html, options.json].filter(Boolean).length > 1)
+      throw new UsageError(messages.oneFormat());
     const result = await (server === undefined
       ? call(routes.dataLoss, {
           params: { cluster: cluster ?? '' },
@@ -146,23 +153,29 @@ export const whatIfLostCommand = defineCommand<{
         })
       : call(routes.backupServerLoss, { params: { server }, timeoutMs: longTimeoutMs }));
     const { tone, sentences } = lossVerdict(result);
-    printResult(options, result, () => [
-      ...sentences,
-      ...result.warnings,
-      ...tableLines(
-        messages.lossColumns(),
-        result.guests.map((guest) => [
-          guest.cluster,
-          guest.vmid,
-          guest.name,
-          lossState(guest).label,
-          sourceLabel(guest),
-          guest.lostMs === null ? null : formatCoarseDuration(guest.lostMs),
-          guest.notes.join(' '),
-        ]),
-      ),
-      ...result.unknown,
-    ]);
+    if (options.csv) {
+      process.stdout.write(toRecoveryCsv(result));
+      printNotes(...sentences);
+    } else if (options.html)
+      process.stdout.write(toRecoveryReport(result, storage ?? node ?? server ?? cluster ?? ''));
+    else
+      printResult(options, result, () => [
+        ...sentences,
+        ...result.warnings,
+        ...tableLines(
+          messages.lossColumns(),
+          result.guests.map((guest) => [
+            guest.cluster,
+            guest.vmid,
+            guest.name,
+            lossState(guest).label,
+            sourceLabel(guest),
+            guest.lostMs === null ? null : formatCoarseDuration(guest.lostMs),
+            guest.notes.join(' '),
+          ]),
+        ),
+        ...result.unknown,
+      ]);
     if (tone === 'unknown') return exitCodes.unknown;
     return tone === 'ok' ? exitCodes.ok : exitCodes.blocked;
   },

@@ -55,6 +55,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   serverNameOption: 'name to save it as (default: its host)',
   snapshotNameOption: 'list only the snapshots with this name',
   csvOption: 'print CSV',
+  recoveryCsvOption: 'print the recovery list as CSV',
+  recoveryHtmlOption: 'print the recovery list as an HTML document',
   htmlOption: 'print a dated report as an HTML document',
   lostStorageOption: 'lose only this storage, with the pool or server below it',
   lostNodeOption: 'lose only this node, or with --storage only its storage',

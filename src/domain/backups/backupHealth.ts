@@ -10,6 +10,7 @@ import {
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { BackupStatus } from '../../contract/model/storage/backupStatus.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { backupStateMessages } from '../states/backupStateMessages.ts';
 import {
   backupJobState,
   backupVerdictState,
@@ -64,7 +65,7 @@ export function backupHealthOf(guest: HealthInput): BackupHealth {
 /** Returns what keeps a guest's result from being `ok`, as whole sentences. */
 export function explainBackupHealth(guest: HealthInput): string[] {
   const { backup, state, reason } = guest;
-  if (backupHealthOf(guest) === 'awaitingFirst') return [messages.awaitingFirstExplanation()];
+  if (backupHealthOf(guest) === 'awaitingFirst') return [backupStateMessages.awaitingFirstExplanation()];
   const stored = backup?.state === 'usable' ? backup.reason : guestBackupState(guest).explanation;
   const jobs = {
     noJob: () => (isTemplateWithoutJob(guest) ? null : messages.noJob()),
@@ -164,7 +165,12 @@ export function backupHealthState(guest: GuestCoverage): StateView {
     ok: ['ok', 'pass'],
   } as const;
   const [tone, icon] = looks[health];
-  return stateView(messages[health], tone, icon, explanation);
+  return stateView(
+    health === 'awaitingFirst' ? backupStateMessages.awaitingFirst : messages[health],
+    tone,
+    icon,
+    explanation,
+  );
 }
 
 /** Returns the state of the newest backup in one place. */

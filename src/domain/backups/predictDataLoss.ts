@@ -14,6 +14,7 @@ import {
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { LostHardware } from '../hardware/lostHardware.ts';
 import type { StorageMap } from '../hardware/storageMap.ts';
+import { placeLabel } from './backupHealth.ts';
 import { dataLossMessages as messages } from './dataLossMessages.ts';
 import { explainAssumptions, explainFurtherLosses } from './explainLoss.ts';
 import { predictGuestLoss } from './predictGuestLoss.ts';
@@ -51,7 +52,6 @@ export function predictDataLoss(target: LossTarget, input: LossInput): DataLoss 
   const results = clusters.map((cluster) => predictCluster(target, cluster, input));
   const guests = results.flatMap((result) => result.guests);
   const own = clusters.find(({ key }) => key === target.cluster);
-  const sourceNames = new Set(guests.map(({ source }) => source?.storage));
   return {
     serverTimeMs: nowMs,
     guests: guests.sort(
@@ -61,10 +61,7 @@ export function predictDataLoss(target: LossTarget, input: LossInput): DataLoss 
     ),
     isComplete: clusters.every(({ hasAllGuests, map }) => hasAllGuests && map !== null),
     ...(own?.lastKnownAtMs !== undefined && { lastKnownAtMs: own.lastKnownAtMs }),
-    storages:
-      own?.map?.site.storages
-        .filter(({ name }) => sourceNames.has(name))
-        .map((site) => storageSiteSchema.parse(site)) ?? [],
+    storages: own?.map == null ? [] : listSourceStorages(guests, own.map),
     warnings: [...new Set(results.flatMap(({ warnings }) => warnings))],
     unknown: [
       ...new Set(results.flatMap(({ unknown }) => unknown)),
@@ -103,6 +100,31 @@ function predictCluster(
     unknown.unshift(messages.lastSeen({ cluster: key, time: formatDayAndTime(lastKnownAtMs) }));
   if (hardware.isWholeCluster) unknown.push(messages.otherCluster());
   return { guests, warnings: explainFurtherLosses(target, cluster.guests, scenario), unknown };
+}
+
+function listSourceStorages(guests: DataLoss['guests'], map: StorageMap): DataLoss['storages'] {
+  const sources = new Map(
+    guests.flatMap(({ source }) =>
+      source === null ? [] : [[source.storage ?? placeLabel(source), source] as const],
+    ),
+  );
+  return [...sources].map(([name, source]) => {
+    const server = map.site.servers.find((candidate) => candidate.name === source.server);
+    // A bucket is read through a new server, whose address is not known yet.
+    const connection = map.mediumOf(source) === 's3' ? undefined : server;
+    return storageSiteSchema.parse(
+      map.storage(source.storage) ?? {
+        ...source,
+        ...connection,
+        name,
+        type: 'pbs',
+        hardware: 'remote',
+        isShared: true,
+        holdsBackups: true,
+        holdsDisks: false,
+      },
+    );
+  });
 }
 
 /** Returns the storages that no node can reach, unless they are marked as intentionally off. */

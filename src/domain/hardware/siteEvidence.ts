@@ -70,6 +70,8 @@ export interface ServerEvidence {
   readonly name: string;
   /** The host in its URL. */
   readonly address: string;
+  readonly port?: number;
+  readonly fingerprint?: string | null;
   readonly hostName: string | null;
   readonly addresses: readonly string[];
   readonly machine: {

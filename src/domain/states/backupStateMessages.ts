@@ -40,6 +40,8 @@ export const backupStateMessages = defineMessages('backupState', {
     'A backup task succeeded, but no storage has a backup of this guest. The backup was removed, or written to a directory that is not a storage.',
   none: 'No backup found',
   noneExplanation: 'No backup of this guest was found on any storage.',
+  awaitingFirst: 'Awaits first backup',
+  awaitingFirstExplanation: 'The guest is in a backup job that has not backed it up yet.',
   notChecked: 'Not checked',
   notCheckedExplanation: 'The backup storages have not been listed.',
   overrun: 'A scheduled run did not start because the previous run is still active.',

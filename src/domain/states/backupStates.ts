@@ -190,6 +190,13 @@ export function guestBackupState({ backup }: Pick<Guest, 'backup'>): StateView {
         shortLabel: messages.notFoundShort(),
       };
     case 'none':
+      if (backup.health === 'awaitingFirst')
+        return stateView(
+          messages.awaitingFirst,
+          'notice',
+          'history',
+          joinSentences(messages.awaitingFirstExplanation(), reason),
+        );
       return stateView(messages.none, 'warn', 'warning', joinSentences(messages.noneExplanation(), reason));
     default:
       return stateView(

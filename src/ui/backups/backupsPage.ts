@@ -7,6 +7,7 @@ import { backupHealthMessages as healthMessages } from '../../domain/backups/bac
 import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { Host } from '../host/host.ts';
@@ -23,10 +24,11 @@ import {
   type GuestBackupRow,
   type ServerRow,
 } from './backupData.ts';
-import { formatDate, toBackupCsv, toBackupReport } from './backupExport.ts';
+import { toBackupCsv, toBackupReport } from './backupExport.ts';
 import { backupPageMessages as messages } from './backupPageMessages.ts';
 import { backupServerBlocks } from './backupServerBlocks.ts';
 import { guestBackupBlocks, moreInput, pageSize, searchTextOf } from './guestBackupList.ts';
+import { formatDate } from './reportFormats.ts';
 
 /** The Backups page, which shows for every guest whether it can be restored, and from where. */
 

@@ -3,16 +3,18 @@ import { formatCoarseDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
-import type { ChoicesBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
+import type { ChoicesBlock, ListBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
-import { copyState, placeLabel } from '../../domain/backups/backupHealth.ts';
-import { lossState, lossVerdict } from '../../domain/backups/lossStates.ts';
+import { copyState } from '../../domain/backups/backupHealth.ts';
+import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { type ClusterEntry, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { backupPageMessages } from '../backups/backupPageMessages.ts';
 import { coveredGuestLabel, moreInput, pageSize } from '../backups/guestBackupList.ts';
+import { formatDate } from '../backups/reportFormats.ts';
+import type { Host } from '../host/host.ts';
 import { UserFacingError } from '../host/userFacingError.ts';
 import { BasePage } from '../pages/basePage.ts';
 import {
@@ -24,6 +26,8 @@ import {
   pageButton,
   problemRowTone,
   section,
+  tabInput,
+  tabs,
   text,
   verdictBanner,
 } from '../pages/blocks.ts';
@@ -33,8 +37,12 @@ import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { dataLossPageMessages as messages } from './dataLossPageMessages.ts';
+import { copyCommandInput, preparationBlock, recoveryList } from './recoveryBlocks.ts';
+import { toRecoveryCsv, toRecoveryReport } from './recoveryExport.ts';
+import { recoveryMessages } from './recoveryMessages.ts';
+import { attachCommand, guestsToRecover } from './recoveryTexts.ts';
 
-/** The What If page for a lost cluster, storage or backup server. The server computes the prediction. */
+/** The What If page for a lost cluster, node, storage or backup server. The server computes the prediction. */
 
 const paramsSchema = z.object({
   clusterId: z.string(),
@@ -44,29 +52,39 @@ const paramsSchema = z.object({
 });
 type Params = z.infer<typeof paramsSchema>;
 
+type ExportHost = Pick<Host, 'saveFile' | 'notify'>;
+
 const intervalMs = 30_000;
 const loadingIntervalMs = 5_000;
 
-/** Returns the key of the page. Without a storage or a server, the whole cluster is lost. */
+/** Returns the key of the page. Without a storage, a node or a server, the whole cluster is lost. */
 export function dataLossPageKey({ clusterId, storage, node, server }: Params): string {
   return JSON.stringify({ clusterId, storage, node, server });
 }
 
 /** Opens the page. Returns `null` if the key is invalid. */
-export function openDataLossPage(pageKey: string, services: PageServices): PageController | null {
+export function openDataLossPage(
+  pageKey: string,
+  services: PageServices,
+  host: ExportHost,
+): PageController | null {
   const params = parsePageParams(pageKey, paramsSchema);
-  return params === null ? null : new DataLossPage(params, services);
+  return params === null ? null : new DataLossPage(params, services, host);
 }
 
 class DataLossPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: PagePoller<DataLoss>;
+  readonly #host: ExportHost;
   #params: Params;
+  /** `null` until the user selects one. */
+  #tab: string | null = null;
   #limit = pageSize;
   #isVisible = false;
 
-  constructor(params: Params, services: PageServices) {
+  constructor(params: Params, services: PageServices, host: ExportHost) {
     super();
+    this.#host = host;
     this.#params = params;
     this.#services = services;
     this.#poller = this.disposables.add(
@@ -109,6 +127,9 @@ class DataLossPage extends BasePage implements PageController {
 
   handle({ name, value }: PageInput): void | Promise<void> {
     if (name === 'backups') return this.#services.run('proxbox.showBackups', this.#params.clusterId);
+    if (name === 'csv' || name === 'html') return this.#export(name);
+    if (name === copyCommandInput) return this.#copyCommand(value);
+    if (name === tabInput) this.#tab = value;
     if (name === 'cluster') this.navigateTo(dataLossPageKey({ clusterId: value }));
     if (name === 'target') this.navigateTo(value);
     if (name === 'refresh') this.#poller.refreshIfVisible();
@@ -127,6 +148,13 @@ class DataLossPage extends BasePage implements PageController {
     const failure = error && warningNotice(messages.failed(), requestErrorText(error, entry?.connection));
     // An old prediction is not shown, because it may be too good.
     const prediction = error === null ? value : null;
+    const canRecover = prediction !== null && guestsToRecover(prediction).length > 0;
+    const defaultTab = prediction?.lastKnownAtMs === undefined ? 'outcome' : 'recovery';
+    const tab = canRecover && (this.#tab ?? defaultTab) === 'recovery' ? 'recovery' : 'outcome';
+    const formats = [
+      pageButton('csv', backupPageMessages.exportCsv()),
+      pageButton('html', backupPageMessages.saveReport()),
+    ];
     return {
       tab: messages.tab(),
       breadcrumb: [
@@ -140,6 +168,10 @@ class DataLossPage extends BasePage implements PageController {
         this.#targets(),
       ],
       buttons: [pageButton('refresh', commonMessages.refresh())],
+      ...(canRecover && {
+        menus: [{ label: backupPageMessages.export(), groups: [formats] }],
+        tabs: tabs(tab, { outcome: messages.outcome(), recovery: recoveryMessages.title() }),
+      }),
       banners: [],
       summary:
         prediction === null
@@ -150,7 +182,7 @@ class DataLossPage extends BasePage implements PageController {
       blocks:
         prediction === null || entry === undefined
           ? [{ id: 'waiting', ...(failure ?? text([{ muted: waiting }])) }]
-          : this.#predictionBlocks(prediction, entry),
+          : this.#predictionBlocks(prediction, entry, tab === 'recovery'),
     };
   }
 
@@ -168,12 +200,33 @@ class DataLossPage extends BasePage implements PageController {
     return connection.read(routes.dataLoss, { params: { cluster: entry.record.key }, query });
   }
 
+  async #export(format: 'csv' | 'html'): Promise<void> {
+    const file = await this.#host.saveFile({
+      title: recoveryMessages.exportTitle(),
+      fileName: `recovery-${formatDate(this.#services.clock.now())}.${format}`,
+      formats: [format],
+      read: async () => {
+        const prediction = await this.#read();
+        return format === 'csv' ? toRecoveryCsv(prediction) : toRecoveryReport(prediction, this.#subject());
+      },
+    });
+    const saved = format === 'csv' ? backupPageMessages.csvSaved : backupPageMessages.reportSaved;
+    if (file !== undefined) void this.#host.notify('info', saved({ file: file.name }));
+  }
+
+  async #copyCommand(name: string): Promise<void> {
+    const storage = this.#poller.value?.storages.find((candidate) => candidate.name === name);
+    const command = storage && attachCommand(storage);
+    if (command != null) await this.#services.copy(command);
+  }
+
   #subject(): string {
     const { storage, node = null, server } = this.#params;
     const entry = this.#entry;
     if (server !== undefined) return messages.serverSubject({ server: nameText(server) });
     if (storage !== undefined)
       return messages.storageSubject({ storage: storageLabel({ name: storage, node }) });
+    if (node !== null) return messages.nodeSubject({ node: nameText(node) });
     return messages.clusterSubject({
       cluster: entry === undefined ? '' : clusterDisplayName(this.#services.model, entry),
     });
@@ -186,15 +239,18 @@ class DataLossPage extends BasePage implements PageController {
     const storages = (record === undefined ? [] : [...model.index(clusterId).ids.storage])
       .flatMap((id) => model.storage(id) ?? [])
       .sort((a, b) => Number(a.node !== null) - Number(b.node !== null) || compareNatural(a.id, b.id));
+    const nodes = [...new Set(storages.flatMap((storage) => storage.nodes))].sort(compareNatural);
     const targets: Params[] = [
       { clusterId },
+      ...(nodes.length > 1 ? nodes.map((node) => ({ clusterId, node })) : []),
       ...(record?.backups?.servers ?? []).map((server) => ({ clusterId, server })),
       ...storages.map(({ name, node }) => ({ clusterId, storage: name, node: node ?? undefined })),
       this.#params,
     ];
     const labelOf = ({ storage, node, server }: Params): string => {
       if (server !== undefined) return messages.server({ server: nameText(server) });
-      if (storage === undefined) return messages.wholeCluster();
+      if (storage === undefined)
+        return node === undefined ? messages.wholeCluster() : messages.node({ node: nameText(node) });
       return messages.storage({ storage: storageLabel({ name: storage, node: node ?? null }) });
     };
     const options = new Map(targets.map((target) => [dataLossPageKey(target), labelOf(target)]));
@@ -206,26 +262,21 @@ class DataLossPage extends BasePage implements PageController {
     );
   }
 
-  #predictionBlocks(prediction: DataLoss, entry: ClusterEntry): PageBlock[] {
-    const { guests, warnings, unknown } = prediction;
+  #predictionBlocks(prediction: DataLoss, entry: ClusterEntry, isRecovery: boolean): PageBlock[] {
+    const { warnings, unknown, lastKnownAtMs } = prediction;
+    const { storage, node, server } = this.#params;
+    const guests = isRecovery ? guestsToRecover(prediction) : prediction.guests;
+    const shown = guests.slice(0, this.#limit);
     const verdict = lossVerdict(prediction);
     const [headline = '', ...others] = verdict.sentences;
+    if (lastKnownAtMs !== undefined)
+      others.push(messages.lastSeen({ time: formatDayAndTime(lastKnownAtMs) }));
     const count = Math.min(pageSize, guests.length - this.#limit);
     const sentences = (list: readonly string[]) => lines(list.map((sentence) => plainText(sentence, 500)));
     const table = section(
       'guests',
-      messages.affected(),
-      {
-        kind: 'list',
-        caption: messages.affected(),
-        columns: [
-          { title: commonMessages.guest() },
-          { title: messages.outcome() },
-          { title: messages.source(), isTitleRequired: true },
-          { title: messages.changesLost(), isTitleRequired: true },
-        ],
-        rows: guests.slice(0, this.#limit).map((guest) => this.#guestRow(guest, entry)),
-      },
+      isRecovery ? recoveryMessages.guests() : messages.affected(),
+      isRecovery ? recoveryList(shown) : this.#outcomeList(shown, entry),
       count > 0 ? buttons(pageButton(moreInput, backupPageMessages.showMore({ count }))) : null,
     );
     return [
@@ -235,8 +286,25 @@ class DataLossPage extends BasePage implements PageController {
       }),
       ...(warnings.length === 0 ? [] : [section('warnings', messages.alsoLost(), sentences(warnings))]),
       { ...section('limits', messages.limits(), sentences(unknown)), isCollapsed: guests.length > 0 },
+      ...(isRecovery && (storage ?? node ?? server) === undefined
+        ? [preparationBlock(prediction, this.#services.model, entry.id)]
+        : []),
       ...(guests.length === 0 ? [] : [table]),
     ];
+  }
+
+  #outcomeList(guests: readonly GuestLoss[], entry: ClusterEntry): ListBlock {
+    return {
+      kind: 'list',
+      caption: messages.affected(),
+      columns: [
+        { title: commonMessages.guest() },
+        { title: messages.outcome() },
+        { title: messages.source(), isTitleRequired: true },
+        { title: messages.changesLost(), isTitleRequired: true },
+      ],
+      rows: guests.map((guest) => this.#guestRow(guest, entry)),
+    };
   }
 
   #guestRow(guest: GuestLoss, { connection, record }: ClusterEntry): ListRow {
@@ -245,6 +313,7 @@ class DataLossPage extends BasePage implements PageController {
     const id = toFleetId(connection.id, `guest:${cluster}/${vmid}`);
     const label = coveredGuestLabel(guest);
     const state = lossState(guest);
+    const place = sourceLabel(guest);
     const backupMs = source?.usableMs ?? source?.newestMs ?? null;
     const isCurrent = source !== null && source.usableMs === source.newestMs;
     return {
@@ -258,10 +327,10 @@ class DataLossPage extends BasePage implements PageController {
             : [' ', { muted: clusterNameByKey(model, connection.id, cluster) }]),
         ],
         [{ state }, ...notes.map((note) => ({ note: plainText(note, 400) }))],
-        source === null
+        place === null
           ? [{ muted: guest.outcome === 'unknown' ? commonMessages.unknown() : commonMessages.none() }]
           : [
-              placeLabel(source),
+              place,
               ...(isCurrent ? [' ', { state: copyState(source) }] : []),
               ...(backupMs === null
                 ? []

@@ -71,6 +71,7 @@ const commands = {
   capacity: 'proxbox.cluster.capacity',
   updates: 'proxbox.showUpdates',
   whatIf: 'proxbox.cluster.whatIf',
+  dataLoss: 'proxbox.cluster.whatIfLost',
   rollingUpdate: 'proxbox.rollingUpdate.open',
   openInNetBox: 'proxbox.row.openInNetBox',
   drain: 'proxbox.node.drain',

@@ -53,7 +53,7 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.timeline': (key, services, { poller }) => openHistoryPage(key, services, poller),
   'proxbox.guests': openGuestsPage,
   'proxbox.backups': (key, services, { host }) => openBackupsPage(key, services, host),
-  'proxbox.dataLoss': openDataLossPage,
+  'proxbox.dataLoss': (key, services, { host }) => openDataLossPage(key, services, host),
   'proxbox.capacity': openCapacityPage,
   'proxbox.whatIf': openPredictionPage,
 };

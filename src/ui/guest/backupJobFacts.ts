@@ -1,6 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { Fact } from '../../contract/pageElements.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { backupHealthState, copyState, placeLabel } from '../../domain/backups/backupHealth.ts';
+import { restoreTestState } from '../../domain/backups/restoreTestState.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -31,6 +34,27 @@ export function backupJobFacts(
   return [
     ...(jobs.length === 0 ? [noJob] : jobs.map((job) => jobFact(job, formatAgo, hasNoBackup))),
     ...(excluded.length === 0 ? [] : [{ label: messages.excludedDisks(), value: listText(excluded) }]),
+  ];
+}
+
+/** Returns a guest's overall result, its synced or last known copies, and its last test, as on the Backups page. */
+export function backupResultFacts(coverage: GuestCoverage, formatAgo: (seconds: number) => string): Fact[] {
+  const { health, copies = [], lastTest } = coverage;
+  if (health === undefined) return [];
+  const toFact = (label: string, state: StateView, atMs: number | null): Fact => {
+    const value = atMs === null ? state.label : `${state.label} · ${formatAgo(atMs / 1000)}`;
+    return { label, value, state: withLabel(state, value) };
+  };
+  return [
+    toFact(messages.backupResult(), backupHealthState(coverage), null),
+    ...copies
+      .filter(({ storage, staleReason }) => storage === null || staleReason !== null)
+      .map((copy) =>
+        toFact(messages.backupCopy({ place: placeLabel(copy) }), copyState(copy), copy.newestMs),
+      ),
+    ...(lastTest === undefined
+      ? []
+      : [toFact(messages.lastTestRestore(), restoreTestState(lastTest), lastTest.endedAtMs)]),
   ];
 }
 

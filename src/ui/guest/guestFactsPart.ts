@@ -18,7 +18,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { guestTaskMessages } from '../changes/guestTaskMessages.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { backupJobFacts } from './backupJobFacts.ts';
+import { backupJobFacts, backupResultFacts } from './backupJobFacts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
@@ -114,6 +114,7 @@ export function dataProtectionFacts(
       ? unavailableFact(guestPageMessages.lastBackup(), backups.error)
       : backupFact(backups.value, formatAgo),
     ...(backups.value?.coverage ? backupJobFacts(backups.value.coverage, formatAgo, hasNoBackup) : []),
+    ...(backups.value?.coverage ? backupResultFacts(backups.value.coverage, formatAgo) : []),
     ...(facts.value === null
       ? [unavailableFact(guestPageMessages.replication(), facts.error)]
       : replicationFacts(facts.value, formatAgo)),

@@ -131,6 +131,9 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupsNotVisible: 'Not visible',
   backupsNotVisibleExplanation:
     'Proxmox lists backups only if the token has Datastore.AllocateSpace on the storage and VM.Backup on the guest.',
+  backupResult: 'Backup result',
+  backupCopy: 'Copy on {place}',
+  lastTestRestore: 'Last test restore',
   backupJob: 'Backup job',
   backupJobWithStorage: 'Backup job to {storage}',
   backupJobResult: '{state} (last success {age})',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { backupHealthMessages } from '../../../src/domain/backups/backupHealthMessages.ts';
 import { dataLossMessages } from '../../../src/domain/backups/dataLossMessages.ts';
-import { formatDate } from '../../../src/ui/backups/backupExport.ts';
+import { formatDate } from '../../../src/ui/backups/reportFormats.ts';
 import { dataLossPageMessages } from '../../../src/ui/dataLoss/dataLossPageMessages.ts';
 import type { PageContent } from '../../../src/ui/pages/pageController.ts';
 import { showBackupsPage, showDataLossPage } from '../../support/backupPageHarness.ts';
@@ -67,6 +67,19 @@ describe('the What If page for lost data', () => {
   it('leads with the guests that cannot be restored', async () => {
     const { content } = await showDataLossPage();
     assert.ok(content().summary.startsWith(dataLossMessages.lostHeadline({ count: 2 })));
+  });
+
+  it('exports the guests in start order, with names as text and the command for their storage', async () => {
+    const { files, input } = await showDataLossPage();
+    await input('csv');
+    await input('html');
+    const [csv = '', html = ''] = files.values();
+    assert.match(
+      csv.split('\r\n')[1] ?? '',
+      /^"prod",110,.*"backup\/vm\/110\/[^"]+".*vmbr1, VLAN 20.*"infra","started".*"order=1","usb0"/,
+    );
+    assert.ok(csv.includes(`"'=1+1 <b>x</b>"`) && !html.includes('<b>'));
+    assert.ok(html.includes('pvesm add pbs old-pbs --server 10.0.0.9 --datastore &#39;a; b&#39;'));
   });
 
   it('withdraws its prediction while its server fails', async () => {

@@ -75,6 +75,7 @@ function toStorageConfig(record: StorageRecord): StorageConfig {
     path: mountPathOf(record),
     exportPath: record.export,
     share: record.share,
+    subdirectory: record.subdir,
     base: record.base?.split(':')[0] ?? null,
     hardware: hardwareOf(type, address, isShared),
     address,

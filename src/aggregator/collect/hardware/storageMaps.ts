@@ -190,6 +190,8 @@ function toServerEvidence({ access, state }: Server): ServerEvidence {
   return {
     name: access.name,
     address: access.host.toLowerCase(),
+    port: access.port,
+    fingerprint: state.fingerprint ?? access.fingerprint,
     hostName: state.node,
     addresses: state.addresses ?? [],
     machine: state.machine,

@@ -83,6 +83,7 @@ export const storageSiteSchema = z.object({
   path: lenientText.describe('Where the nodes mount it.'),
   exportPath: lenientText.describe('The exported directory of an NFS storage.'),
   share: lenientText.describe('The share of a CIFS storage.'),
+  subdirectory: lenientText.describe('The directory within that share.'),
   base: lenientText.describe('The iSCSI storage below an LVM storage.'),
   hardware: openEnum(['node', 'cluster', 'remote']).describe(
     "Where its data is: on each node, on the cluster's own Ceph, or on the host in `address`.",

@@ -70,7 +70,9 @@ export const dataLossSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Set if the cluster cannot be read: when it was last seen.'),
-  storages: lenientRows(storageSiteSchema).describe("The cluster's storages that guests are restored from."),
+  storages: lenientRows(storageSiteSchema).describe(
+    'The storages that guests are restored from. A synced copy is described as the storage that it would need.',
+  ),
   warnings: z.array(z.string()).catch([]).describe('What else is lost with it, as one sentence each.'),
   unknown: z.array(z.string()).catch([]).describe('What the prediction cannot know, as one sentence each.'),
 });

@@ -11,6 +11,9 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
     'The host is unreachable and marked as intentionally off. No guests were running on it.',
   hostOffNextStep: 'Remove the mark if the host should be running.',
   noData: 'No data',
+  showRecoveryList: 'Show Recovery List',
+  recoveryNextStep:
+    'If the hardware is lost, its recovery list ("proxbox what-if-lost") shows what can be restored.',
   noDataExplanation: 'No new data is being received.',
   dataTimestamp: 'The data shown is from {time}.',
   quorumUnknown: 'Quorum unknown',

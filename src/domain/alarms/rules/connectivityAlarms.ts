@@ -111,6 +111,12 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     isServerFailure ? undefined : record.name,
   );
   const isRejected = isRejection(error.code);
+  // The aggregator keeps the list, so it is available only while the aggregator itself responds.
+  const mayBeLost = !isServerFailure && !isRejected;
+  const recovery: ActionButton = {
+    label: messages.showRecoveryList(),
+    action: { kind: 'dataLoss', id: entry.id },
+  };
   const state = isServerFailure ? failureState(error, null, nowMs) : clusterFailureState(error, nowMs);
   return clusterAlarm(entry, {
     ...common,
@@ -128,8 +134,8 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     ]
       .filter((part) => part !== '')
       .join(' '),
-    nextStep,
-    actions: buttons,
+    nextStep: joinSentences(nextStep, mayBeLost ? messages.recoveryNextStep() : null),
+    actions: mayBeLost ? [...buttons, recovery] : buttons,
   });
 }
 

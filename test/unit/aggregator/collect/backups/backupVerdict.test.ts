@@ -252,7 +252,10 @@ describe("the verdict on a guest's backups", () => {
   });
 
   it('names a disk that was added after the backup, without an alarm', async () => {
-    const { hasAlarm, last } = await judge({ guest: { ...vm, scsi1: 'local-lvm:vm-101-disk-1,size=8G' }, saved: vm });
+    const { hasAlarm, last } = await judge({
+      guest: { ...vm, scsi1: 'local-lvm:vm-101-disk-1,size=8G' },
+      saved: vm,
+    });
     assert.deepEqual({ hasAlarm, missing: last.missing_disks }, { hasAlarm: false, missing: ['scsi1'] });
   });
 

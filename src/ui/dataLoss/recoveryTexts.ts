@@ -1,0 +1,130 @@
+import { formatBytes } from '../../base/format.ts';
+import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
+import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
+import { sourceLabel } from '../../domain/backups/lossStates.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { recoveryMessages as messages } from './recoveryMessages.ts';
+
+/** Describes what the recovery of lost guests needs. The page and its exports share these texts. */
+
+/** Returns the guests that lose data, in the order in which Proxmox starts them. */
+export function guestsToRecover({ guests }: DataLoss): GuestLoss[] {
+  const orderOf = ({ profile }: GuestLoss): number => profile?.startOrder ?? Number.MAX_SAFE_INTEGER;
+  return guests
+    .filter(({ outcome }) => outcome !== 'protected' && outcome !== 'unprotected')
+    .sort((a, b) => orderOf(a) - orderOf(b) || a.vmid - b.vmid);
+}
+
+/** Returns the total size of a guest's disks, or `null` if they are not known. */
+export function diskBytesOf({ profile }: GuestLoss): number | null {
+  return profile?.disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0) ?? null;
+}
+
+/** Says how much room the guests need that can be recovered. */
+export function describeRoom(guests: readonly GuestLoss[]): string {
+  const recoverable = guests.filter(({ outcome }) => outcome !== 'lost');
+  if (recoverable.some(({ profile, setup }) => profile === undefined || setup?.memoryBytes == null))
+    return messages.roomUnknown();
+  const running = recoverable.filter(({ setup }) => setup?.wasRunning !== false);
+  return messages.room({
+    disks: formatBytes(recoverable.reduce((sum, guest) => sum + (diskBytesOf(guest) ?? 0), 0)),
+    memory: formatBytes(running.reduce((sum, { setup }) => sum + (setup?.memoryBytes ?? 0), 0)),
+  });
+}
+
+function backupLines(guest: GuestLoss): string[] {
+  const noSource = guest.outcome === 'unknown' ? commonMessages.unknown() : commonMessages.none();
+  return [sourceLabel(guest) ?? noSource, ...(guest.source?.backup == null ? [] : [guest.source.backup])];
+}
+
+/** Lists a guest's disks with their sizes and storages. */
+export function diskLines({ profile }: GuestLoss): string[] {
+  return (profile?.disks ?? []).map(({ key, storage, volume, sizeBytes }) =>
+    sizeBytes
+      ? messages.disk({ key, size: formatBytes(sizeBytes), storage: storage ?? volume })
+      : messages.diskWithoutSize({ key, storage: storage ?? volume }),
+  );
+}
+
+function sizeLines(guest: GuestLoss): string[] {
+  const { cpuCount = null, memoryBytes = null } = guest.setup ?? {};
+  if (cpuCount === null || memoryBytes === null) return [commonMessages.unknown(), ...diskLines(guest)];
+  return [messages.cpuAndMemory({ count: cpuCount, memory: formatBytes(memoryBytes) }), ...diskLines(guest)];
+}
+
+/** Lists a guest's network devices with their bridges, VLANs and addresses. */
+export function networkLines({ profile }: GuestLoss): string[] {
+  if (profile === undefined) return [commonMessages.unknown()];
+  return profile.networks.map(({ key, bridge, vlan, mac, addresses }) => {
+    const details = [bridge, vlan === null ? null : messages.vlan({ vlan }), ...addresses, mac];
+    return `${key}: ${details.filter((detail) => detail !== null).join(', ')}`;
+  });
+}
+
+function settingLines({ profile, setup }: GuestLoss): string[] {
+  if (setup === undefined) return [commonMessages.unknown()];
+  const lines: string[] = [];
+  if (setup.wasRunning !== null) lines.push(setup.wasRunning ? messages.wasRunning() : messages.wasStopped());
+  if (profile?.startsOnBoot === true) lines.push(messages.startsOnBoot());
+  if (profile?.startup != null) lines.push(messages.startup({ startup: profile.startup }));
+  if (setup.pool !== null) lines.push(messages.pool({ pool: setup.pool }));
+  if (setup.isHaManaged !== false)
+    lines.push(messages.ha({ state: setup.haState ?? commonMessages.unknown() }));
+  if (setup.haGroup !== null) lines.push(messages.haGroup({ group: setup.haGroup }));
+  return [...lines, ...setup.haRules.map((rule) => messages.haRule({ rule }))];
+}
+
+/** The headings and cells of the recovery list, apart from the guest and its outcome. */
+export const recoveryColumns: readonly (readonly [() => string, (guest: GuestLoss) => string[]])[] = [
+  [messages.backup, backupLines],
+  [messages.size, sizeLines],
+  [messages.networks, networkLines],
+  [messages.settings, settingLines],
+];
+
+/** Returns the command that adds a storage to another cluster without letting it prune, or `null` if there is none. */
+export function attachCommand(storage: StorageSite): string | null {
+  const {
+    name,
+    type,
+    address,
+    port,
+    datastore,
+    namespace,
+    fingerprint,
+    exportPath,
+    share,
+    subdirectory,
+    key,
+  } = storage;
+  const optionsByType: Readonly<Record<string, Readonly<Record<string, string | number | null>>>> = {
+    pbs: {
+      port,
+      datastore,
+      namespace,
+      fingerprint,
+      'encryption-key': key && 'KEY_FILE',
+      username: 'recovery@pbs!restore',
+    },
+    nfs: { export: exportPath },
+    cifs: { share, subdir: subdirectory, username: 'USER' },
+  };
+  const own = optionsByType[type ?? ''];
+  if (own === undefined || address === null) return null;
+  const options = Object.entries({
+    server: address,
+    ...own,
+    content: 'backup',
+    'prune-backups': 'keep-all=1',
+  });
+  const words = options.flatMap(([option, value]) => (value ? [`--${option}`, String(value)] : []));
+  // Without a value, pvesm prompts for the password.
+  const password = type === 'nfs' ? [] : ['--password'];
+  return ['pvesm', 'add', type ?? '', `old-${name.replaceAll(':', '-')}`, ...words, ...password]
+    .map(quoteForShell)
+    .join(' ');
+}
+
+function quoteForShell(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
