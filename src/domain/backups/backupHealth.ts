@@ -165,12 +165,7 @@ export function backupHealthState(guest: GuestCoverage): StateView {
     ok: ['ok', 'pass'],
   } as const;
   const [tone, icon] = looks[health];
-  return stateView(
-    health === 'awaitingFirst' ? backupStateMessages.awaitingFirst : messages[health],
-    tone,
-    icon,
-    explanation,
-  );
+  return stateView(messages[health], tone, icon, explanation);
 }
 
 /** Returns the state of the newest backup in one place. */

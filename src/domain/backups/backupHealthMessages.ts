@@ -6,6 +6,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   okExplanation: 'The guest has a usable backup, and its jobs and copies have no problem.',
   atRisk: 'At risk',
   missing: 'No usable backup',
+  awaitingFirst: 'Awaits first backup',
   unknown: 'Not checked',
   onlyCopy: 'A usable copy is on {place}.',
   noJob: 'The guest is not in an enabled backup job.',

@@ -53,6 +53,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   replicasUnknown: 'The replication jobs could not be read.',
   replicaUnconfirmed: 'The replica on {node} could not be confirmed. Check its job and its storage.',
   fromReplica: 'It can be started from its replica on {node}.',
+  sourceBehind: 'The copy on {place} is behind. Its newest usable backup is from {time}.',
   fromBucket:
     '{place} is an S3 bucket. A new backup server can reuse it, given the credentials of the bucket.',
   fromUnplugged: '{place} is an unplugged drive, which is assumed to be kept in another place.',
@@ -60,7 +61,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
     'Its disks on {storages} remain. Restore it under a new VMID, so that they are not overwritten.',
   rootOnly: 'Only root@pam can restore or change {keys}.',
   privileged: 'It is a privileged container, so on Proxmox VE 9 its restore needs Sys.Modify on /.',
-  hostDevices: 'Backups contain no data from disks that are attached through {keys}.',
+  hostDevices: 'Backups contain no data that is attached through {keys}.',
   disksSurvive: 'Its disks on {storages} may survive, but not its configuration.',
   lastKnown: 'The backups on {place} cannot be listed now, so this is their last known state.',
 

@@ -19,8 +19,11 @@ export function explainFurtherLosses(
 ): string[] {
   const { map } = hardware;
   const others = map.site.storages.filter(
-    ({ name, server }) =>
-      !hardware.isWholeCluster && name !== target.storage && server !== (target.server ?? ''),
+    ({ name, server, isShared }) =>
+      (isShared || target.storage !== undefined) &&
+      !hardware.isWholeCluster &&
+      name !== target.storage &&
+      server !== (target.server ?? ''),
   );
   const storagesWith = (fate: Fate): string[] =>
     others.flatMap(({ name }) =>

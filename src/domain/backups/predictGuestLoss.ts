@@ -1,4 +1,5 @@
 import { formatNameList } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import { parseVolumeId } from '../../base/volumeId.ts';
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
@@ -185,6 +186,9 @@ function explainSource(source: RestoreSource | undefined, { map }: LostHardware)
   const medium = map.mediumOf(source.copy);
   return [
     ...(source.needsKey ? [messages.needsKeyNote({ place })] : []),
+    ...(source.copy.behindSinceMs === null || source.timeMs === null
+      ? []
+      : [messages.sourceBehind({ place, time: formatDayAndTime(source.timeMs) })]),
     ...(medium === 's3' ? [messages.fromBucket({ place })] : []),
     ...(medium === 'unplugged' ? [messages.fromUnplugged({ place })] : []),
     ...(source.copy.staleReason === null ? [] : [messages.lastKnown({ place })]),

@@ -5,8 +5,7 @@ import { nodeOfPart, type Places, part } from './parts.ts';
 import type { StorageMap } from './storageMap.ts';
 
 /** What happens to something, from worst to best. */
-const fates = ['lost', 'unknown', 'survives'] as const;
-export type Fate = (typeof fates)[number];
+export type Fate = 'lost' | 'unknown' | 'survives';
 
 /** Finds everything that is lost together with a storage, a node, a backup server or a cluster. */
 export class LostHardware {
@@ -100,5 +99,6 @@ export class LostHardware {
 
 /** Returns the worst of these fates. */
 export function worstFate(found: readonly Fate[]): Fate {
-  return fates.find((fate) => found.includes(fate)) ?? 'survives';
+  if (found.includes('lost')) return 'lost';
+  return found.includes('unknown') ? 'unknown' : 'survives';
 }

@@ -209,14 +209,19 @@ export class StorageMap {
   #placesOnHost(host: LocatedHost, data: ServedData): Places {
     const { nodes, guests, isCertain } = host.identity;
     const mounts = this.#mountsWith(host, data.space);
-    const places = [
+    const inGuest = (guest: SiteGuest): Places => {
+      const places = this.#placesInGuest(guest, data);
+      if (places.length + mounts.length > 0) return places;
+      // Its disks seem too small, so it has mounted the data from its node or from an unknown machine.
+      const onNode = this.#poolsOf(guest.node ?? '').placesOfDirectory(null, data.space, data.id);
+      return [...this.#placesInGuest(guest, { ...data, space: null }), ...onNode, part.elsewhere];
+    };
+    return [
       ...nodes.flatMap((node) => this.#poolsOf(node).placesOfDirectory(data.path, data.space, data.id)),
-      ...guests.flatMap((guest) => this.#placesInGuest(guest, data)),
+      ...guests.flatMap(inGuest),
       ...(isCertain ? [] : [part.host(host.name)]),
       ...mounts,
     ];
-    // The guest's disks are too small for it, so the guest has mounted it from the network.
-    return places.length === 0 ? [part.elsewhere] : places;
   }
 
   /** Returns the shares of other hosts that have the same sizes, and so may be the same file system. */
@@ -250,8 +255,9 @@ export class StorageMap {
     const filled = disks.filter(({ sizeBytes }) => fillsDevice(space, sizeBytes));
     if (filled.length > 0) return filled.flatMap(placesOf);
     // Disks behind a passed-through controller or USB port are in the node, but in none of its pools.
-    const passedThrough =
-      profile.hostDevices.length > 0 ? [part.pool(node ?? '', 'own', `guest-${vmid}`)] : [];
+    const passedThrough = profile.hostDevices.some((key) => !key.startsWith('virtiofs'))
+      ? [part.pool(node ?? '', 'own', `guest-${vmid}`)]
+      : [];
     const large = disks.filter(({ sizeBytes }) => isLargeEnough(sizeBytes));
     const totalBytes = disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
     // The guest can combine several disks, which excludes its much smaller system disk.

@@ -7,7 +7,6 @@ import { backupHealthMessages as healthMessages } from '../../domain/backups/bac
 import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { Host } from '../host/host.ts';

@@ -123,6 +123,10 @@ describe('a backup server, when the node is lost', () => {
     'nothing points to the cluster': [{}, 'survives'],
     'a guest reports its address': [{ seen: { addresses: ['10.0.0.9'] } }, 'lost'],
     'a guest has its name and start time': [{ name: 'vault', server: {} }, 'lost'],
+    'its guest has no disk that is large enough': [
+      { name: 'vault', server: {}, config: { scsi0: 'vms:a,size=32G' } },
+      'unknown',
+    ],
     'a guest only has its size and start time': [{ server: {} }, 'unknown'],
     'a guest only has its name': [{ name: 'pbs', address: 'pbs.hosted.example.net' }, 'unknown'],
     'the guest named like it has another address': [

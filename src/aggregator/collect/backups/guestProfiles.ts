@@ -69,7 +69,9 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
     startup: values.startup ?? null,
     startOrder: readNumber(startup.pairs.get('order') ?? startup.head),
     hasAgent: hardware?.hasAgent === true,
-    hostDevices: keysWhere((key, value) => /^(?:hostpci|usb)\d+$/.test(key) && !/\bspice\b/i.test(value)),
+    hostDevices: keysWhere(
+      (key, value) => /^(?:hostpci|usb|virtiofs)\d+$/.test(key) && !/\bspice\b/i.test(value),
+    ),
     rootOnly: [
       ...disks.flatMap(({ key, isHostPath }) => (isHostPath ? key : [])),
       ...keysWhere((key, value) => isUnmappedDevice(key, value) || /^(?:hookscript|args|dev\d+)$/.test(key)),
