@@ -1,5 +1,10 @@
 /** The files that repeat the version in package.json. */
-export const versionedFiles = ['src/base/productVersion.ts', 'deploy/Containerfile', 'README.md'];
+export const versionedFiles = [
+  'src/base/productVersion.ts',
+  'deploy/Containerfile',
+  'README.md',
+  'docs/admin/install.md',
+];
 
 const versionPattern =
   /(?<=productVersion = '|ARG VERSION=|proxbox-operator-console-|proxbox_)\d+\.\d+\.\d+/g;

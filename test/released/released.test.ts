@@ -135,6 +135,7 @@ for (const version of versions) {
       const secrets = {
         NORTH_TOKEN: 'viewer@pve!wall=secret',
         SOUTH_PASSWORD: 'secret',
+        PBS_TOKEN: 'viewer@pbs!wall:secret',
         WALL_KEY: 'w'.repeat(32),
         TEAM_URL: 'https://chat.example.net/hooks/secret',
         OIDC_SECRET: 'secret',
