@@ -275,8 +275,8 @@ describe('proxbox', function () {
       guests.map(({ vmid }: { vmid: number }) => vmid),
       [101],
     );
-    for (const query of ['cpu>50', 'is:storage', 'node:pve-4', 'cluster:nowhere'])
-      await exits(failed, `guests ${query}`);
+    for (const query of ['cpu>50', 'is:storage']) await exits(failed, `guests ${query}`);
+    assert.match((await exits(ok, 'guests node:pve-4 --cluster lab')).stderr, /pve2/);
     assert.match((await exits(failed, 'ok-to-stop pev2')).stderr, /"pve2"/);
     assert.match((await exits(failed, 'start ci-ruuner-1')).stderr, /"ci-runner-1"/);
     assert.match((await exits(failed, 'gests')).stderr, /"guests"/);

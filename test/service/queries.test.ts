@@ -39,6 +39,18 @@ describe('the query routes', () => {
     assert.equal((await get('/fleet/summary?cluster=other')).status, 404);
   });
 
+  it('return no guests of a node or cluster that does not exist, and list the known names', async () => {
+    for (const [q, known] of [
+      ['node:gone', /pve1/],
+      ['cluster:gone', /lab/],
+    ] as const) {
+      const { total, warnings = [] } = await guests({ cluster: 'lab', q });
+      assert.equal(total, 0);
+      assert.match(warnings.join(), known);
+    }
+    assert.equal((await guests({ q: 'node:pve1' })).warnings, undefined);
+  });
+
   it('report a guest on blocked Ceph as frozen, although Proxmox lists it as running', async () => {
     await service.admin('/ceph', { stoppedOsds: [0, 1, 2, 3] }, 'rack');
     await service.request('mira', 'POST', '/fleet/refresh');

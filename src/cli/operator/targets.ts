@@ -5,7 +5,7 @@ import type { DataStatus, GuestQueryResult, GuestState } from '../../contract/mo
 import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
-import { CommandError, UnknownAnswerError } from '../commandLine.ts';
+import { CommandError, printNotes, UnknownAnswerError } from '../commandLine.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
@@ -13,7 +13,7 @@ import { operatorMessages as messages } from './operatorMessages.ts';
 
 const pageSize = 10_000;
 
-/** Returns every match of a search. */
+/** Returns every match of a search, and prints the server's warnings about it. */
 export async function readGuests(
   { call }: ServerConnection,
   q: string,
@@ -23,6 +23,7 @@ export async function readGuests(
   for (;;) {
     const query = { cluster, q, limit: pageSize, offset: guests.length };
     const page = await call(queryRoutes.guestStates, { query, timeoutMs: longTimeoutMs });
+    if (guests.length === 0) printNotes(...(page.warnings ?? []));
     guests.push(...page.guests);
     if (page.guests.length < pageSize) return { ...page, guests };
   }

@@ -76,9 +76,11 @@ export function queryGuests(
   if (order === 'problems') matches.sort((a, b) => rank(a) - rank(b));
   // A complete address belongs to one guest, so the others no longer matter once it is found.
   const isFound = matches.length > 0 && addressTerms.every(({ value }) => isCompleteAddress(value));
+  const warnings = warnAboutUnknownNames(model, entries, terms);
   return {
     guests: matches.slice(offset, offset + limit).map((match) => toGuestState(model, match)),
     total: matches.length,
+    ...(warnings.length > 0 && { warnings }),
     undecided: undecided + (isFound ? 0 : withoutAddress),
     clusters: entries.map((entry) => dataStatus(model, entry, nowMs)),
   };
@@ -109,30 +111,35 @@ function knowsAddresses(
   );
 }
 
-/** Explains the first filter that no guest of these clusters can match; `null` if there is none. */
-export function explainImpossibleFilter(
+/** Explains the first filter that selects something other than guests; `null` if there is none. */
+export function explainImpossibleFilter(terms: readonly SearchTerm[]): string | null {
+  const term = terms.find(
+    ({ key, value, negated }) => key === 'is' && !negated && otherKinds.some((kind) => kind === value),
+  );
+  return term === undefined ? null : queryMessages.onlyGuests({ filter: term.value });
+}
+
+/** A name that does not exist is no error, because a script may check that a removed node has no guests. */
+function warnAboutUnknownNames(
   model: FleetModel,
   entries: readonly ClusterEntry[],
   terms: readonly SearchTerm[],
-): string | null {
-  const refuse = (key: string, name: string, names: readonly string[]): string =>
-    queryMessages.noSuchName({ key, name: plainText(name, 63), names: formatNameList(names, 12) });
-  for (const { key, value, negated } of terms) {
-    if (key === 'is' && !negated && otherKinds.some((kind) => kind === value))
-      return queryMessages.onlyGuests({ filter: value });
-    if (key === 'cluster' && !entries.flatMap(clusterTerms).some((name) => name.startsWith(value)))
-      return refuse(
-        key,
-        value,
-        entries.map(({ record }) => record.key),
-      );
-    if (key !== 'node') continue;
+): string[] {
+  return terms.flatMap(({ key, value }) => {
+    if (key !== 'cluster' && key !== 'node') return [];
+    const warn = (names: readonly string[]): string =>
+      queryMessages.noSuchName({ key, name: plainText(value, 63), names: formatNameList(names, 12) });
+    if (key === 'cluster') {
+      const exists = entries.flatMap(clusterTerms).some((name) => name.startsWith(value));
+      return exists ? [] : warn(entries.map(({ record }) => record.key));
+    }
     const nodeLists = entries.map((entry) => knownNodeNames(model, entry));
     // The node may be in a cluster that has never been read.
-    if (nodeLists.every((names) => names.length > 0 && !names.some((name) => name.toLowerCase() === value)))
-      return refuse(key, value, nodeLists.flat());
-  }
-  return null;
+    const mayExist = nodeLists.some(
+      (names) => names.length === 0 || names.some((name) => name.toLowerCase() === value),
+    );
+    return mayExist ? [] : warn(nodeLists.flat());
+  });
 }
 
 /** Returns the names of a cluster's nodes, including removed ones that still have guests. */

@@ -49,7 +49,7 @@ export function registerQueryRoutes(
       isAddressTerm(term) ? { ...term, value: normalizeAddress(term.value) } : term,
     );
     const entries = await loadClusters(request, cluster);
-    const error = explainUnknownFilter(terms) ?? explainImpossibleFilter(alarms.model, entries, terms);
+    const error = explainUnknownFilter(terms) ?? explainImpossibleFilter(terms);
     if (error !== null) throw ReplyError.application(422, queryMessages.invalid(), error);
     const addresses = await readAddresses(terms.some(isAddressTerm) ? entries : []);
     const addressesOf = ({ record }: ClusterEntry, vmid: number) => addresses.get(`${record.key}/${vmid}`);
