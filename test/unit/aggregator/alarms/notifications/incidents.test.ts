@@ -46,6 +46,23 @@ describe('the messages about an incident', () => {
     assert.deepEqual(channel.lines, ['started nodeLost pve3', 'resolved nodeLost pve3']);
   });
 
+  it('resolve a failed backup only when its guest no longer fails on that storage', async () => {
+    await start();
+    const failure = (node: string, key: string): FleetAlarm =>
+      nodeAlarm(node, {
+        kind: 'backupFailed',
+        id: `backupFailed cluster:prod ${node}/${key}`,
+        severity: 'warning',
+        guests: guests(200),
+      });
+    const resolved = () => channel.lines.filter((line) => line.includes('resolved')).join();
+    await show(120, failure('pve1', 'pbs/200'));
+    await show(120, failure('pve2', 'pbs/'));
+    assert.equal(resolved(), '');
+    await show(120, failure('pve3', 'nas/'));
+    assert.match(resolved(), /pve1/);
+  });
+
   describe('about a backup server', () => {
     const effect = nodeAlarm('pbs', {
       kind: 'storageUnavailable',
